@@ -1244,6 +1244,7 @@
                     <includeExclusively>true</includeExclusively>
                     <!-- Exported packages, classes and methods that are outside the promise. Most libraries have none. -->
                     <excludes>${ashlar.stable.excludes}</excludes>
+                    <postAnalysisScript>${maven.multiModuleProjectDirectory}/.ci/release/growing-records.groovy</postAnalysisScript>
                     <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -7,6 +7,9 @@ package io.ashlar.cache;
  * miss, so {@code hits + misses} is the number of requests. A {@code get} that waited for another
  * thread's load is a miss without a load of its own.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param hits requests that found a value
  * @param misses requests that found none
  * @param puts values given to the cache to store, by {@link Cache#put} or by a load

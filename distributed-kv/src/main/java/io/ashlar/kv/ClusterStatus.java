@@ -7,6 +7,9 @@ import java.util.Locale;
  * A cluster as one process sees it, at most a heartbeat old. {@link #toString} returns a
  * human-readable report.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param clusterId the random id that the cluster got when it was founded
  * @param epoch rises when partitions move and when a node starts
  * @param isMoving whether a change of the members is in progress

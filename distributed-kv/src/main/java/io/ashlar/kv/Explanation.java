@@ -6,6 +6,9 @@ import java.util.List;
  * The versions that the replicas of a key hold, and the result of a read. {@link #toString} returns
  * a human-readable report.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param bucket the name of the bucket
  * @param key the key as text; a {@code byte[]} in hexadecimal
  * @param partition the partition of the key

@@ -7,6 +7,9 @@ import java.util.Locale;
  * The transfers that a change of the members will cause. {@link #toString} returns a human-readable
  * report.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param transfers one for each node that gains or loses partitions
  */
 public record MovePlan(List<Transfer> transfers) {

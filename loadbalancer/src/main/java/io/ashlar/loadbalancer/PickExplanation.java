@@ -10,6 +10,9 @@ import java.util.TreeSet;
  * The reason why a call goes to an endpoint, and the state of all endpoints at that moment. {@link
  * #toString} returns a human-readable table.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param endpoint the chosen endpoint
  * @param policy the name of the policy
  * @param reason the reason in words

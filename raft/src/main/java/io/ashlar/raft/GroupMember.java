@@ -7,6 +7,9 @@ import java.util.List;
 /**
  * A member as the leader, or another member, sees it.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param name its name
  * @param address its {@code host:port}
  * @param id its incarnation, which changes when it loses its directory; 0 before it has connected

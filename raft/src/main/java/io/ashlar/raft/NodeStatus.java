@@ -5,6 +5,9 @@ import java.util.Optional;
 /**
  * The state of a member at one moment.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param term the newest term that the member knows
  * @param isLeader whether it leads in that term
  * @param leader the name of the leader, if it knows one

@@ -4,7 +4,9 @@ import static io.ashlar.rpc.Resources.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Deadline;
 import io.ashlar.rpc.Resources.Task;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +50,20 @@ class InterceptorTest {
     assertThat(seen)
         .containsExactly(
             "false {a=1, b=2, try=run1, served=run}", "true {a=1, b=2, try=run2, served=run}");
+  }
+
+  @Test
+  void clientInterceptorSeesTheTimeLeftOfTheShorterDeadline() {
+    List<Duration> seen = new CopyOnWriteArrayList<>();
+    RpcClientBuilder builder =
+        patient().timeout(Duration.ofHours(5)).interceptor(call -> seen.add(call.timeLeft()));
+    Task task = resources.connect(resources.serve(() -> "done"), builder).service(Task.class);
+
+    task.run();
+    Deadline.after(Duration.ofHours(2)).call(task::run);
+
+    assertThat(seen.get(0)).isBetween(Duration.ofHours(4), Duration.ofHours(5));
+    assertThat(seen.get(1)).isBetween(Duration.ofHours(1), Duration.ofHours(2));
   }
 
   record Expensive() {

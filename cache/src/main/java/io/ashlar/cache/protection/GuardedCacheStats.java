@@ -5,6 +5,9 @@ package io.ashlar.cache.protection;
  * the first six components. {@code loads} and {@code loadFailures} also include background loads.
  * The counts are exact once the threads that use the cache have paused.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param fresh served with a fresh value
  * @param stale served with a stale value while it is refreshed
  * @param staleOnError served with a stale value because the load failed

@@ -12,38 +12,26 @@ import java.util.Objects;
  *
  * <p>A healthy endpoint becomes unhealthy after {@code fall} consecutive failures, and healthy
  * again after {@code rise} consecutive successes. In between, it is probed more often. The result
- * of the first probe applies immediately. Immutable: each method returns a copy.
- *
- * @param probe checks an endpoint
- * @param interval the delay between the end of one probe and the next; above 0
- * @param fastInterval the interval while the latest probe contradicts the state; above 0
- * @param timeout the timeout of each probe; above 0
- * @param rise consecutive successes that make an endpoint healthy; at least 1
- * @param fall consecutive failures that make an endpoint unhealthy; at least 1
- * @param jitter the random part of each interval, from 0 to 1, so that many balancers do not probe
- *     at the same time
+ * of the first probe applies immediately. Immutable: each method returns a copy, or throws an
+ * {@link IllegalArgumentException} for a value that is out of range.
  */
-public record ActiveChecks(
-    HealthProbe probe,
-    Duration interval,
-    Duration fastInterval,
-    Duration timeout,
-    int rise,
-    int fall,
-    double jitter) {
-  /**
-   * Checks the components.
-   *
-   * @param probe see the record
-   * @param interval see the record
-   * @param fastInterval see the record
-   * @param timeout see the record
-   * @param rise see the record
-   * @param fall see the record
-   * @param jitter see the record
-   * @throws IllegalArgumentException if one of them is out of range
-   */
-  public ActiveChecks {
+public final class ActiveChecks {
+  private final HealthProbe probe;
+  private final Duration interval;
+  private final Duration fastInterval;
+  private final Duration timeout;
+  private final int rise;
+  private final int fall;
+  private final double jitter;
+
+  private ActiveChecks(
+      HealthProbe probe,
+      Duration interval,
+      Duration fastInterval,
+      Duration timeout,
+      int rise,
+      int fall,
+      double jitter) {
     Objects.requireNonNull(probe, "probe");
     requirePositive("interval", interval);
     requirePositive("fastInterval", fastInterval);
@@ -54,6 +42,13 @@ public record ActiveChecks(
     if (!(jitter >= 0 && jitter <= 1)) {
       throw new IllegalArgumentException("jitter=" + jitter + ", must be from 0 to 1");
     }
+    this.probe = probe;
+    this.interval = interval;
+    this.fastInterval = fastInterval;
+    this.timeout = timeout;
+    this.rise = rise;
+    this.fall = fall;
+    this.jitter = jitter;
   }
 
   private static void requirePositive(String name, Duration duration) {
@@ -77,8 +72,8 @@ public record ActiveChecks(
   /**
    * Sets the intervals.
    *
-   * @param usual the delay between the end of one probe and the next
-   * @param fast the interval while the latest probe contradicts the state
+   * @param usual the delay between the end of one probe and the next; above 0
+   * @param fast the interval while the latest probe contradicts the state; above 0
    * @return a copy
    */
   public ActiveChecks every(Duration usual, Duration fast) {
@@ -88,21 +83,72 @@ public record ActiveChecks(
   /**
    * Sets the timeout.
    *
-   * @param newTimeout the timeout of each probe; above 0
+   * @param timeout the timeout of each probe; above 0
    * @return a copy
    */
-  public ActiveChecks within(Duration newTimeout) {
-    return new ActiveChecks(probe, interval, fastInterval, newTimeout, rise, fall, jitter);
+  public ActiveChecks within(Duration timeout) {
+    return new ActiveChecks(probe, interval, fastInterval, timeout, rise, fall, jitter);
   }
 
   /**
    * Sets the thresholds.
    *
-   * @param newRise consecutive successes that make an endpoint healthy
-   * @param newFall consecutive failures that make an endpoint unhealthy
+   * @param rise consecutive successes that make an endpoint healthy; at least 1
+   * @param fall consecutive failures that make an endpoint unhealthy; at least 1
    * @return a copy
    */
-  public ActiveChecks thresholds(int newRise, int newFall) {
-    return new ActiveChecks(probe, interval, fastInterval, timeout, newRise, newFall, jitter);
+  public ActiveChecks thresholds(int rise, int fall) {
+    return new ActiveChecks(probe, interval, fastInterval, timeout, rise, fall, jitter);
+  }
+
+  /**
+   * Sets the jitter, so that many balancers do not probe at the same time.
+   *
+   * @param jitter the random part of each interval, from 0 to 1
+   * @return a copy
+   */
+  public ActiveChecks jitter(double jitter) {
+    return new ActiveChecks(probe, interval, fastInterval, timeout, rise, fall, jitter);
+  }
+
+  /** {@return the probe that checks an endpoint} */
+  public HealthProbe probe() {
+    return probe;
+  }
+
+  /** {@return the delay between the end of one probe and the next} */
+  public Duration interval() {
+    return interval;
+  }
+
+  /** {@return the interval while the latest probe contradicts the state} */
+  public Duration fastInterval() {
+    return fastInterval;
+  }
+
+  /** {@return the timeout of each probe} */
+  public Duration timeout() {
+    return timeout;
+  }
+
+  /** {@return the consecutive successes that make an endpoint healthy} */
+  public int rise() {
+    return rise;
+  }
+
+  /** {@return the consecutive failures that make an endpoint unhealthy} */
+  public int fall() {
+    return fall;
+  }
+
+  /** {@return the random part of each interval, from 0 to 1} */
+  public double jitter() {
+    return jitter;
+  }
+
+  @Override
+  public String toString() {
+    return "ActiveChecks[probe=%s, interval=%s, fastInterval=%s, timeout=%s, rise=%s, fall=%s, jitter=%s]"
+        .formatted(probe, interval, fastInterval, timeout, rise, fall, jitter);
   }
 }

@@ -17,15 +17,7 @@ class ActiveChecksTest {
         .isThrownBy(() -> checks.thresholds(0, 1))
         .withMessageContaining("rise=0");
     assertThatIllegalArgumentException()
-        .isThrownBy(() ->
-            new ActiveChecks(
-                checks.probe(),
-                checks.interval(),
-                checks.fastInterval(),
-                checks.timeout(),
-                1,
-                1,
-                1.5))
+        .isThrownBy(() -> checks.jitter(1.5))
         .withMessageContaining("jitter=1.5");
   }
 }

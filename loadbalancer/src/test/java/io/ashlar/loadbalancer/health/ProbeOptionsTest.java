@@ -30,7 +30,10 @@ class ProbeOptionsTest {
     Duration second = Duration.ofSeconds(1);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new ActiveChecks(new HttpProbe("/"), second, second, second, rise, fall, jitter));
+        .isThrownBy(() ->
+            ActiveChecks.by(new HttpProbe("/"))
+                .every(second, second)
+                .thresholds(rise, fall)
+                .jitter(jitter));
   }
 }

@@ -137,4 +137,41 @@ class PolicyOptionsTest {
     }
     return counts;
   }
+
+  @Test
+  void everyBuiltInPolicyHasAFactoryOfTheSameName() {
+    assertThat(
+            List.of(
+                Policies.roundRobin(),
+                Policies.smoothWeightedRoundRobin(),
+                Policies.interleavedWeightedRoundRobin(),
+                Policies.random(),
+                Policies.leastConnections(),
+                Policies.leastResponseTime(),
+                Policies.twoChoices(),
+                Policies.peakEwma(),
+                Policies.ring(),
+                Policies.boundedRing(),
+                Policies.ketama(),
+                Policies.maglev(),
+                Policies.rendezvous(),
+                Policies.prequal((endpoint, callback) -> {})))
+        .extracting(PolicyFactory::name)
+        .containsExactly(
+            "round-robin",
+            "smooth-weighted-round-robin",
+            "interleaved-weighted-round-robin",
+            "random",
+            "least-connections",
+            "least-response-time",
+            "two-choices",
+            "peak-ewma",
+            "ring",
+            "bounded-ring",
+            "ketama",
+            "maglev",
+            "rendezvous",
+            "prequal")
+        .hasSameElementsAs(Policies.names());
+  }
 }

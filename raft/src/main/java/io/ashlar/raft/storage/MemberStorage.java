@@ -79,9 +79,8 @@ public final class MemberStorage implements AutoCloseable {
    */
   public static MemberStorage open(Path directory, int segmentBytes) {
     Recovery recovery = new Recovery();
-    LogOptions usual = LogOptions.synced();
-    LogOptions options =
-        new LogOptions(usual.mapped(), Math.min(usual.stepBytes(), segmentBytes), usual.spares());
+    LogOptions usual = LogOptions.synced().withSegmentBytes(LogOptions.NO_ROLLING);
+    LogOptions options = usual.withStepBytes(Math.min(usual.stepBytes(), segmentBytes));
     WriteAheadLog log = WriteAheadLog.open(directory, options, recovery::accept);
     try {
       return new MemberStorage(log, segmentBytes, recovery);

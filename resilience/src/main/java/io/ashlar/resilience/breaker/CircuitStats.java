@@ -4,6 +4,9 @@ package io.ashlar.resilience.breaker;
  * A snapshot of a circuit breaker's statistics. Each count is exact; while calls are running, they
  * may belong to different moments.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param state the state
  * @param calls the calls in the current window; 0 in a state without a window
  * @param failed the failed calls in the window

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports that a failed attempt will be retried.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param name the retry
  * @param attempt the number of the failed attempt, from 1
  * @param delay the wait before the next one

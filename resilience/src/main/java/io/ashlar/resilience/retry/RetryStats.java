@@ -3,6 +3,9 @@ package io.ashlar.resilience.retry;
 /**
  * The statistics of a retry since it was built.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param retries the attempts after a first one
  * @param recovered the calls that succeeded after a failure
  * @param exhausted the calls that ended because they ran out of attempts or time

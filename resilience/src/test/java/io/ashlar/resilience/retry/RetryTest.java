@@ -11,6 +11,7 @@ import io.ashlar.resilience.breaker.CircuitState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +152,23 @@ class RetryTest {
         .isSameAs(never);
 
     assertThat(clock.now()).isEqualTo(begin);
+  }
+
+  @Test
+  void honorsTheRetryAfterOfAResult() {
+    List<Duration> delays = new ArrayList<>();
+    Iterator<Integer> statuses = List.of(429, 503, 200).iterator();
+    Retry retry =
+        builder()
+            .retryIfResult(status -> !status.equals(200))
+            .retryAfterResult(status -> status.equals(429) ? Duration.ofSeconds(7) : null)
+            .onRetry(event -> delays.add(event.delay()))
+            .build();
+
+    int status = retry.call(statuses::next);
+
+    assertThat(status).isEqualTo(200);
+    assertThat(delays).containsExactly(Duration.ofSeconds(7), Duration.ofSeconds(2));
   }
 
   @Test

@@ -4,6 +4,9 @@ package io.ashlar.storage.btree;
  * The statistics of a store. Counts begin when it is opened, unless noted. While other threads use
  * the store, the values are not from exactly the same moment.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param commits committed transactions with at least one write
  * @param conflicts transactions that failed validation
  * @param exclusiveRuns transactions that ran exclusively after three conflicts

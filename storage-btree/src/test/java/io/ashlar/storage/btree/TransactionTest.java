@@ -10,6 +10,7 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,22 @@ class TransactionTest {
   @SuppressWarnings("unchecked")
   private static <X extends Throwable> void sneak(Throwable thrown) throws X {
     throw (X) thrown;
+  }
+
+  @Test
+  void estimateIgnoresOwnWritesAndCausesNoConflict() {
+    try (BTreeStore store = Stores.open(disk)) {
+      Stores.put(store, 0, 10, "x");
+      List<Long> estimates = new ArrayList<>();
+
+      store.update(tx -> {
+        tree(tx).put(20, "own");
+        estimates.add(tree(tx).estimate(3, null));
+        Stores.inThread(() -> Stores.put(store, 10, 12, "other")).join();
+      });
+
+      assertThat(estimates).containsExactly(7L);
+    }
   }
 
   @Test

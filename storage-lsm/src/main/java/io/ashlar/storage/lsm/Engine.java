@@ -249,7 +249,10 @@ final class Engine implements AutoCloseable {
     return StoreLog.create(
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),
-        new LogOptions(mapped, stepBytes, LsmOptions.MEMTABLES));
+        (mapped ? LogOptions.buffered() : LogOptions.synced())
+            .withSegmentBytes(LogOptions.NO_ROLLING)
+            .withStepBytes(stepBytes)
+            .withSpares(LsmOptions.MEMTABLES));
   }
 
   /**

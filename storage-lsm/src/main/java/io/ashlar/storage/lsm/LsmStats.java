@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * A store's state at one moment, and its activity since it was opened.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param levels the tree's levels from top to bottom, including empty ones
  * @param memTables the number of memtables, including the active one
  * @param memTableBytes the memory used by memtables

@@ -3,26 +3,20 @@ package io.ashlar.storage.lsm;
 import io.ashlar.storage.log.Durability;
 import java.util.Objects;
 
-/**
- * The options of a write. Immutable.
- *
- * @param durability the failures that the write survives once it has returned
- * @param onStall what to do if the write would have to wait for flushes and compactions
- */
-public record WriteOptions(Durability durability, StallPolicy onStall) {
+/** The options of a write. Immutable. */
+public final class WriteOptions {
   private static final WriteOptions DEFAULTS =
       new WriteOptions(Durability.OS_BUFFERED, StallPolicy.block());
   private static final WriteOptions SYNC = DEFAULTS.with(Durability.SYNC);
 
-  /**
-   * Checks the options.
-   *
-   * @param durability see the record
-   * @param onStall see the record
-   */
-  public WriteOptions {
+  private final Durability durability;
+  private final StallPolicy onStall;
+
+  private WriteOptions(Durability durability, StallPolicy onStall) {
     Objects.requireNonNull(durability, "durability");
     Objects.requireNonNull(onStall, "onStall");
+    this.durability = durability;
+    this.onStall = onStall;
   }
 
   /**
@@ -46,18 +40,33 @@ public record WriteOptions(Durability durability, StallPolicy onStall) {
   /**
    * {@return the same options with another durability}
    *
-   * @param other the durability
+   * @param durability the failures that the write survives once it has returned
    */
-  public WriteOptions with(Durability other) {
-    return new WriteOptions(other, onStall);
+  public WriteOptions with(Durability durability) {
+    return new WriteOptions(durability, onStall);
   }
 
   /**
    * {@return the same options with another stall policy}
    *
-   * @param other the policy
+   * @param onStall what to do if the write would have to wait for flushes and compactions
    */
-  public WriteOptions with(StallPolicy other) {
-    return new WriteOptions(durability, other);
+  public WriteOptions with(StallPolicy onStall) {
+    return new WriteOptions(durability, onStall);
+  }
+
+  /** {@return the failures that the write survives once it has returned} */
+  public Durability durability() {
+    return durability;
+  }
+
+  /** {@return what to do if the write would have to wait for flushes and compactions} */
+  public StallPolicy onStall() {
+    return onStall;
+  }
+
+  @Override
+  public String toString() {
+    return "WriteOptions[durability=%s, onStall=%s]".formatted(durability, onStall);
   }
 }

@@ -65,7 +65,10 @@ final class RedoLog implements AutoCloseable {
         log =
             WriteAheadLog.open(
                 directory,
-                new LogOptions(mapped, step, 1, 1 << 30),
+                (mapped ? LogOptions.buffered() : LogOptions.synced())
+                    .withSegmentBytes(1 << 30)
+                    .withStepBytes(step)
+                    .withSpares(1),
                 meta.logPosition(),
                 RecoveryMode.POINT_IN_TIME,
                 records);

@@ -258,7 +258,7 @@ class SharedBudgetTest {
     private void fill() {
       try {
         for (long bytes = 0; bytes < budget.bytes(); ) {
-          bytes += write(new WriteOptions(Durability.OS_BUFFERED, BRIEF_WAIT));
+          bytes += write(WriteOptions.ofDefaults().with(BRIEF_WAIT));
         }
       } catch (StorageException expected) {
         // The store has all the memtables that it may have, or has failed.

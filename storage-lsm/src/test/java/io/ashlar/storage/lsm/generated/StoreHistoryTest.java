@@ -398,11 +398,12 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     options =
         LsmOptions.builder()
             .writeOptions(
-                new WriteOptions(
-                    durability,
-                    option(
-                        "onStall",
-                        List.of(StallPolicy.block(), StallPolicy.maxWait(Duration.ofDays(1))))))
+                WriteOptions.ofDefaults()
+                    .with(durability)
+                    .with(
+                        option(
+                            "onStall",
+                            List.of(StallPolicy.block(), StallPolicy.maxWait(Duration.ofDays(1))))))
             .comparator(isDescending ? descending : KeyComparator.bytewise())
             .compactionStyle(option("compactionStyle", List.of(CompactionStyle.values())))
             .compression(

@@ -6,6 +6,9 @@ import java.net.InetSocketAddress;
 /**
  * The state of the connection with another member.
  *
+ * <p>Later releases may add components, so use the accessors rather than a constructor or a record
+ * pattern.
+ *
  * @param name the name of the member
  * @param address where this node connects to it
  * @param reason why messages can or cannot be sent, for programs

@@ -2,20 +2,9 @@ package io.ashlar.storage.log;
 
 /**
  * Configures how a {@link WriteAheadLog} writes its segment files. Start with {@link #synced} or
- * {@link #buffered}.
- *
- * @param mapped whether to write through mapped memory. An append then takes a twentieth of the
- *     time of a system call, but the next fsync is slow. Choose it if most records need to survive
- *     only a kill of the process. A segment switches to system calls when it is fsynced for the
- *     first time. Ignored on Windows
- * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB. The
- *     new space is filled with zeros in advance, so that most fsyncs do not have to update the file
- *     size
- * @param spares the maximum number of obsolete segments kept for reuse, at least 0
- * @param segmentBytes the size at which the log rolls to the next segment, from 512 bytes to 2 GiB,
- *     or {@link #NO_ROLLING}. A larger record gets a segment of its own
+ * {@link #buffered}. Immutable.
  */
-public record LogOptions(boolean mapped, int stepBytes, int spares, long segmentBytes) {
+public final class LogOptions {
   /** The segment size of a log that rolls only on request, or after a failed append. */
   public static final long NO_ROLLING = Long.MAX_VALUE;
 
@@ -24,16 +13,12 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
   private static final int SMALLEST_STEP = 512;
   private static final int LARGEST_STEP = 1 << 30;
 
-  /**
-   * Checks the options.
-   *
-   * @param mapped whether to write through mapped memory
-   * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB
-   * @param spares the maximum number of obsolete segments kept for reuse, at least 0
-   * @param segmentBytes the size at which the log rolls, or {@link #NO_ROLLING}
-   * @throws IllegalArgumentException if a number is out of range
-   */
-  public LogOptions {
+  private final boolean mapped;
+  private final int stepBytes;
+  private final int spares;
+  private final long segmentBytes;
+
+  private LogOptions(boolean mapped, int stepBytes, int spares, long segmentBytes) {
     if (stepBytes < SMALLEST_STEP || stepBytes > LARGEST_STEP) {
       throw new IllegalArgumentException(
           "stepBytes=" + stepBytes + ", must be from " + SMALLEST_STEP + " to " + LARGEST_STEP);
@@ -51,19 +36,30 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
               + " to "
               + MAX_SEGMENT);
     }
+    this.mapped = mapped;
+    this.stepBytes = stepBytes;
+    this.spares = spares;
+    this.segmentBytes = segmentBytes;
   }
 
   /**
-   * Creates options for a log that starts a new segment only when {@link WriteAheadLog#roll} is
-   * called, or after a failed append.
+   * {@return a copy of these options with the given {@linkplain #stepBytes() growth step}}
    *
-   * @param mapped whether to write through mapped memory
-   * @param stepBytes the number of bytes by which a full segment grows, from 512 bytes to 1 GiB
-   * @param spares the maximum number of obsolete segments kept for reuse, at least 0
-   * @throws IllegalArgumentException if a number is out of range
+   * @param bytes from 512 bytes to 1 GiB
+   * @throws IllegalArgumentException if the size is out of range
    */
-  public LogOptions(boolean mapped, int stepBytes, int spares) {
-    this(mapped, stepBytes, spares, NO_ROLLING);
+  public LogOptions withStepBytes(int bytes) {
+    return new LogOptions(mapped, bytes, spares, segmentBytes);
+  }
+
+  /**
+   * {@return a copy of these options that keeps the given number of obsolete segments for reuse}
+   *
+   * @param spares the maximum number, at least 0
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public LogOptions withSpares(int spares) {
+    return new LogOptions(mapped, stepBytes, spares, segmentBytes);
   }
 
   /**
@@ -94,5 +90,41 @@ public record LogOptions(boolean mapped, int stepBytes, int spares, long segment
    */
   public static LogOptions synced() {
     return new LogOptions(false, 1 << 20, 4, DEFAULT_SEGMENT);
+  }
+
+  /**
+   * {@return whether the log writes through mapped memory, as it does with {@link #buffered}} An
+   * append then takes a twentieth of the time of a system call, but the next fsync is slow. A
+   * segment switches to system calls when it is fsynced for the first time. Ignored on Windows.
+   */
+  public boolean mapped() {
+    return mapped;
+  }
+
+  /**
+   * {@return the number of bytes by which a full segment grows} The new space is filled with zeros
+   * in advance, so that most fsyncs do not have to update the file size.
+   */
+  public int stepBytes() {
+    return stepBytes;
+  }
+
+  /** {@return the maximum number of obsolete segments kept for reuse} */
+  public int spares() {
+    return spares;
+  }
+
+  /**
+   * {@return the size at which the log rolls to the next segment, or {@link #NO_ROLLING}} A larger
+   * record gets a segment of its own.
+   */
+  public long segmentBytes() {
+    return segmentBytes;
+  }
+
+  @Override
+  public String toString() {
+    return "LogOptions[mapped=%s, stepBytes=%s, spares=%s, segmentBytes=%s]"
+        .formatted(mapped, stepBytes, spares, segmentBytes);
   }
 }

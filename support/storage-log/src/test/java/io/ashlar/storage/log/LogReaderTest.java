@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -25,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader finds each record once and in order, whatever the log does meanwhile. */
 class LogReaderTest {
-  private static final LogOptions SMALL = new LogOptions(false, 512, 2);
-  private static final LogOptions MAPPED = new LogOptions(true, 1 << 16, 2);
+  private static final LogOptions SMALL = logOptions(false, 512, 2);
+  private static final LogOptions MAPPED = logOptions(true, 1 << 16, 2);
   private static final FileFault DELAY = FileFault.delay(Duration.ofNanos(1));
 
   @TempDir private Path folder;
@@ -120,7 +121,7 @@ class LogReaderTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void continuesAfterAReleaseIfItHasCaughtUp(int spares) {
-    try (WriteAheadLog log = open(new LogOptions(false, 512, spares));
+    try (WriteAheadLog log = open(logOptions(false, 512, spares));
         LogReader reader = log.read(0)) {
       for (int i = 0; i < 5; i++) {
         long position = reader.position();
@@ -208,7 +209,7 @@ class LogReaderTest {
   /** A record is appended during each operation of the reader in turn. */
   @Test
   void findsARecordAppendedDuringNext() {
-    LogOptions spacious = new LogOptions(false, 4096, 2); // No file grows.
+    LogOptions spacious = logOptions(false, 4096, 2); // No file grows.
     boolean[] isAppended = {true};
     int operations = 0;
     for (; isAppended[0]; operations++) {
@@ -274,7 +275,7 @@ class LogReaderTest {
   /** The file of a released segment is truncated if it is not reused. */
   @Test
   void rejectsARecordThatIsReleasedWhileItReadsTheSegment() {
-    try (WriteAheadLog log = open(new LogOptions(false, 512, 0));
+    try (WriteAheadLog log = open(logOptions(false, 512, 0));
         LogReader reader = log.read(0)) {
       log.append(record(0));
       log.append(record(40)); // Ends in the next block.
@@ -316,7 +317,7 @@ class LogReaderTest {
     CrashFileSystem slow = CrashFileSystem.builder().sleeper(nanos -> logs.get(0).close()).build();
     logs.add(
         WriteAheadLog.open(
-            slow.getPath("/log"), new LogOptions(false, 512, 0), (bytes, offset, length) -> {}));
+            slow.getPath("/log"), logOptions(false, 512, 0), (bytes, offset, length) -> {}));
     logs.get(0).append(new byte[10]);
     slow.injectAt(1, FileFault.delay(Duration.ofSeconds(1)), OperationKind.READ);
 

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static io.ashlar.storage.log.Logs.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,7 +42,7 @@ class LogRecoveryTest {
   /** Leaves the log open: a clean close would note what is durable. */
   private void write(int synced) {
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
-      WriteAheadLog log = WriteAheadLog.create(directory, 1, new LogOptions(false, 512, 0));
+      WriteAheadLog log = WriteAheadLog.create(directory, 1, logOptions(false, 512, 0));
       for (int i = 0; i < 6; i++) {
         if (i == 2 || i == 4) {
           log.roll();
@@ -262,7 +263,7 @@ class LogRecoveryTest {
     String large = "x".repeat(100_000);
     long end;
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
-      WriteAheadLog log = WriteAheadLog.create(directory, 1, new LogOptions(false, 512, 0));
+      WriteAheadLog log = WriteAheadLog.create(directory, 1, logOptions(false, 512, 0));
       append(log, "a");
       end = append(log, large);
       append(log, "b");

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("ci")
 abstract class StandaloneLogFixture {
-  static final LogOptions SMALL = new LogOptions(false, 512, 2);
+  static final LogOptions SMALL = logOptions(false, 512, 2);
 
   final CrashFileSystem disk = CrashFileSystem.create();
   final Path path = disk.getPath("/log");

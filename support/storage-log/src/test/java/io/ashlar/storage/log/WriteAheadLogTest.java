@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static io.ashlar.storage.log.Logs.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** What the log promises beyond the contract of all logs, and the pitfalls on the way there. */
 @Isolated("counts the mapped buffers of the whole JVM")
 class WriteAheadLogTest {
-  private static final LogOptions SMALL = new LogOptions(false, 512, 2);
+  private static final LogOptions SMALL = logOptions(false, 512, 2);
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Path path = disk.getPath("/");
@@ -134,7 +135,7 @@ class WriteAheadLogTest {
       Path store = real.resolve("mapped-" + mapped);
       List<String> written = new ArrayList<>();
       try (StoreDirectory stored = StoreDirectory.lock(store, StoreKind.LOG, true);
-          WriteAheadLog log = WriteAheadLog.create(stored, 1, new LogOptions(mapped, 40_000, 0))) {
+          WriteAheadLog log = WriteAheadLog.create(stored, 1, logOptions(mapped, 40_000, 0))) {
         for (int length : new int[] {0, 1, 32_000, 32_753, 32_754, 70_000, 500_000, 3}) {
           written.add(String.valueOf((char) ('a' + written.size())).repeat(length));
           append(log, written.get(written.size() - 1));
@@ -155,11 +156,11 @@ class WriteAheadLogTest {
 
   @Test
   void rejectsOptionsOutOfRangeWithTheirValues() {
-    assertThatThrownBy(() -> new LogOptions(true, 511, 0))
+    assertThatThrownBy(() -> logOptions(true, 511, 0))
         .hasMessage("stepBytes=511, must be from 512 to 1073741824");
-    assertThatThrownBy(() -> new LogOptions(true, (1 << 30) + 1, 0))
+    assertThatThrownBy(() -> logOptions(true, (1 << 30) + 1, 0))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new LogOptions(true, 512, -1)).hasMessage("spares=-1, must be >= 0");
+    assertThatThrownBy(() -> logOptions(true, 512, -1)).hasMessage("spares=-1, must be >= 0");
     assertThatThrownBy(() -> WriteAheadLog.create(directory, 0, SMALL))
         .hasMessage("firstNumber=0, must be from 1 to 2147483647");
     assertThatThrownBy(() -> WriteAheadLog.create(directory, 1L << 31, SMALL))
@@ -196,7 +197,7 @@ class WriteAheadLogTest {
    */
   @Test
   void mappedMemoryDoesNotGrowWithTheNumberOfSegments(@TempDir Path real) {
-    LogOptions mapped = new LogOptions(true, 1 << 16, 2);
+    LogOptions mapped = logOptions(true, 1 << 16, 2);
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
         WriteAheadLog log = WriteAheadLog.create(stored, 1, mapped)) {
       long before = mappedBuffers();
@@ -281,7 +282,7 @@ class WriteAheadLogTest {
   /** Red if a segment used again maps its file from where its earlier incarnation has stopped. */
   @Test
   void recycledSegmentReusesItsMappedMemory(@TempDir Path real) {
-    LogOptions mapped = new LogOptions(true, 1 << 16, 2);
+    LogOptions mapped = logOptions(true, 1 << 16, 2);
     List<String> expected = new ArrayList<>();
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
         WriteAheadLog log = WriteAheadLog.create(stored, 1, mapped)) {
@@ -451,7 +452,7 @@ class WriteAheadLogTest {
   @Test
   void mappedAppendIsNeverAcknowledgedBehindAnUnfilledReservation(@TempDir Path real) {
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, new LogOptions(true, 1 << 15, 0))) {
+        WriteAheadLog log = WriteAheadLog.create(stored, 1, logOptions(true, 1 << 15, 0))) {
       for (int i = 1; i <= 300; i++) {
         append(log, "record ".repeat(i));
 
@@ -521,7 +522,7 @@ class WriteAheadLogTest {
   /** Red when {@code latestEnd} is too early: a record would then find no space half-way. */
   @Test
   void appendDoesNotGrowTheFileAfterReserve() throws IOException {
-    LogOptions exact = new LogOptions(false, 512, 0);
+    LogOptions exact = logOptions(false, 512, 0);
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, exact)) {
       for (int i = 0; i < 1000; i++) {
         byte[] record = new byte[i % 10 == 0 ? 60 * i : i];

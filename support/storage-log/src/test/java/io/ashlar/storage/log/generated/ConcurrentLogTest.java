@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.generated;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
   @Override
   protected Counters open(Path directory, SeededRandom random) {
     return new Counters(
-        directory, new LogOptions(false, 512, random.nextInt(3), 512L << random.nextInt(5)));
+        directory, logOptions(false, 512, random.nextInt(3), 512L << random.nextInt(5)));
   }
 
   @Override
@@ -219,7 +220,7 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
     try (Counters counters =
         new Counters(
             isMapped ? folder : disk.getPath("/log"),
-            new LogOptions(isMapped, 512, 2, 512L << random.nextInt(9)))) {
+            logOptions(isMapped, 512, 2, 512L << random.nextInt(9)))) {
       for (int i = 0; i < writers; i++) {
         threads.add(start(() -> appendInRounds(counters, rounds, barrier)));
       }

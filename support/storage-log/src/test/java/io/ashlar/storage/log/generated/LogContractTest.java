@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.generated;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.CorruptionException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 @Tag("generated")
 class LogContractTest extends WriteAheadLogContract {
-  private static final LogOptions SMALL = new LogOptions(false, 512, 3);
+  private static final LogOptions SMALL = logOptions(false, 512, 3);
 
   /** Otherwise what the contract asks about stale records would not concern this log. */
   @Test

@@ -1,8 +1,8 @@
 package io.ashlar.storage.log.generated;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.Logs;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -113,7 +113,7 @@ class LogFaultTest {
   private static Told run(CrashFileSystem disk) {
     Told told = new Told();
     try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/"), StoreKind.LOG, false);
-        WriteAheadLog log = StoreLog.create(directory, 1, new LogOptions(false, 512, 2))) {
+        WriteAheadLog log = StoreLog.create(directory, 1, logOptions(false, 512, 2))) {
       for (int i = 0; i < RECORDS; i++) {
         attempt(told, log, "record " + i);
         if (i % 10 == 9) {

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.generated;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -193,7 +194,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
   @Override
   protected void configure() {
     options =
-        new LogOptions(
+        logOptions(
             option("mapped", List.of(false, true)),
             option("stepBytes", List.of(512, 8_192)),
             option("spares", List.of(0, 1, 4)),

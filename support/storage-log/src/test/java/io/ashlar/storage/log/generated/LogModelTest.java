@@ -1,5 +1,6 @@
 package io.ashlar.storage.log.generated;
 
+import static io.ashlar.storage.log.LogOptionsFixture.logOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -176,7 +177,7 @@ class LogModelTest {
   }
 
   private LogOptions anyOptions() {
-    return new LogOptions(
+    return logOptions(
         random.nextBoolean(),
         512 << random.nextInt(10),
         random.nextInt(4),
@@ -203,8 +204,7 @@ class LogModelTest {
     // At worst, a segment has two records, and is preallocated with 4 KiB.
     disk.setCapacity(random.nextInt(60_000, 90_000));
     LogOptions options =
-        new LogOptions(
-            false, 512 << random.nextInt(4), random.nextInt(4), 512L << random.nextInt(8));
+        logOptions(false, 512 << random.nextInt(4), random.nextInt(4), 512L << random.nextInt(8));
     directory = disk.getPath("/log");
     log = WriteAheadLog.open(directory, options, (bytes, offset, length) -> {});
     for (int cycle = 0; cycle < 3; cycle++) {
