@@ -42,8 +42,7 @@ import org.jspecify.annotations.Nullable;
  * and override the file. An unreadable file, an unknown key or an invalid value fails {@code
  * getCacheManager} with a {@link javax.cache.CacheException}.
  *
- * <p>If a cache also has an expiry policy, the earlier expiration applies. A read for which that
- * policy returns a duration counts as a write.
+ * <p>If a cache also has an expiry policy, the earlier expiration applies.
  *
  * <p>Thread-safe.
  */

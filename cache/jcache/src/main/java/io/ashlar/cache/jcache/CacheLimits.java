@@ -10,10 +10,15 @@ import org.jspecify.annotations.Nullable;
  */
 record CacheLimits(
     long maximumSize, @Nullable Duration expireAfterWrite, @Nullable Duration expireAfterAccess) {
-  /** Shortens the lifetime that an expiry policy has chosen to the time after a write. */
-  Duration cap(Duration lifetime) {
-    return expireAfterWrite == null || lifetime.compareTo(expireAfterWrite) < 0
-        ? lifetime
-        : expireAfterWrite;
+  /**
+   * Shortens the lifetime that an expiry policy has chosen to what is left of the time after the
+   * write.
+   */
+  Duration cap(ExpiringValue<?> held) {
+    if (expireAfterWrite == null) {
+      return held.lifetime();
+    }
+    Duration left = expireAfterWrite.minusNanos(System.nanoTime() - held.writtenNanos());
+    return held.lifetime().compareTo(left) < 0 ? held.lifetime() : left;
   }
 }

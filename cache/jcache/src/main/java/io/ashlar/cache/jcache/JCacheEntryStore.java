@@ -85,7 +85,7 @@ final class JCacheEntryStore<K, V> {
         Cache.builder()
             .name(owner.getName())
             .maximumSize(limits.maximumSize())
-            .timeToLive((K key, ExpiringValue<V> held) -> limits.cap(held.lifetime()))
+            .timeToLive((K key, ExpiringValue<V> held) -> limits.cap(held))
             .removalListener(this::removed);
     Optional.ofNullable(limits.expireAfterAccess()).ifPresent(builder::expireAfterAccess);
     this.entries = builder.build();
@@ -327,7 +327,7 @@ final class JCacheEntryStore<K, V> {
     void use() {
       Duration lifetime = held == null ? null : expirations.afterUse();
       if (held != null && lifetime != null) {
-        keep(new ExpiringValue<>(held.value(), lifetime), null);
+        keep(held.afterRead(lifetime), null);
       }
     }
 

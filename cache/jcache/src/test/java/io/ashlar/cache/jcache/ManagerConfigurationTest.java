@@ -14,6 +14,7 @@ import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
+import javax.cache.expiry.AccessedExpiryPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,5 +103,23 @@ class ManagerConfigurationTest {
     assertThatThrownBy(() -> provider.getCacheManager(uri, null))
         .isInstanceOf(CacheException.class)
         .hasMessageStartingWith("cannot read the cache configuration " + uri);
+  }
+
+  /** Each read once restarted the limit, so a popular entry never expired. */
+  @Test
+  void readsUnderAnAccessPolicyDoNotExtendExpireAfterWrite() throws IOException {
+    try (CacheManager manager =
+        provider.getCacheManager(fileWith("ashlar.expireAfterWrite=500ms"), null)) {
+      Cache<Object, Object> cache =
+          manager.createCache(
+              "pets",
+              new MutableConfiguration<>()
+                  .setExpiryPolicyFactory(
+                      AccessedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ONE_HOUR)));
+
+      cache.put(1, "Rex");
+
+      eventually(() -> assertThat(cache.get(1)).isNull());
+    }
   }
 }
