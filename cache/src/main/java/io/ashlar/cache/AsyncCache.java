@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * time limit, for example with {@link CompletableFuture#orTimeout}.
  *
  * <p>Each future belongs to its caller alone: cancelling it or giving it a time limit does not
- * affect the load or other callers. Dependent stages may run in the thread that completed the load,
- * so attach a stage that blocks with an {@code Async} method. Thread-safe.
+ * affect the load or other callers, and leaves nothing behind. If a load is cancelled, a waiting
+ * caller takes it over, and its loader is called on the {@linkplain CacheBuilder#executor
+ * executor}. Dependent stages may run in the thread that completed the load, so attach a stage that
+ * blocks with an {@code Async} method. Thread-safe.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

@@ -108,6 +108,11 @@ public sealed interface LocalCache<K, V extends @Nullable Object> extends Cache<
    * came first. Nothing is stored, and the next call loads again. If a loader throws {@link
    * InterruptedException}, the interrupt flag of its thread is set.
    *
+   * <p>A failure is not shared if it only means that the loading caller gave up: its thread is
+   * interrupted, or the exception or one of its causes is an {@code InterruptedException} or a
+   * {@link java.util.concurrent.CancellationException}. A waiting caller then takes over the load
+   * with its own loader.
+   *
    * @param key the key
    * @param loader loads the value if it is absent
    * @return the value; null only if the loader returned null

@@ -40,6 +40,7 @@ class AsyncCacheTest {
   private final BoundedCache<String, String> cache =
       (BoundedCache<String, String>)
           Cache.builder()
+              .executor(Runnable::run)
               .maximumSize(100)
               .ticker(nanos::get)
               .refreshAfterWrite(Duration.ofNanos(10))

@@ -5,18 +5,23 @@ import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.store.PreparedValue;
 import io.ashlar.cache.table.Entry;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The right to write a key when a loader or a remapping function has returned.
  *
  * <p>Others join a claim only under the cache's lock, and it ends under that lock. So the latch and
- * the future are created only if a caller waits, and an uncontended load needs neither. They
+ * the futures are created only if a caller waits, and an uncontended load needs neither. They
  * publish the outcome, which the thread that runs the claim has written before.
  *
  * @param <K> type of the keys
@@ -32,7 +37,7 @@ final class Claim<K, V> implements Ticket<K, V> {
     UPDATE
   }
 
-  /** The number of nested causes that are searched for an interrupt. */
+  /** The number of nested causes that are searched for an interrupt or a cancellation. */
   private static final int MAX_CAUSES = 16;
 
   final Kind kind;
@@ -72,7 +77,11 @@ final class Claim<K, V> implements Ticket<K, V> {
   // Guarded by the cache's lock until the claim has ended.
   private boolean hasEnded;
   private @Nullable CountDownLatch latch;
-  private @Nullable CompletableFuture<Claim<K, V>> future;
+
+  /**
+   * One for each asynchronous caller that still waits. A caller removes its own without the lock.
+   */
+  private @Nullable Set<CompletableFuture<Claim<K, V>>> futures;
 
   /**
    * Creates a claim that the calling thread runs, unless it is a refresh.
@@ -110,12 +119,7 @@ final class Claim<K, V> implements Ticket<K, V> {
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
-    wasAborted = Thread.currentThread().isInterrupted();
-    Throwable next = cause;
-    for (int i = 0; next != null && i < MAX_CAUSES; i++) {
-      wasAborted |= next instanceof InterruptedException;
-      next = next.getCause();
-    }
+    wasAborted = Thread.currentThread().isInterrupted() || isCancellation(cause);
     fail(cause);
   }
 
@@ -124,8 +128,16 @@ final class Claim<K, V> implements Ticket<K, V> {
     // A stage that depends on another one wraps that one's failure.
     Throwable unwrapped =
         cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
-    wasAborted = unwrapped instanceof CancellationException;
+    wasAborted = isCancellation(unwrapped);
     fail(unwrapped);
+  }
+
+  /** Returns whether a load has failed only because the caller that ran it gave up. */
+  private static boolean isCancellation(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(cause ->
+            cause instanceof InterruptedException || cause instanceof CancellationException);
   }
 
   @Nullable PreparedValue<V> result() {
@@ -177,25 +189,36 @@ final class Claim<K, V> implements Ticket<K, V> {
   /** Prepares for a thread that will wait. Called with the lock held. */
   Claim<K, V> expectWaiter() {
     if (latch == null) {
-      latch = new CountDownLatch(1);
+      latch = new CountDownLatch(hasEnded ? 0 : 1);
     }
     return this;
   }
 
-  /** Returns a future that completes when this claim has ended. Called with the lock held. */
-  CompletableFuture<Claim<K, V>> future() {
+  /**
+   * Returns a new future that completes when this claim has ended. Called with the lock held.
+   *
+   * @param caller the result of the waiting caller. If that completes first, for example by a
+   *     timeout, the claim forgets the future, so that abandoned waits do not pile up behind a
+   *     hanging load
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // the stage only cleans up
+  CompletableFuture<Claim<K, V>> futureFor(CompletableFuture<?> caller) {
     if (hasEnded) {
       return CompletableFuture.completedFuture(this);
     }
-    if (future == null) {
-      future = new CompletableFuture<>();
+    if (futures == null) {
+      futures = Collections.synchronizedSet(new LinkedHashSet<>());
     }
+    Set<CompletableFuture<Claim<K, V>>> waiting = futures;
+    CompletableFuture<Claim<K, V>> future = new CompletableFuture<>();
+    waiting.add(future);
+    caller.handle((value, thrown) -> waiting.remove(future));
     return future;
   }
 
-  /** Returns whether a caller holds a future of this claim. Called with the lock held. */
+  /** Returns whether a caller has asked for a future of this claim. Called with the lock held. */
   boolean hasFuture() {
-    return future != null;
+    return futures != null;
   }
 
   /** Ends this claim and wakes the threads that wait. Called with the lock held. */
@@ -208,9 +231,9 @@ final class Claim<K, V> implements Ticket<K, V> {
   }
 
   /** Runs the stages that depend on this claim. Called after {@link #end}, without the lock. */
-  void completeFuture() {
-    if (future != null) {
-      future.complete(this);
+  void completeFutures() {
+    if (futures != null) {
+      List.copyOf(futures).forEach(future -> future.complete(this));
     }
   }
 
@@ -220,7 +243,7 @@ final class Claim<K, V> implements Ticket<K, V> {
    * @throws RecursiveLoadException if that would deadlock
    */
   void await() throws InterruptedException {
-    WaitsForGraph.addEdge(this);
+    WaitsForGraph.addEdge(() -> this);
     try {
       Objects.requireNonNull(latch).await();
     } finally {

@@ -23,11 +23,13 @@ public final class Claims<K, V> {
   private final EntryStore<K, V> store;
   private final HashTable<K, Claim<K, V>> loads;
   private final HashTable<K, Claim<K, V>> owners;
+  private final HashTable<K, WriterQueue<K, V>> writerQueues;
 
   public Claims(EntryStore<K, V> store) {
     this.store = store;
     loads = new HashTable<>(store.lock, 1);
     owners = new HashTable<>(store.lock, 1);
+    writerQueues = new HashTable<>(store.lock, 1);
   }
 
   /** Returns the load or refresh of a key, or null. */
@@ -51,8 +53,29 @@ public final class Claims<K, V> {
   /** Registers a new claim on a key that has none in the same table. */
   Claim<K, V> add(Kind kind, K key, int hash) {
     Claim<K, V> claim = new Claim<>(kind, key, store.held(key, hash), hash);
+    WriterQueue<K, V> queue = kind == Kind.UPDATE ? find(writerQueues, key, hash) : null;
     tableOf(claim).add(claim.node);
+    if (queue != null) {
+      queue.owner = claim;
+    }
     return claim;
+  }
+
+  /** Adds a writer to the queue of an owned key. The writer must call {@link #leaveQueue} later. */
+  WriterQueue<K, V> joinQueue(Claim<K, V> owner) {
+    WriterQueue<K, V> queue = find(writerQueues, owner.key, owner.hash);
+    if (queue == null) {
+      queue = new WriterQueue<>(store.held(owner.key, owner.hash), owner);
+      writerQueues.add(queue.node);
+    }
+    queue.size++;
+    return queue;
+  }
+
+  void leaveQueue(WriterQueue<K, V> queue) {
+    if (--queue.size == 0) {
+      writerQueues.remove(queue.node);
+    }
   }
 
   /** Removes a claim, and returns false if it had been discarded. */
@@ -112,9 +135,9 @@ public final class Claims<K, V> {
     return claim.kind == Kind.UPDATE ? owners : loads;
   }
 
-  private @Nullable Claim<K, V> find(HashTable<K, Claim<K, V>> table, K key, int hash) {
-    Entry<K, Claim<K, V>> node = table.size() == 0 ? null : table.findUnderLock(key, hash);
-    return node == null ? null : claimOf(node);
+  private <T> @Nullable T find(HashTable<K, T> table, K key, int hash) {
+    Entry<K, T> node = table.size() == 0 ? null : table.findUnderLock(key, hash);
+    return node == null ? null : node.value();
   }
 
   private Claim<K, V> claimOf(Entry<K, Claim<K, V>> node) {

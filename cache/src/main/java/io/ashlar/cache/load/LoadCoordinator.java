@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,9 +155,9 @@ public final class LoadCoordinator<K, V> {
     } finally {
       store.lock.unlock();
     }
-    first.completeFuture();
+    first.completeFutures();
     for (int i = 0; i < rest.size(); i++) {
-      rest.get(i).completeFuture();
+      rest.get(i).completeFutures();
     }
     store.report();
     if (first.failure() != null) {
@@ -182,7 +183,7 @@ public final class LoadCoordinator<K, V> {
       } else if (owner != null) {
         // A remapping function is running for this key. Try again when it has ended: if it has
         // written the key, the refreshed value is outdated and will be dropped.
-        owner.future().thenRun(() -> storeLater(load, now));
+        owner.futureFor(new CompletableFuture<>()).thenRun(() -> storeLater(load, now));
       } else if (!claims.remove(load)) {
         reportDiscarded(load);
       } else if (!revivesOldValue(load, now)) {
@@ -349,6 +350,11 @@ public final class LoadCoordinator<K, V> {
 
   /** Loads a key in the background, whether it is present or not. */
   public CompletableFuture<@Nullable V> refresh(K key, CacheLoader<? super K, V> loader) {
+    return LoadCoordinator.<@Nullable V>abandonable(caller -> refresh(key, loader, caller));
+  }
+
+  private CompletableFuture<@Nullable V> refresh(
+      K key, CacheLoader<? super K, V> loader, CompletableFuture<?> caller) {
     int hash = reader.hash(key);
     store.removeIfExpired(key, hash);
     Claim<K, V> started = null;
@@ -363,16 +369,34 @@ public final class LoadCoordinator<K, V> {
         started = register(Kind.REFRESH, key, hash, entry, start);
         load = started;
       }
-      ended = load.future();
+      ended = load.futureFor(caller);
     } finally {
       store.lock.unlock();
     }
     if (started == null) {
-      return ended.thenCompose(
-          other -> other.isShared() ? ended.thenApply(Claim::outcome) : refresh(key, loader));
+      return ended.thenCompose(other ->
+          other.isShared() ? ended.thenApply(Claim::outcome) : refresh(key, loader, caller));
     }
     submitRefresh(started, loader);
     return ended.thenApply(Claim::outcome);
+  }
+
+  /**
+   * Returns a caller's own future of a request, which gets that future for {@link Claim#futureFor}.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // the stage only passes the outcome on
+  static <T extends @Nullable Object> CompletableFuture<T> abandonable(
+      Function<CompletableFuture<?>, CompletableFuture<T>> request) {
+    CompletableFuture<T> caller = new CompletableFuture<>();
+    request
+        .apply(caller)
+        .handle((value, failure) ->
+            failure == null ? caller.complete(value) : caller.completeExceptionally(failure));
+    return caller;
+  }
+
+  Executor executor() {
+    return executor;
   }
 
   private void submitRefresh(Claim<K, V> refresh, CacheLoader<? super K, V> loader) {

@@ -52,7 +52,8 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
       return CompletableFuture.completedFuture(value);
     }
     store.removeIfExpired(key, hash);
-    return serve(loads.count(loads.claim(key, hash)), key, loader);
+    return LoadCoordinator.<@Nullable V>abandonable(
+        caller -> serve(loads.count(loads.claim(key, hash)), key, loader, caller));
   }
 
   @Override
@@ -72,8 +73,15 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     // A key is loaded alone if another caller's claim turns out to be of no use.
     AsyncLoader<K, @Nullable V> alone =
         key -> loader.apply(Set.of(key)).thenApply(loaded -> loaded.get(key));
+    return LoadCoordinator.abandonable(caller -> outcomesOf(tickets, alone, caller));
+  }
+
+  private CompletableFuture<Map<K, V>> outcomesOf(
+      Map<K, Ticket<K, V>> tickets,
+      AsyncLoader<K, @Nullable V> loader,
+      CompletableFuture<?> caller) {
     Map<K, CompletableFuture<@Nullable V>> values = new LinkedHashMap<>();
-    tickets.forEach((key, ticket) -> values.put(key, outcomeOf(ticket, key, alone)));
+    tickets.forEach((key, ticket) -> values.put(key, outcomeOf(ticket, key, loader, caller)));
     return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> {
           Map<K, V> found = new LinkedHashMap<>();
@@ -83,29 +91,39 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
   }
 
   private CompletableFuture<@Nullable V> serve(
-      Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
+      Ticket<K, V> ticket,
+      K key,
+      AsyncLoader<? super K, ? extends @Nullable V> loader,
+      CompletableFuture<?> caller) {
     Claim<K, V> own = ticket.own();
     if (own != null) {
       start(List.of(own), () -> loader.load(key), loaded -> loads.succeed(own, loaded));
     }
-    return outcomeOf(ticket, key, loader);
+    return outcomeOf(ticket, key, loader, caller);
   }
 
-  /** Returns a future of the caller's own, so that cancelling it affects no other caller. */
+  /**
+   * Returns the value that a ticket leads to. If another caller's load is aborted, this caller
+   * takes it over on the executor. The thread that ends such a load still carries the other
+   * caller's expired deadline or cancellation, which would abort the new load too.
+   */
   private CompletableFuture<@Nullable V> outcomeOf(
-      Ticket<K, V> ticket, K key, AsyncLoader<? super K, ? extends @Nullable V> loader) {
+      Ticket<K, V> ticket,
+      K key,
+      AsyncLoader<? super K, ? extends @Nullable V> loader,
+      CompletableFuture<?> caller) {
     if (ticket.present() != null) {
       return CompletableFuture.completedFuture(ticket.present());
     }
-    if (ticket.own() != null) {
-      return store.withLock(ticket.own()::future).thenApply(Claim::outcome);
-    }
-    CompletableFuture<Claim<K, V>> ended =
-        store.withLock(Objects.requireNonNull(ticket.other())::future);
-    return ended.thenCompose(other ->
-        other.isShared()
+    Claim<K, V> claim =
+        ticket.own() != null ? ticket.own() : Objects.requireNonNull(ticket.other());
+    CompletableFuture<Claim<K, V>> ended = store.withLock(() -> claim.futureFor(caller));
+    return ended.thenCompose(same ->
+        ticket.own() != null || claim.isShared()
             ? ended.thenApply(Claim::outcome)
-            : serve(loads.claim(key, other.hash), key, loader));
+            : ended.thenComposeAsync(
+                unshared -> serve(loads.claim(key, claim.hash), key, loader, caller),
+                loads.executor()));
   }
 
   /** Calls a loader, and completes its loads when its stage completes. Throws nothing. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Detects deadlocks among the loaders and remapping functions of all caches.
@@ -25,6 +26,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * nothing. The thread follows the edges and adds its own under one lock. So exactly the last thread
  * of a cycle finds it, and the graph itself never contains one.
  *
+ * <p>The edge of a writer in a {@link WriterQueue} leads to whichever claim owns the key at the
+ * moment. A change of the owner cannot close a cycle, because the new owner is not blocked.
+ *
  * <p>{@link Claim#runner} need not be volatile. It matters only if that thread is blocked, and a
  * blocked thread has published all its writes by taking the lock.
  */
@@ -32,7 +36,7 @@ final class WaitsForGraph {
   private static final ReentrantLock LOCK = new ReentrantLock();
 
   @GuardedBy("LOCK")
-  private static final Map<Thread, Claim<?, ?>> AWAITED = new HashMap<>();
+  private static final Map<Thread, Supplier<Claim<?, ?>>> AWAITED = new HashMap<>();
 
   private WaitsForGraph() {}
 
@@ -41,15 +45,16 @@ final class WaitsForGraph {
    *
    * @throws RecursiveLoadException if the claim is waiting for this thread
    */
-  static void addEdge(Claim<?, ?> awaited) {
+  static void addEdge(Supplier<Claim<?, ?>> awaited) {
     Thread self = Thread.currentThread();
     List<Object> keys = new ArrayList<>();
     LOCK.lock();
     try {
-      Claim<?, ?> claim = awaited;
+      Claim<?, ?> claim = awaited.get();
       while (claim != null && !self.equals(claim.runner)) {
         keys.add(claim.key);
-        claim = AWAITED.get(claim.runner);
+        Supplier<Claim<?, ?>> edge = AWAITED.get(claim.runner);
+        claim = edge == null ? null : edge.get();
       }
       if (claim == null) {
         AWAITED.put(self, awaited);

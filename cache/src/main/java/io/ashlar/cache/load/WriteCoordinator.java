@@ -183,7 +183,7 @@ public final class WriteCoordinator<K, V> {
       store.tidy(now);
     } finally {
       store.lock.unlock();
-      claim.completeFuture();
+      claim.completeFutures();
     }
     store.report();
   }
@@ -223,6 +223,7 @@ public final class WriteCoordinator<K, V> {
   private long lockWhenFree(K key, int hash, ClaimLookup<K, V> blocker) {
     while (true) {
       Claim<K, V> other;
+      WriterQueue<K, V> queue;
       boolean isFree = false;
       long now = store.lockAt(reader.now());
       try {
@@ -232,12 +233,36 @@ public final class WriteCoordinator<K, V> {
           return now;
         }
         other.expectWaiter();
+        queue = other.kind == Kind.UPDATE ? claims.joinQueue(other) : null;
       } finally {
         if (!isFree) {
           store.lock.unlock();
         }
       }
-      other.awaitUninterruptibly();
+      if (queue == null) {
+        other.awaitUninterruptibly();
+      } else {
+        awaitTurn(queue);
+      }
+    }
+  }
+
+  /** Waits behind the earlier writers of a key, and then for the key's owner at that time. */
+  private void awaitTurn(WriterQueue<K, V> queue) {
+    try {
+      queue.enterHead();
+      try {
+        store.withLock(() -> queue.owner.expectWaiter()).awaitUninterruptibly();
+      } finally {
+        queue.leaveHead();
+      }
+    } finally {
+      store.lock.lock();
+      try {
+        claims.leaveQueue(queue);
+      } finally {
+        store.lock.unlock();
+      }
     }
   }
 

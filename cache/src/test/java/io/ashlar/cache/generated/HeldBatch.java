@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -128,5 +129,10 @@ final class HeldBatch {
     } else {
       thread.interrupt();
     }
+  }
+
+  /** Fails the loader as a remote call does whose caller has given up. */
+  void failByCancellation() {
+    stage.completeExceptionally(new IOException(new CancellationException()));
   }
 }

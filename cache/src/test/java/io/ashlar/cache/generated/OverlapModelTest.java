@@ -566,12 +566,18 @@ class OverlapModelTest {
       }
 
       boolean isBlocking = load.batch.runner != null;
-      load.batch.abort(random.nextBoolean());
+      boolean isWrapped = random.nextInt(3) == 0;
+      if (isWrapped) {
+        load.batch.failByCancellation();
+      } else {
+        load.batch.abort(random.nextBoolean());
+      }
 
       requests.remove(affected.get(0));
       affected
           .get(0)
-          .assertFails(isBlocking ? CacheLoadException.class : CancellationException.class);
+          .assertFails(
+              isBlocking || isWrapped ? CacheLoadException.class : CancellationException.class);
       if (successor != null) {
         reached.add(Situation.WAITER_TAKES_OVER_ABORTED_LOAD);
         Caller.await(

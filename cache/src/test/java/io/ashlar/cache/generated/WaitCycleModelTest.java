@@ -71,6 +71,10 @@ class WaitCycleModelTest {
       callers.add(claim(caches.get(key % 2), key, random.nextInt(3), userCode));
       releases.add(() -> released.complete(null));
     }
+    // Writers that are in no cycle queue first, so that the others wait behind them.
+    for (int key : random.ints(random.nextInt(2 * KEYS), 0, KEYS).toArray()) {
+      callers.add(Caller.start(() -> caches.get(key % 2).asMap().merge(key, 1, Math::max)));
+    }
     Collections.shuffle(releases, random);
     releases.forEach(Runnable::run);
 
