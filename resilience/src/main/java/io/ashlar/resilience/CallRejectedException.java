@@ -2,6 +2,7 @@ package io.ashlar.resilience;
 
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a guard rejects a call without executing it. A rejection says nothing about the
@@ -39,7 +40,12 @@ public class CallRejectedException extends ResilienceException {
    *     Long#MAX_VALUE} for never
    */
   public CallRejectedException(String name, String message, long retryAfterNanos) {
-    super(message, null, false);
+    this(name, message, retryAfterNanos, null);
+  }
+
+  CallRejectedException(
+      String name, String message, long retryAfterNanos, @Nullable Throwable cause) {
+    super(message, cause, false);
     this.name = Objects.requireNonNull(name, "name");
     this.retryAfterNanos = retryAfterNanos;
   }

@@ -1,6 +1,12 @@
 package io.ashlar.resilience;
 
-/** Thrown when a call is rejected because its {@link Deadline} passed before it started. */
+import io.ashlar.resilience.call.DeadlineCancellation;
+
+/**
+ * Thrown when a call is rejected because its {@link Deadline} passed before it started. Its cause
+ * is a {@link java.util.concurrent.CancellationException}, so a cache does not share this failure
+ * with other callers.
+ */
 public final class DeadlineExceededException extends CallRejectedException {
   private static final long serialVersionUID = 1L;
 
@@ -10,7 +16,7 @@ public final class DeadlineExceededException extends CallRejectedException {
    * @param name the guard that rejected the call
    */
   public DeadlineExceededException(String name) {
-    super(name, Long.MAX_VALUE);
+    super(name, "", Long.MAX_VALUE, new DeadlineCancellation());
   }
 
   @Override

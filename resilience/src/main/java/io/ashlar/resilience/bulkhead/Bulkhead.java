@@ -62,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 public final class Bulkhead implements Guard {
   private final String name;
   private final @Nullable Duration maxWait;
+  private final boolean isMaxWaitExplicit;
   private final long retryAfterNanos;
   private final LongSupplier ticker;
   private final Executor executor;
@@ -82,6 +83,7 @@ public final class Bulkhead implements Guard {
     this.name = options.name;
     this.permits = new Permits("bulkhead " + name, options.limit, lock, () -> admit(null));
     this.maxWait = options.longestWait();
+    this.isMaxWaitExplicit = options.maxWait != null;
     this.retryAfterNanos = options.shedsLoad() ? options.intervalNanos : 0;
     this.ticker = options.ticker;
     this.executor = options.executor;
@@ -218,8 +220,9 @@ public final class Bulkhead implements Guard {
 
   /**
    * {@return a guard that acquires a permit, starts a time limit, and hands the permit to the call}
-   * This is how a pipeline combines the two. The wait for the permit has a limit of the same
-   * length, and a call that outlasts its limit keeps its permit.
+   * This is how a pipeline combines the two. Unless {@link BulkheadBuilder#maxWait} is set, the
+   * wait for the permit has a limit of the same length. A call that outlasts its limit keeps its
+   * permit.
    *
    * @param timeLimiter limits the time of each call
    * @param criticality the class of the calls
@@ -250,8 +253,9 @@ public final class Bulkhead implements Guard {
       this.criticality = Objects.requireNonNull(criticality, "criticality");
       this.timeLimiter = timeLimiter;
       this.maxWaitNanos =
-          Math.min(
-              Waits.nanos(maxWait), Waits.nanos(timeLimiter == null ? null : timeLimiter.limit()));
+          timeLimiter == null || isMaxWaitExplicit
+              ? Waits.nanos(maxWait)
+              : Math.min(Waits.nanos(maxWait), Waits.nanos(timeLimiter.limit()));
     }
 
     void acquire() {

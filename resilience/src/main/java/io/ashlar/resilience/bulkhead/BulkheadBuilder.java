@@ -24,8 +24,8 @@ public final class BulkheadBuilder {
   ScheduledExecutorService scheduler = SharedThreads.TIMER;
   long targetNanos = Waits.UNLIMITED;
   long intervalNanos = Waits.UNLIMITED;
+  @Nullable Duration maxWait;
   private int queue = UNSET;
-  private @Nullable Duration maxWait;
 
   BulkheadBuilder(int limit) {
     this.limit = limit;
@@ -61,7 +61,8 @@ public final class BulkheadBuilder {
 
   /**
    * Sets how long a caller waits for a permit. A shorter {@link io.ashlar.resilience.Deadline}
-   * shortens the wait. Default: zero, or unlimited if a {@link #queue} is set.
+   * shortens the wait. Default: zero, or unlimited if a {@link #queue} is set. A pipeline's time
+   * limit shortens only that default.
    *
    * @param maxWait not negative
    * @return this builder

@@ -12,6 +12,7 @@ import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.CarriedContext;
+import io.ashlar.resilience.call.DeadlineCancellation;
 import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.concurrent.Waits;
@@ -189,7 +190,8 @@ public final class TimeLimiter implements Guard {
     private boolean expire(long nanos) {
       ResilienceException reason =
           nanos < limitNanos
-              ? new CallAbandonedException("the deadline passed during the call", null)
+              ? new CallAbandonedException(
+                  "the deadline passed during the call", new DeadlineCancellation())
               : attempt.reason();
       boolean stopped = attempt.stop(reason);
       if (stopped && reason instanceof TimeLimitExceededException) {

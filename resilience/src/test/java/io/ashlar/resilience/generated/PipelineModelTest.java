@@ -337,9 +337,19 @@ class PipelineModelTest {
   void ownLimitCountsOnlyAgainstCallsThatWereMade(SeededRandom random) {
     int limit = random.nextInt(1, 4);
     int calls = random.nextInt(1, 8);
-    Bulkhead bulkhead = queueing(limit);
+    boolean hasMaxWait = random.nextBoolean();
+    Bulkhead bulkhead =
+        hasMaxWait
+            ? queueing(limit)
+            : Bulkhead.builder(limit)
+                .queue(calls)
+                .ticker(simulation.ticker())
+                .scheduler(simulation.executor())
+                .executor(Runnable::run)
+                .build();
+    boolean isPipeline = random.nextBoolean();
     Guard guard =
-        random.nextBoolean()
+        isPipeline
             ? Pipeline.builder()
                 .breaker(breaker)
                 .bulkhead(bulkhead)
@@ -360,8 +370,11 @@ class PipelineModelTest {
     assertThat(breaker.stats().failed()).isEqualTo(Math.min(limit, calls));
     assertThat(bulkhead.inFlight()).isEqualTo(Math.min(limit, calls));
     assertThat(works).noneMatch(CompletableFuture::isDone);
-    List.copyOf(works).forEach(work -> work.complete(7));
-    assertThat(works).hasSize(Math.min(limit, calls));
+    for (int i = 0; i < works.size(); i++) {
+      works.get(i).complete(7);
+    }
+    // A pipeline's time limit does not shorten an explicit maxWait.
+    assertThat(works).hasSize(isPipeline && hasMaxWait ? calls : Math.min(limit, calls));
     assertThat(bulkhead.inFlight()).isZero();
   }
 
