@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller gets an exception with the same code, reason and detail, plus client-side
  * information: the server, the number of attempts and the time spent.
+ *
+ * <p>The cause is a {@link java.util.concurrent.CancellationException} if the call ended because
+ * the handler that made it was cancelled, or because an inherited deadline passed. It is not after
+ * the method's own timeout. A cache uses that difference to let another caller take over a shared
+ * load.
  */
 public final class RpcException extends ResilienceException {
   private static final long serialVersionUID = 1L;

@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.policy.LoadProbe;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.Transport;
 import io.ashlar.rpc.client.ProbeConnection;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Probes RPC servers for their health and load on behalf of a load balancer.
@@ -26,19 +26,22 @@ import java.util.function.LongSupplier;
  *     .balancing(options -> options.checks(ActiveChecks.by(probe)))
  * }</pre>
  *
- * <p>It keeps one connection to each server, separate from the connections that carry calls.
- * Thread-safe.
+ * <p>It keeps one connection to each address, separate from the connections that carry calls. A
+ * connection that is unused, or whose server is silent, closes after 10 to 20 seconds, or later if
+ * a health probe has had a longer timeout. No load probe is sent to a server that owes 256
+ * responses. Thread-safe.
  */
 public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
+  private static final long MIN_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_UNANSWERED = 256;
+
   private final Transport transport;
-  private final LongSupplier ticker;
 
   /** Confined to the transport's executor. */
-  private final Map<Endpoint, ProbeConnection> connections = new HashMap<>();
+  private final Map<InetSocketAddress, ProbeConnection> connections = new HashMap<>();
 
-  private RpcProbe(Transport transport, LongSupplier ticker) {
+  private RpcProbe(Transport transport) {
     this.transport = transport;
-    this.ticker = ticker;
   }
 
   /**
@@ -48,81 +51,86 @@ public final class RpcProbe implements HealthProbe, LoadProbe, AutoCloseable {
    * @return a new probe without connections
    */
   public static RpcProbe of(Transport transport) {
-    return new RpcProbe(Objects.requireNonNull(transport, "transport"), System::nanoTime);
+    return new RpcProbe(Objects.requireNonNull(transport, "transport"));
   }
 
   @Override
   public CompletableFuture<Boolean> probe(Endpoint endpoint, Duration timeout) {
     CompletableFuture<Boolean> response = new CompletableFuture<>();
-    ask(
-        endpoint,
-        new ProbeConnection.Question(ticker.getAsLong()) {
-          @Override
-          public void onResult(boolean healthy, LoadReport load) {
-            response.complete(healthy);
-          }
-
-          @Override
-          public void onFailure() {
-            response.complete(false);
-          }
-        });
-    return response.completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    long nanos = timeout.toNanos();
+    boolean isSent =
+        execute(() ->
+            connection(endpoint.address())
+                .ping(nanos, pong -> response.complete(pong != null && pong.healthy())));
+    return response.completeOnTimeout(false, isSent ? nanos : 0, TimeUnit.NANOSECONDS);
   }
 
   @Override
-  public void send(Endpoint endpoint, Consumer<LoadReport> response) {
-    ask(
-        endpoint,
-        new ProbeConnection.Question(ticker.getAsLong()) {
-          @Override
-          public void onResult(boolean healthy, LoadReport load) {
-            response.accept(load);
-          }
-
-          @Override
-          public void onFailure() {}
-        });
+  public void send(Endpoint endpoint, Consumer<LoadReport> callback) {
+    execute(() -> {
+      ProbeConnection connection = connection(endpoint.address());
+      if (connection.unanswered() < MAX_UNANSWERED) {
+        connection.ping(
+            MIN_SILENCE_NANOS,
+            pong -> {
+              if (pong != null) {
+                callback.accept(pong.load());
+              }
+            });
+      }
+    });
   }
 
-  private void ask(Endpoint endpoint, ProbeConnection.Question question) {
-    try {
-      transport.executor().execute(() -> connection(endpoint).enqueue(question));
-    } catch (RejectedExecutionException e) {
-      question.onFailure();
-    }
-  }
-
-  private ProbeConnection connection(Endpoint endpoint) {
-    ProbeConnection known = connections.get(endpoint);
+  private ProbeConnection connection(InetSocketAddress address) {
+    ProbeConnection known = connections.get(address);
     if (known != null && !known.isLost()) {
       return known;
     }
     ProbeConnection[] created = new ProbeConnection[1];
-    var unused =
-        transport.connect(
-            endpoint.address(),
-            connection -> {
-              created[0] = new ProbeConnection(connection, ticker);
-              return created[0];
-            });
-    connections.values().removeIf(ProbeConnection::isLost); // also those of servers that are gone
-    connections.put(endpoint, created[0]);
+    transport.connect(
+        address,
+        connection -> {
+          created[0] = new ProbeConnection(connection, System::nanoTime);
+          return created[0];
+        });
+    connections.put(address, created[0]);
+    if (known == null) {
+      checkProgressAfter(MIN_SILENCE_NANOS, address);
+    }
     return created[0];
+  }
+
+  /**
+   * Each address in the map has one such timer, which outlasts the replacement of a lost
+   * connection.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // the timer ends by itself
+  private void checkProgressAfter(long nanos, InetSocketAddress address) {
+    transport.executor().schedule(() -> checkProgress(address), nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void checkProgress(InetSocketAddress address) {
+    ProbeConnection connection = Objects.requireNonNull(connections.get(address));
+    if (connection.takeProgress()) {
+      checkProgressAfter(Math.max(MIN_SILENCE_NANOS, connection.maxTimeoutNanos()), address);
+    } else {
+      connections.remove(address);
+      connection.shutDown();
+    }
   }
 
   /** Closes the connections. */
   @Override
   public void close() {
+    execute(() -> connections.values().forEach(ProbeConnection::shutDown));
+  }
+
+  private boolean execute(Runnable task) {
     try {
-      transport
-          .executor()
-          .execute(() -> {
-            connections.values().forEach(ProbeConnection::shutDown);
-            connections.clear();
-          });
+      transport.executor().execute(task);
+      return true;
     } catch (RejectedExecutionException e) {
-      // The transport was closed, and its connections with it.
+      return false; // The transport was closed, and its connections with it.
     }
   }
 }

@@ -93,7 +93,7 @@ final class SimulatedCluster {
   }
 
   /** Notes when the client opens connections. */
-  private Transport observed(Transport transport) {
+  Transport observed(Transport transport) {
     return (Transport)
         Proxy.newProxyInstance(
             Transport.class.getClassLoader(),

@@ -5,6 +5,7 @@ import io.ashlar.rpc.IncomingCall;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,8 +105,8 @@ public abstract class CallScope extends DeadlineWheel.Timer implements IncomingC
   }
 
   private static void abandon(Child child) {
-    child.abandon(
-        Failure.of(StatusCode.CANCELLED, "the call that this one belongs to was cancelled", null));
+    String reason = "the call that this one belongs to was cancelled";
+    child.abandon(Failure.of(StatusCode.CANCELLED, reason, new CancellationException(reason)));
   }
 
   /** Returns how many of the handler's calls are remembered. */

@@ -119,6 +119,10 @@ public record Failure(
     return new Failure(code, message, false, detailType, detail, cause);
   }
 
+  public Failure withCause(Throwable cause) {
+    return new Failure(code, message, maybeExecuted, detailType, detail, cause);
+  }
+
   /** Returns only the part that {@link #write} sends, whose size is limited. */
   public Failure asSent() {
     return new Failure(code, shortMessage(), maybeExecuted, detailType, detail, null);

@@ -20,6 +20,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,12 @@ import org.jspecify.annotations.Nullable;
  * connection will send it, and can report it as not executed.
  */
 abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child {
+  /**
+   * How much earlier a server may see a deadline pass, because of rounding and the drift of its
+   * clock.
+   */
+  private static final long DEADLINE_TOLERANCE_NANOS = 5_000_000;
+
   private static final VarHandle STATE;
 
   static {
@@ -235,7 +242,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   }
 
   final RpcException exception(Failure failure, boolean stackTrace, long messages) {
-    long elapsed = router.now() - (tried == null ? startNanos : tried.startNanos());
+    long elapsed = router.now() - firstStartNanos();
     Attempt last =
         new Attempt(
             method.name(),
@@ -245,7 +252,28 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
             attempt,
             elapsed,
             messages);
-    return new RpcException(failure, last, stackTrace);
+    Failure explained =
+        isDueToInheritedDeadline(failure)
+            ? failure.withCause(new CancellationException("the caller's deadline has passed"))
+            : failure;
+    return new RpcException(explained, last, stackTrace);
+  }
+
+  private long firstStartNanos() {
+    return tried == null ? startNanos : tried.startNanos();
+  }
+
+  /**
+   * Returns whether the call ran out of its caller's time, which was shorter than the method's
+   * timeout. A call that has found no connection by then ends as unavailable. A server that reports
+   * a timeout long before the deadline has had one of its own.
+   */
+  private boolean isDueToInheritedDeadline(Failure failure) {
+    return (failure.code() == StatusCode.DEADLINE_EXCEEDED
+            || failure.code() == StatusCode.UNAVAILABLE)
+        && failure.cause() == null
+        && deadlineNanos - firstStartNanos() < method.timeoutNanos()
+        && nanosLeft() <= DEADLINE_TOLERANCE_NANOS;
   }
 
   /** Returns what the caller gets: an exception that the method declares, or the general one. */

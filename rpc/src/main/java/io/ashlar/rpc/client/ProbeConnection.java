@@ -9,28 +9,35 @@ import io.ashlar.rpc.wire.Preface;
 import io.ashlar.rpc.wire.ProtocolException;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that carries nothing but pings. The server responds to them in their order. */
-public final class ProbeConnection extends FramedConnection<ProbeConnection.Question> {
+public final class ProbeConnection extends FramedConnection<ProbeConnection.Ping> {
   private static final int SMALLEST = 1_024;
 
-  private final ArrayDeque<Question> asked = new ArrayDeque<>();
+  private final ArrayDeque<Ping> sent = new ArrayDeque<>();
   private volatile boolean lost;
 
-  /** A ping and what to do with its response. Exactly one method is called, in any thread. */
-  public abstract static class Question {
-    private final long id;
+  /** The pings that are queued or sent, and have no response yet. */
+  private final AtomicInteger unanswered = new AtomicInteger();
 
-    protected Question(long id) {
-      this.id = id;
-    }
+  /** Set by each response, and by a ping that ends an idle period. */
+  private final AtomicBoolean hasProgressed = new AtomicBoolean();
 
-    public abstract void onResult(boolean healthy, LoadReport load);
+  /** The longest timeout of a ping so far. Confined to the thread that calls {@link #ping}. */
+  private long maxTimeoutNanos;
 
-    public abstract void onFailure();
-  }
+  /** A server's response to a ping. */
+  public record Pong(boolean healthy, LoadReport load) {}
+
+  /**
+   * A ping. Its callback is called once, in any thread, and gets null if the connection ends first.
+   */
+  record Ping(long id, Consumer<@Nullable Pong> callback) {}
 
   public ProbeConnection(Connection connection, LongSupplier ticker) {
     super(connection, ticker, Preface.of(SMALLEST, 1), false);
@@ -38,6 +45,30 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
 
   public boolean isLost() {
     return lost;
+  }
+
+  /** Sends a ping. Only one thread may call this. */
+  public void ping(long timeoutNanos, Consumer<@Nullable Pong> callback) {
+    maxTimeoutNanos = Math.max(maxTimeoutNanos, timeoutNanos);
+    if (unanswered.getAndIncrement() == 0) {
+      hasProgressed.set(true);
+    }
+    enqueue(new Ping(ticker.getAsLong(), callback));
+  }
+
+  public int unanswered() {
+    return unanswered.get();
+  }
+
+  public long maxTimeoutNanos() {
+    return maxTimeoutNanos;
+  }
+
+  /**
+   * Returns false if the connection has been unused, or its server silent, since the previous call.
+   */
+  public boolean takeProgress() {
+    return hasProgressed.getAndSet(false);
   }
 
   public void shutDown() {
@@ -63,7 +94,7 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
   @Override
   protected void transmitQueued() {
     while (peer != null && connection.isWritable()) {
-      Question next = poll();
+      Ping next = poll();
       if (next == null) {
         return;
       }
@@ -72,9 +103,9 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
   }
 
   @Override
-  protected void transmit(Question question) {
-    asked.add(question);
-    beginFrame().writeLong(question.id);
+  protected void transmit(Ping ping) {
+    sent.add(ping);
+    beginFrame().writeLong(ping.id);
     endFrame(FrameLayout.PING, 0, 0);
   }
 
@@ -86,18 +117,20 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
       connection.close(); // a server that shuts down waits for it
       return;
     }
-    Question question = type == FrameLayout.PONG ? asked.poll() : null;
-    if (question == null) {
+    Ping ping = type == FrameLayout.PONG ? sent.poll() : null;
+    if (ping == null) {
       onCommonFrame(type, flags, body);
       return;
     }
-    if (body.readLong() != question.id) {
+    if (body.readLong() != ping.id) {
       throw new ProtocolException("the response to another ping");
     }
     boolean healthy = body.readByte() == 1;
     int inFlight = (int) Math.min(Math.max(body.readVarint(), 0), Integer.MAX_VALUE);
     long latency = Math.max(body.readVarint(), 0);
-    question.onResult(healthy, new LoadReport(inFlight, latency));
+    hasProgressed.set(true);
+    unanswered.decrementAndGet();
+    ping.callback.accept(new Pong(healthy, new LoadReport(inFlight, latency)));
   }
 
   @Override
@@ -106,16 +139,16 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ques
   @Override
   protected void onEnd(@Nullable IOException cause) {
     lost = true;
-    for (Question each = asked.poll(); each != null; each = asked.poll()) {
-      each.onFailure();
+    for (Ping each = sent.poll(); each != null; each = sent.poll()) {
+      each.callback.accept(null);
     }
-    for (Question each = poll(); each != null; each = poll()) {
-      each.onFailure();
+    for (Ping each = poll(); each != null; each = poll()) {
+      each.callback.accept(null);
     }
   }
 
   @Override
-  protected void onRejected(Question question) {
-    question.onFailure();
+  protected void onRejected(Ping ping) {
+    ping.callback.accept(null);
   }
 }
