@@ -157,6 +157,7 @@ public final class Watch implements AutoCloseable {
    * @throws WatchLaggedException if changes were missed
    * @throws IllegalStateException if this watch or its client is closed
    */
+  @SuppressWarnings("FutureReturnValueIgnored") // the stage only completes the timer
   public List<WatchEvent> next(Duration maxWait) {
     Deadline deadline = Deadline.current();
     long nanos =
@@ -168,12 +169,16 @@ public final class Watch implements AutoCloseable {
           CompletableFuture<Boolean> timer =
               new CompletableFuture<Boolean>()
                   .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
-          return signal().acceptEither(timer, ready -> timer.complete(true));
+          signal().acceptEither(timer, ready -> timer.complete(true));
+          return timer; // An interrupt cancels it, which detaches it from the signal.
         });
     return take(() -> true);
   }
 
-  /** {@return a future of the next changes, at least one} It fails as {@link #next} does. */
+  /**
+   * {@return a future of the next changes, at least one} It fails as {@link #next} does. A future
+   * that times out or is cancelled loses no changes, and keeps no memory.
+   */
   public CompletableFuture<List<WatchEvent>> nextAsync() {
     Delivery result = new Delivery();
     deliverTo(result);
@@ -181,9 +186,12 @@ public final class Watch implements AutoCloseable {
   }
 
   private void deliverTo(Delivery result) {
+    // Unlike a stage of the signal alone, this one is detached from it when the caller gives up.
+    CompletableFuture<Boolean> readyOrAbandoned =
+        signal().applyToEither(result.handle((events, failure) -> true), done -> done);
     Object unused =
         caller
-            .deliver(signal())
+            .deliver(readyOrAbandoned)
             .thenRun(() -> {
               try {
                 List<WatchEvent> events = take(result::tryClaim);
