@@ -5,6 +5,7 @@
  * io.ashlar.network.codec.JsonCodec} and {@link io.ashlar.network.codec.JacksonCodec} need it.
  */
 module io.ashlar.network.codec {
+  requires org.slf4j;
   requires static com.fasterxml.jackson.databind;
   requires static org.jspecify;
   requires static tools.jackson.databind;

@@ -39,10 +39,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Other types are rejected when their format is created, and so are arrays of generic types and
- * an {@code Optional} of an {@code Optional}. A bean's static and transient fields are not sent.
- * Arrays and beans count as equal if their elements and fields are. Null is a value of every type
- * except primitive types and {@code Optional}. A string must not contain half of a surrogate pair.
- * Decoded collections are mutable, and keep the sender's order.
+ * an {@code Optional} of an {@code Optional}. A bean's static and transient fields are not sent. A
+ * field with {@code @JsonIgnore} is sent, and causes a warning. Arrays and beans count as equal if
+ * their elements and fields are. Null is a value of every type except primitive types and {@code
+ * Optional}. A string must not contain half of a surrogate pair. Decoded collections are mutable,
+ * and keep the sender's order.
  *
  * <p><b>Versions.</b> Values carry no names. Instead, the writer passes on the {@linkplain
  * Format#description description} of its type once, and the reader {@linkplain Format#decoderOf

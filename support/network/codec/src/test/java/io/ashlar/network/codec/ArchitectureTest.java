@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.network", "com.fasterxml.jackson..", "tools.jackson..");
+    super("io.ashlar.network", "com.fasterxml.jackson..", "org.slf4j", "tools.jackson..");
   }
 
   @Test
