@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  */
 public final class BTreeOptionsBuilder {
   String name = "btree";
-  long memoryBytes = 64 << 20;
+  long memoryBytes = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 4);
   int pageBytes = 4096;
   Durability durability = Durability.SYNC;
   long logBytes = 32 << 20;
@@ -39,8 +39,8 @@ public final class BTreeOptionsBuilder {
   }
 
   /**
-   * Sets the memory limit for all pages on the heap, clean and dirty. The default is 64 MiB. The
-   * writes of open transactions are not included.
+   * Sets the memory limit for all pages on the heap, clean and dirty. The default is 64 MiB, or a
+   * quarter of the maximum heap if that is less. The writes of open transactions are not included.
    *
    * @param value at least 16 KiB
    * @return this builder

@@ -15,29 +15,37 @@ enum Packing {
 
   /** Returns the cells of each page. */
   List<List<Cell>> split(List<Cell> cells, int pageBytes) {
-    List<List<Cell>> dense = split(cells, pageBytes, Long.MAX_VALUE);
+    List<List<Cell>> dense = split(cells, pageBytes, 1);
     if (this == DENSE || dense.size() <= 1) {
       return dense;
     }
-    long total = cells.stream().mapToLong(Cell::bytes).sum();
-    List<List<Cell>> even = split(cells, pageBytes, total / dense.size() + 1);
+    List<List<Cell>> even = split(cells, pageBytes, dense.size());
     return even.size() > dense.size() ? dense : even;
   }
 
-  private static List<List<Cell>> split(List<Cell> cells, int pageBytes, long targetBytes) {
+  /**
+   * Gives each page an equal share of the remaining bytes, and uses more pages if a share does not
+   * fit. A cell goes to the page whose share contains its middle, so four equal cells become two
+   * and two.
+   */
+  private static List<List<Cell>> split(List<Cell> cells, int pageBytes, int wantedPages) {
     List<List<Cell>> pages = new ArrayList<>(2);
+    long remainingBytes =
+        wantedPages == 1 ? Long.MAX_VALUE : cells.stream().mapToLong(Cell::bytes).sum();
     int from = 0;
     while (from < cells.size()) {
+      long share = remainingBytes / Math.max(1, wantedPages - pages.size());
       int to = from + 1;
       long bytes = cells.get(from).bytes();
-      for (; to < cells.size() && bytes < targetBytes; to++) {
-        bytes += cells.get(to).bytes();
-        long size = PageLayout.PAGE_OVERHEAD + bytes;
+      for (; to < cells.size() && bytes + cells.get(to).bytes() / 2 <= share; to++) {
+        long size = PageLayout.PAGE_OVERHEAD + bytes + cells.get(to).bytes();
         if (size > pageBytes && size - savedByPrefix(cells, from, to) > pageBytes) {
           break;
         }
+        bytes += cells.get(to).bytes();
       }
       pages.add(cells.subList(from, to));
+      remainingBytes -= bytes;
       from = to;
     }
     return pages;

@@ -149,6 +149,12 @@ public final class Engine implements AutoCloseable {
           file.close();
         }
       }
+      if (e instanceof OutOfMemoryError) {
+        throw new StorageException(
+            "the heap is too small to replay the log of %s, which needs memoryBytes=%d plus about four times its largest transaction. Nothing is lost: open the store for writing once with a larger heap, and close it"
+                .formatted(path, options.memoryBytes()),
+            e);
+      }
       throw e;
     }
   }
