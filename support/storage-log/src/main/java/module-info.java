@@ -13,6 +13,9 @@ module io.ashlar.storage.log {
   requires static org.jspecify;
 
   exports io.ashlar.storage.log;
+  exports io.ashlar.storage.log.codec to
+      io.ashlar.storage.btree,
+      io.ashlar.storage.lsm;
   exports io.ashlar.storage.log.file to
       io.ashlar.kv,
       io.ashlar.raft,

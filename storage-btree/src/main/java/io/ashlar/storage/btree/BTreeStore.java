@@ -5,6 +5,7 @@ import io.ashlar.storage.btree.mvcc.Repair;
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ public final class BTreeStore implements AutoCloseable {
 
   private final Path directory;
   private final Engine engine;
+  private final KeyCodecCheck keyCodecs = new KeyCodecCheck();
   private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
 
   /** Set while a thread runs the function of an update. */
@@ -201,6 +203,7 @@ public final class BTreeStore implements AutoCloseable {
     requireOutsideUpdate();
     return new Transaction(
         new TransactionState(engine, isolation),
+        keyCodecs,
         engine.options().durability(),
         this::requireOutsideUpdate);
   }
@@ -228,7 +231,7 @@ public final class BTreeStore implements AutoCloseable {
   public Snapshot snapshot() {
     // An update would not notice conflicts with what it has read through another snapshot.
     requireOutsideUpdate();
-    return new Snapshot(engine);
+    return new Snapshot(engine, keyCodecs);
   }
 
   /**

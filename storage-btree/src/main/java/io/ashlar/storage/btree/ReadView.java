@@ -7,6 +7,7 @@ import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.mvcc.ReadState;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.codec.KeyCodecCheck;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,9 +18,11 @@ import java.util.List;
  */
 public abstract sealed class ReadView implements AutoCloseable permits Snapshot, Transaction {
   final ReadState state;
+  final KeyCodecCheck keyCodecs;
 
-  ReadView(ReadState state) {
+  ReadView(ReadState state, KeyCodecCheck keyCodecs) {
     this.state = state;
+    this.keyCodecs = keyCodecs;
   }
 
   /**
@@ -30,13 +33,16 @@ public abstract sealed class ReadView implements AutoCloseable permits Snapshot,
   public abstract TreeReader<byte[], byte[]> tree(String name);
 
   /**
-   * {@return a tree whose keys and values are objects} The store does not remember the codecs.
+   * {@return a tree whose keys and values are objects} The codecs are not stored. Instead, the
+   * first call with a key codec tries it on the tree's first committed key.
    *
    * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
    * @param keys converts keys. The unsigned order of its bytes is the order of the tree
    * @param values converts values
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException if the key codec cannot read that key, or is {@link
+   *     StorageCodec#recordValues}
    */
   public abstract <K, V> TreeReader<K, V> tree(
       String name, StorageCodec<K> keys, StorageCodec<V> values);

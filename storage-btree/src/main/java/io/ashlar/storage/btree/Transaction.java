@@ -6,6 +6,7 @@ import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.codec.KeyCodecCheck;
 
 /**
  * A group of reads and writes, on any number of trees, that commits atomically. A transaction sees
@@ -19,8 +20,12 @@ public final class Transaction extends ReadView {
   private final Runnable beforeCommit;
   private Durability durability;
 
-  Transaction(TransactionState transaction, Durability durability, Runnable beforeCommit) {
-    super(transaction);
+  Transaction(
+      TransactionState transaction,
+      KeyCodecCheck keyCodecs,
+      Durability durability,
+      Runnable beforeCommit) {
+    super(transaction, keyCodecs);
     this.transaction = transaction;
     this.durability = durability;
     this.beforeCommit = beforeCommit;
@@ -28,12 +33,14 @@ public final class Transaction extends ReadView {
 
   @Override
   public Tree<byte[], byte[]> tree(String name) {
-    return tree(name, TreeReader.BYTES, TreeReader.BYTES);
+    return new Tree<>(transaction, name, TreeReader.BYTES, TreeReader.BYTES);
   }
 
   @Override
   public <K, V> Tree<K, V> tree(String name, StorageCodec<K> keys, StorageCodec<V> values) {
-    return new Tree<>(transaction, name, keys, values);
+    Tree<K, V> tree = new Tree<>(transaction, name, keys, values);
+    keyCodecs.require(name, keys, tree::firstCommittedKey);
+    return tree;
   }
 
   /**

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
+import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageShapes;
 import io.ashlar.storage.btree.mvcc.ReadState;
 import io.ashlar.storage.btree.picture.TreeShape;
@@ -166,6 +167,13 @@ public sealed class TreeReader<K, V> permits Tree {
    */
   public final TreeShape shape(Function<? super K, String> labels) {
     return PageShapes.read(state.committed(), prefix, key -> labels.apply(keys.decode(key)));
+  }
+
+  /** Returns the first key as its codec has encoded it, or null. This read causes no conflict. */
+  final byte @Nullable [] firstCommittedKey() {
+    LeafCursor cursor = new LeafCursor(state.committed(), range(null, null));
+    cursor.seek(prefix);
+    return cursor.isValid() ? cursor.key(prefix.length) : null;
   }
 
   final byte[] stored(K key) {

@@ -103,7 +103,7 @@ class TransactionTest {
   void oversizedKeysAndTransactionsAreRejectedWithTheirLimitAndCannotCommit() {
     try (BTreeStore store =
         BTreeStore.open(directory, Stores.tiny().maxTransactionBytes(2_000).build())) {
-      store.update(tx -> tx.tree("t").put(new byte[62], new byte[0]));
+      store.update(tx -> tx.tree("r").put(new byte[62], new byte[0]));
       assertThatThrownBy(() -> store.update(tx -> tx.tree("t").put(new byte[63], new byte[0])))
           .hasMessageContaining("key length 63 exceeds the maximum of 62");
 
@@ -165,8 +165,8 @@ class TransactionTest {
       assertThatThrownBy(
               () -> store.read(view -> view.tree("t", StorageCodec.ints(), broken).get(0)))
           .hasMessageContaining("codec of tree t");
-      assertThatThrownBy(() -> store.update(tx -> tx.tree("t", broken, broken).delete("")))
-          .hasMessageContaining("codec of tree t");
+      assertThatThrownBy(() -> store.update(tx -> tx.tree("u", broken, broken).delete("")))
+          .hasMessageContaining("codec of tree u");
     }
   }
 }

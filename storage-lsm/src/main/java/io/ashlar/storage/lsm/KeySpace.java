@@ -46,7 +46,20 @@ final class KeySpace<K, V> {
   }
 
   K key(byte[] rawKey) {
-    return fromCodec(keys.decode(Arrays.copyOfRange(rawKey, prefix.length, rawKey.length)));
+    return fromCodec(keys.decode(withoutPrefix(rawKey)));
+  }
+
+  /** Returns the view's first key as its codec has encoded it, or null. */
+  byte @Nullable [] firstKey(LsmView store) {
+    try (LsmIterator iterator =
+        store.iterator(ReadOptions.ofDefaults().from(prefix).to(end(prefix)))) {
+      iterator.seekToFirst();
+      return iterator.isValid() ? withoutPrefix(iterator.key()) : null;
+    }
+  }
+
+  private byte[] withoutPrefix(byte[] rawKey) {
+    return Arrays.copyOfRange(rawKey, prefix.length, rawKey.length);
   }
 
   V value(byte[] rawValue) {

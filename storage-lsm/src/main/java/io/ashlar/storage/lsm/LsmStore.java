@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.state.TableSet;
 import io.ashlar.storage.lsm.table.ObjectPool;
@@ -51,6 +52,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   private static final int SPARE_BATCH_BYTES = 4096;
 
   private final Engine engine;
+  private final KeyCodecCheck keyCodecs = new KeyCodecCheck();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final WriteOptions writeOptions;
   private final ObjectPool<WriteBatch> batches = new ObjectPool<>();
@@ -133,11 +135,15 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     milliseconds
    */
   public void put(byte[] key, byte[] value, Duration timeToLive) {
+    long until = expiryMillisAfter(timeToLive);
+    writeAlone(batch().put(key, value, until));
+  }
+
+  long expiryMillisAfter(Duration timeToLive) {
     if (timeToLive.isZero() || timeToLive.isNegative()) {
       throw new IllegalArgumentException("timeToLive=" + timeToLive + ", must be > 0");
     }
-    long until = saturatedSum(engine.clock.millis(), timeToLive);
-    writeAlone(batch().put(key, value, until));
+    return saturatedSum(engine.clock.millis(), timeToLive);
   }
 
   private static long saturatedSum(long millis, Duration duration) {
@@ -339,7 +345,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /**
    * Returns a named view with typed keys and values. Views with different names have separate key
-   * spaces. The store does not remember the codecs, so always use the same ones for a name.
+   * spaces. The codecs are not stored, so always use the same ones for a name. The first call with
+   * a key codec tries it on the view's first key.
    *
    * @param name 1 to 254 bytes in UTF-8. It is stored with each key, so prefer a short one
    * @param keys converts keys. The unsigned order of its bytes is the order of the view
@@ -347,12 +354,15 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @return a view, which need not be closed
-   * @throws IllegalArgumentException if the store has a custom comparator, which would neither keep
-   *     the keys of a view together nor sort them as their codec does
+   * @throws IllegalArgumentException if the key codec cannot read that key or is {@link
+   *     StorageCodec#recordValues}, or if the store has a custom comparator, which would neither
+   *     keep the keys of a view together nor sort them as their codec does
    */
   public <K, V> TypedStore<K, V> typed(String name, StorageCodec<K> keys, StorageCodec<V> values) {
     engine.reads.requireBytewiseOrder("a typed view");
-    return new TypedStore<>(this, new KeySpace<>(name, keys, values));
+    KeySpace<K, V> space = new KeySpace<>(name, keys, values);
+    keyCodecs.require(name, keys, () -> space.firstKey(this));
+    return new TypedStore<>(this, space);
   }
 
   /** Throws an exception unless a snapshot is open and belongs to this store. */

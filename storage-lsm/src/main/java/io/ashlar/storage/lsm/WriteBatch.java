@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.entry.Trailer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -97,6 +98,22 @@ public final class WriteBatch {
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Instant until) {
     KeySpace<K, V> space = spaceOf(view);
     return put(space.rawKey(key), space.rawValue(value), until);
+  }
+
+  /**
+   * Sets the value of a key in a typed view, with a time to live.
+   *
+   * @param view the view to change
+   * @param key the key
+   * @param value the value
+   * @param timeToLive a positive duration. It counts from this call, by the clock of the view's
+   *     store
+   * @param <K> the type of the view's keys
+   * @param <V> the type of the view's values
+   * @return this batch
+   */
+  public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Duration timeToLive) {
+    return put(view, key, value, Instant.ofEpochMilli(view.store.expiryMillisAfter(timeToLive)));
   }
 
   private static long saturatedMillis(Instant time) {

@@ -134,7 +134,7 @@ final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
 
   private IllegalArgumentException mismatch(String difference) {
     return new IllegalArgumentException(
-        "the stored key was not written as this version of %s: %s. To change a key, copy the entries under a new name"
+        "the stored key was not written as this version of %s: %s"
             .formatted(type.getSimpleName(), difference));
   }
 
@@ -147,6 +147,16 @@ final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
     return cause instanceof RuntimeException unchecked
         ? unchecked
         : new IllegalStateException(cause);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof RecordKeyCodec<?> codec && type == codec.type;
+  }
+
+  @Override
+  public int hashCode() {
+    return type.hashCode();
   }
 
   @Override

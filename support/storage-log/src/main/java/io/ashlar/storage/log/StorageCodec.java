@@ -2,6 +2,7 @@ package io.ashlar.storage.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.storage.log.codec.RecordValueCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
@@ -65,7 +66,8 @@ public interface StorageCodec<T> {
    *
    * <p>The bytes contain the types of the components, but not their names. You can rename
    * components, but <b>must not reorder them</b>, add or remove one, or change a type, once keys
-   * are stored. Decoding throws an {@link IllegalArgumentException} if the types do not match.
+   * are stored. Opening a tree or view throws an {@link IllegalArgumentException} if the types do
+   * not match, but it cannot notice that components of the same type have changed places.
    *
    * @param type the record. A Kotlin data class needs {@code @JvmRecord}. In a named module, its
    *     package must be open
@@ -79,11 +81,15 @@ public interface StorageCodec<T> {
 
   /**
    * Creates a codec that stores values as JSON. Creating it uses reflection, so keep it in a
-   * constant. <b>Do not use it for keys</b>, because its bytes are not ordered.
+   * constant. The stores reject it for keys, because its bytes are not ordered.
    *
    * <p>Fields are matched by name, so stored values remain readable after you reorder or remove
    * fields, or add one that has the annotation {@code io.ashlar.network.codec.Default}. Decoding
    * throws a {@code CodecException} that names the field if a value cannot be converted.
+   *
+   * <p><b>A renamed field loses its stored values</b>, because it counts as one removed and one new
+   * field. That happens without an error if the field has a default, or is an {@code Optional} or
+   * {@code @Nullable}.
    *
    * <p>This method needs two dependencies that are not transitive: {@code
    * io.ashlar:ashlar-network-codec}, and {@code jackson-databind} of Jackson 2 or 3.
@@ -115,17 +121,21 @@ public interface StorageCodec<T> {
    * @return the codec
    */
   static <T> StorageCodec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
-    return new StorageCodec<>() {
+    // Codecs of the same functions are equal, so a store checks strings() against its keys only
+    // once.
+    record FunctionCodec<T>(Function<T, byte[]> encoder, Function<byte[], T> decoder)
+        implements StorageCodec<T> {
       @Override
       public byte[] encode(T value) {
-        return encode.apply(value);
+        return encoder.apply(value);
       }
 
       @Override
       public T decode(byte[] bytes) {
-        return decode.apply(bytes);
+        return decoder.apply(bytes);
       }
-    };
+    }
+    return new FunctionCodec<>(encode, decode);
   }
 
   /** {@return a codec that leaves bytes as they are} */
@@ -182,10 +192,9 @@ public interface StorageCodec<T> {
    * Decoding throws an {@link IllegalArgumentException} if the input has a different length.
    */
   static StorageCodec<Double> doubles() {
-    StorageCodec<Long> longs = longs();
     return of(
-        number -> longs.encode(reverseIfNegative(Double.doubleToLongBits(number))),
-        bytes -> Double.longBitsToDouble(reverseIfNegative(longs.decode(bytes))));
+        number -> longs().encode(reverseIfNegative(Double.doubleToLongBits(number))),
+        bytes -> Double.longBitsToDouble(reverseIfNegative(longs().decode(bytes))));
   }
 
   /** The bits of a double hold its magnitude, which grows as a negative number gets smaller. */

@@ -8,9 +8,9 @@ class ArchitectureTest extends ModuleArchitecture {
     super("io.ashlar.storage.log", "io.ashlar.network.codec");
   }
 
-  /** Both packages throw the public exceptions of the root package. */
+  /** These packages use the public exceptions and interfaces of the root package. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("file", "record");
+    return Set.of("codec", "file", "record");
   }
 }

@@ -35,7 +35,8 @@ class RecordValuesTest {
 
     assertThatThrownBy(() -> StorageCodec.recordValues(Later.class).decode(STORED))
         .isInstanceOf(CodecException.class)
-        .hasMessageContaining("Later.reserved");
+        .hasMessageContainingAll("Later.reserved", "renamed")
+        .hasMessageNotContaining("sender");
   }
 
   @Test

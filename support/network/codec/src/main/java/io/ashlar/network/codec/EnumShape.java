@@ -83,7 +83,7 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
           type.getSimpleName()
               + " has no constant "
               + name
-              + " in the receiver's version; a constant with @Default would stand in for it");
+              + " in the reader's version; a constant with @Default would stand in for it");
     }
     return constant;
   }

@@ -39,7 +39,7 @@ final class HashCollisions {
   /** Reports two equal keys. It prints only constants, because other values can be huge. */
   static CodecException duplicate(String what, @Nullable Object key) {
     return new CodecException(
-        "two %s become %s in the receiver's version, which may lack a constant or a field"
+        "two %s become %s in the reader's version, which may lack a constant or a field"
             .formatted(what, key instanceof Enum<?> ? key : "equal"));
   }
 

@@ -82,7 +82,7 @@ public final class JsonCodec implements Codec {
   /**
    * The format of one type.
    *
-   * @param writer the sender's version of the type, or null if it is unknown
+   * @param writer the writer's version of the type, or null if it is unknown
    */
   private record JsonFormat(Shape shape, Format<Object> trees, @Nullable Description writer)
       implements Format<Object> {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Creates a value from one node of a JSON tree.
  *
  * @param place names the node in messages, for example {@code Order.price}
- * @param writer the node's type in the sender's version, or null if it is unknown. JSON alone does
+ * @param writer the node's type in the writer's version, or null if it is unknown. JSON alone does
  *     not show, for example, whether a string stands for text or for bytes
  * @param depth the number of records around the node
  */
@@ -27,7 +27,7 @@ record JsonTreeReader(String place, @Nullable Description writer, int depth) {
     if (node == null) {
       if (model instanceof ParametersShape
           || (model instanceof TypeModel.Scalar scalar && scalar.isPrimitive())) {
-        throw new CodecException(place + " is null, which the receiver's version does not allow");
+        throw new CodecException(place + " is null, which the reader's version does not allow");
       }
       return null;
     } else if (model instanceof TypeModel.Struct struct) {
@@ -105,7 +105,7 @@ record JsonTreeReader(String place, @Nullable Description writer, int depth) {
       }
     }
     throw new CodecException(
-        union.type().getSimpleName() + " has no variant " + name + " in the receiver's version");
+        union.type().getSimpleName() + " has no variant " + name + " in the reader's version");
   }
 
   private Object scalar(TypeModel.Scalar scalar, Object node) {

@@ -35,7 +35,8 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
   public @Nullable Object defaultValue(String place) {
     if (missing == null) {
       throw new CodecException(
-          place + " is missing in the sender's version; if it is new, give it a @Default");
+          place
+              + " is missing in the writer's version; if it is new, give it a @Default. If it was renamed, restore its name or migrate the data, because a default would replace every old value");
     }
     return missing.get();
   }

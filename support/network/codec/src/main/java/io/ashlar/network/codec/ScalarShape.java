@@ -157,7 +157,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
   static ScalarShape named(String name) {
     ScalarShape shape = BY_NAME.get(name);
     if (shape == null) {
-      throw new CodecException("the sender has a type that this release does not know: " + name);
+      throw new CodecException("the writer has a type that this release does not know: " + name);
     }
     return shape;
   }
@@ -236,8 +236,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
     return in -> {
       Object value = other.read(in);
       if (value == null && absent != null) {
-        throw new CodecException(
-            place + " is null, but a " + name() + " in the receiver's version");
+        throw new CodecException(place + " is null, but a " + name() + " in the reader's version");
       }
       return value == null || other.type == type ? value : convert((Number) value, place);
     };
@@ -264,8 +263,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
       return type == Double.class ? (Object) value.doubleValue() : parse(value.toString());
     } catch (NumberFormatException e) {
       throw new CodecException(
-          place + " is " + value + ", too large for the " + name() + " of the receiver's version",
-          e);
+          place + " is " + value + ", too large for the " + name() + " of the reader's version", e);
     }
   }
 

@@ -55,7 +55,7 @@ final class SchemaResolver {
   }
 
   static String mismatch(String place, Description writer) {
-    return place + " has another type in the sender's version: " + writer;
+    return place + " has another type in the writer's version: " + writer;
   }
 
   private Decoder<Object> once(Shape reader, Description writer, String place) {
@@ -68,7 +68,7 @@ final class SchemaResolver {
                 + place
                 + " replaces more than "
                 + MAX_WRITERS
-                + " types of the sender's version");
+                + " types of the writer's version");
       }
       AtomicReference<Decoder<Object>> later = new AtomicReference<>();
       known = in -> Objects.requireNonNull(later.get()).read(in);

@@ -43,7 +43,7 @@ public interface TypeModel {
     /**
      * {@return the constant with a name, or else the one with {@link Default}}
      *
-     * @param name the name in the sender's version
+     * @param name the name in the writer's version
      */
     Object constant(String name);
   }

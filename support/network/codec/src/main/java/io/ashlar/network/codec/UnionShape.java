@@ -84,7 +84,7 @@ final class UnionShape extends Shape implements TypeModel.Union {
             type.getSimpleName()
                 + " has no variant "
                 + writer.names.get(tag)
-                + " in the receiver's version");
+                + " in the reader's version");
       }
       return variant.read(in);
     };

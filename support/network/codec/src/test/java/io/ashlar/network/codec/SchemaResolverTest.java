@@ -160,7 +160,7 @@ class SchemaResolverTest {
     assertFails(
         new Wide(1, 0.5, null, null, null, null),
         Narrow.class,
-        "Narrow.share has another type in the sender's version: double");
+        "Narrow.share has another type in the writer's version: double");
     assertFails(1L << 40, int.class, "too large");
     assertFails("text", Id.class, "another type");
     assertFails(new Id(1), String.class, "record");

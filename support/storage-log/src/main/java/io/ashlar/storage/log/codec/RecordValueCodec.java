@@ -1,7 +1,8 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.codec;
 
 import io.ashlar.network.codec.Format;
 import io.ashlar.network.codec.JsonCodec;
+import io.ashlar.storage.log.StorageCodec;
 import java.util.Objects;
 
 /**
@@ -12,11 +13,11 @@ import java.util.Objects;
  * safely only with the description of the writer's type, which a store would have to keep through
  * every backup and repair.
  */
-final class RecordValueCodec<T> implements StorageCodec<T> {
+public final class RecordValueCodec<T> implements StorageCodec<T> {
   private final Class<T> type;
   private final Format<T> format;
 
-  RecordValueCodec(Class<T> type) {
+  public RecordValueCodec(Class<T> type) {
     this.type = type;
     format = JsonCodec.ofDefaults().format(type);
   }

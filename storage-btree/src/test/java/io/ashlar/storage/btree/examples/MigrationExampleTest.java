@@ -1,0 +1,93 @@
+package io.ashlar.storage.btree.examples;
+
+import static io.ashlar.storage.log.StorageCodec.recordKeys;
+import static io.ashlar.storage.log.StorageCodec.recordValues;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.Cursor;
+import io.ashlar.storage.btree.Snapshot;
+import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.SeededRandom;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Moves last year's orders to a new key and a renamed field. Each step deletes the entries that it
+ * copies, atomically, so the old tree is the list of remaining work and a restart simply continues.
+ */
+class MigrationExampleTest {
+  // Keep the old records for the migration. Their class names are not stored.
+  record OldKey(int id) {}
+
+  record OldOrder(String customer, long amount) {}
+
+  record OrderKey(String customer, long id) {}
+
+  record Order(long cents) {}
+
+  private static final StorageCodec<OldKey> OLD_KEYS = recordKeys(OldKey.class);
+  private static final StorageCodec<OldOrder> OLD_ORDERS = recordValues(OldOrder.class);
+  private static final StorageCodec<OrderKey> KEYS = recordKeys(OrderKey.class);
+  private static final StorageCodec<Order> ORDERS = recordValues(Order.class);
+  private static final int ORDERS_PER_STEP = 100;
+
+  @Test
+  void migrationResumesAfterAKill() {
+    CrashFileSystem disk = CrashFileSystem.create();
+    CrashFileSystem afterKill;
+    try (BTreeStore store = BTreeStore.open(disk.getPath("/shop"))) {
+      store.update(tx -> {
+        for (int id = 0; id < 250; id++) {
+          tx.tree("orders", OLD_KEYS, OLD_ORDERS)
+              .put(new OldKey(id), new OldOrder("ann", 100L * id));
+        }
+      });
+      migrateSome(store);
+      afterKill = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
+    }
+
+    try (BTreeStore store = BTreeStore.open(afterKill.getPath("/shop"))) {
+      int steps = 0;
+      while (migrateSome(
+          store)) { // Run this at each start, before the application uses the orders.
+        steps++;
+      }
+
+      assertThat(steps).isEqualTo(2);
+      Map<OrderKey, Order> orders = new HashMap<>();
+      try (Snapshot snapshot = store.snapshot()) {
+        assertThat(snapshot.treeNames()).containsExactly("orders-2");
+        snapshot
+            .tree("orders-2", KEYS, ORDERS)
+            .entries(null, null)
+            .forEach(entry -> orders.put(entry.getKey(), entry.getValue()));
+      }
+      assertThat(orders)
+          .hasSize(250)
+          .containsEntry(new OrderKey("ann", 7), new Order(700))
+          .containsEntry(new OrderKey("ann", 249), new Order(24_900));
+    }
+  }
+
+  /** Moves the next orders, and returns false if none were left. */
+  private static boolean migrateSome(BTreeStore store) {
+    return store.updateAndGet(tx -> {
+      Tree<OldKey, OldOrder> source = tx.tree("orders", OLD_KEYS, OLD_ORDERS);
+      Tree<OrderKey, Order> target = tx.tree("orders-2", KEYS, ORDERS);
+      Cursor<OldKey, OldOrder> cursor = source.cursor(null, null);
+      int moved = 0;
+      for (cursor.seekToFirst(); cursor.isValid() && moved < ORDERS_PER_STEP; cursor.next()) {
+        OldOrder old = cursor.value();
+        target.put(new OrderKey(old.customer(), cursor.key().id()), new Order(old.amount()));
+        moved++;
+      }
+      source.deleteRange(null, cursor.isValid() ? cursor.key() : null);
+      return moved > 0;
+    });
+  }
+}

@@ -1,0 +1,68 @@
+package io.ashlar.storage.log.codec;
+
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageCodec;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that a tree or view is opened with a key codec that did not write its keys. Lookups would
+ * otherwise silently find nothing.
+ *
+ * <p>A store keeps no schema, so the check decodes one stored key. It remembers the last codec that
+ * passed for each name, so that later transactions read nothing for it. Thread-safe.
+ */
+public final class KeyCodecCheck {
+  /** Bounds the memory if names keep changing. A forgotten name is merely checked again. */
+  private static final int MAX_NAMES = 1_024;
+
+  private final Map<String, StorageCodec<?>> accepted = new ConcurrentHashMap<>();
+
+  /**
+   * Checks a codec.
+   *
+   * @param firstKey reads the first key that is stored under the name, or null if there is none
+   * @throws IllegalArgumentException if the codec is not for keys, or does not match the stored key
+   */
+  public void require(String name, StorageCodec<?> keys, Supplier<byte @Nullable []> firstKey) {
+    if (keys.equals(accepted.get(name))) {
+      return;
+    }
+    if (keys instanceof RecordValueCodec) {
+      throw new IllegalArgumentException(
+          "%s cannot encode the keys of '%s', because its bytes are not ordered; use StorageCodec.recordKeys"
+              .formatted(keys, name));
+    }
+    byte[] stored;
+    try {
+      stored = firstKey.get();
+    } catch (CorruptionException e) {
+      return; // The other entries must stay readable. A read of this one reports the corruption.
+    }
+    if (stored != null) {
+      requireRoundTrip(name, keys, stored);
+    }
+    if (accepted.size() >= MAX_NAMES) {
+      accepted.clear();
+    }
+    accepted.put(name, keys);
+  }
+
+  private static <K> void requireRoundTrip(String name, StorageCodec<K> keys, byte[] stored) {
+    RuntimeException cause = null;
+    try {
+      if (Arrays.equals(keys.encode(keys.decode(stored)), stored)) {
+        return;
+      }
+    } catch (RuntimeException e) {
+      cause = e;
+    }
+    throw new IllegalArgumentException(
+        "the keys of '%s' were written with another codec%s. To change a key, read the entries with the old codec, and copy them under a new name"
+            .formatted(name, cause == null ? "" : " (" + cause.getMessage() + ")"),
+        cause);
+  }
+}
