@@ -4,6 +4,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
@@ -28,5 +29,10 @@ final class AshlarCache implements MeasuredCache {
   @Override
   public Long get(Long key) {
     return Objects.requireNonNull(cache.get(key));
+  }
+
+  @Override
+  public Map<Long, Long> asMap() {
+    return cache.asMap();
   }
 }

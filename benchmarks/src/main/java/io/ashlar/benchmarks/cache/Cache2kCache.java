@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.cache;
 
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.cache2k.Cache;
 import org.cache2k.Cache2kBuilder;
@@ -21,5 +22,10 @@ final class Cache2kCache implements MeasuredCache {
   @Override
   public Long get(Long key) {
     return cache.get(key);
+  }
+
+  @Override
+  public Map<Long, Long> asMap() {
+    return cache.asMap();
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** Caffeine with its default executor, and with statistics, which the other caches keep too. */
@@ -22,5 +23,10 @@ final class CaffeineCache implements MeasuredCache {
   @Override
   public Long get(Long key) {
     return cache.get(key);
+  }
+
+  @Override
+  public Map<Long, Long> asMap() {
+    return cache.asMap();
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.cache;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,4 +28,7 @@ interface MeasuredCache {
 
   /** Returns the value of the key, and loads it after a miss. */
   Long get(Long key);
+
+  /** Returns the cache as a concurrent map. */
+  Map<Long, Long> asMap();
 }
