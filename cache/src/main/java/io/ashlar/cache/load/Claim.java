@@ -201,7 +201,8 @@ final class Claim<K, V> implements Ticket<K, V> {
    *     timeout, the claim forgets the future, so that abandoned waits do not pile up behind a
    *     hanging load
    */
-  @SuppressWarnings("FutureReturnValueIgnored") // the stage only cleans up
+  // The stage only cleans up, and the set compares its futures by identity.
+  @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
   CompletableFuture<Claim<K, V>> futureFor(CompletableFuture<?> caller) {
     if (hasEnded) {
       return CompletableFuture.completedFuture(this);
