@@ -7,12 +7,13 @@ import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Ashlar's LSM store. LZ4 and Bloom filters are its defaults. */
-final class AshlarLsmStore implements YcsbStore {
+final class AshlarLsmStore implements DeletingStore {
   private final LsmStore store;
 
   AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
@@ -38,6 +39,16 @@ final class AshlarLsmStore implements YcsbStore {
   @Override
   public void put(byte[] key, byte[] value) {
     store.put(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    store.delete(key);
+  }
+
+  @Override
+  public void deleteRange(byte[] from, byte[] to) {
+    store.deleteRange(from, to);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.Reader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -23,7 +24,7 @@ import org.rocksdb.WriteOptions;
  * memtables are as large as Ashlar's. Synced logs are recycled, so that an fsync need not write a
  * new file length.
  */
-final class RocksDbStore implements YcsbStore {
+final class RocksDbStore implements DeletingStore {
   private static final int MEMTABLES = 4;
   private static final List<String> BACKGROUND_WORK =
       List.of(
@@ -76,6 +77,16 @@ final class RocksDbStore implements YcsbStore {
   @Override
   public void put(byte[] key, byte[] value) throws RocksDBException {
     store.put(writes, key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) throws RocksDBException {
+    store.delete(writes, key);
+  }
+
+  @Override
+  public void deleteRange(byte[] from, byte[] to) throws RocksDBException {
+    store.deleteRange(writes, from, to);
   }
 
   @Override

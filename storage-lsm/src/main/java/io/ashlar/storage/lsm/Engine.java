@@ -17,7 +17,6 @@ import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.BackgroundThreads;
 import io.ashlar.storage.lsm.state.CleanupExecutor;
 import io.ashlar.storage.lsm.state.ExpiryClock;
-import io.ashlar.storage.lsm.state.FilterMemory;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.MemTableQuota;
@@ -76,7 +75,6 @@ final class Engine implements AutoCloseable {
   final SnapshotList snapshots = new SnapshotList();
   final SequencePublisher publication;
   final MemoryBudget.Share memory;
-  private final FilterMemory filters;
   final TableFiles files;
   final CleanupExecutor disposal;
   final Tree tree;
@@ -95,7 +93,6 @@ final class Engine implements AutoCloseable {
     this.options = options;
     try {
       memory = parts.add(memoryBudget().take(options.readOnly ? 0 : options.memTableBytes));
-      filters = new FilterMemory(memory::filterBytes);
       directory =
           parts.add(
               options.readOnly
@@ -281,21 +278,17 @@ final class Engine implements AutoCloseable {
     return writeSide;
   }
 
-  /**
-   * Divides the memory that indexes and iterators do not need now between filters and the cache.
-   */
+  /** Gives the cache the memory that open tables and iterators do not need now. */
   void divideMemory() {
     ReadState state = tree.enter();
     try {
-      filters.fit(state.tables.all());
-      long filterBytes =
-          state.tables.all().stream().mapToLong(table -> table.filter.memoryBytes()).sum();
+
       // A read-only store cannot flush what it has replayed, so that is not part of the quota.
       long replayedBytes =
           options.readOnly
               ? state.memTables().mapToLong(table -> table.entries.allocatedBytes()).sum()
               : 0;
-      memory.divide(indexBytes(state) + iteratorBytes(state) + replayedBytes, filterBytes);
+      memory.divide(indexBytes(state) + iteratorBytes(state) + replayedBytes);
     } finally {
       state.leave();
     }

@@ -145,7 +145,8 @@ public final class LsmOptionsBuilder {
   }
 
   /**
-   * Sets the size at which a compaction begins a new table.
+   * Sets the minimum size at which a compaction begins a new table. Beyond 64 tables of this size,
+   * tables grow with the store.
    *
    * @param bytes at least 4 KiB. Default: {@link #memTableBytes}
    * @return this builder
@@ -221,7 +222,8 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes the size of a reserve that is always held, or 0 for none. By default, the store
    *     holds a reserve only while the disk has less than about 2 GiB free. That reserve is 4 MiB
-   *     plus the size of the data, counted up to 16 times {@link #memTableBytes}
+   *     plus the size of the data, counted up to 16 times {@link #memTableBytes}, or up to eight
+   *     tables if that is more
    * @return this builder
    */
   public LsmOptionsBuilder reserveBytes(long bytes) {

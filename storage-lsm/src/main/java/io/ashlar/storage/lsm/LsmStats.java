@@ -11,14 +11,15 @@ import java.util.List;
  * @param levels the tree's levels from top to bottom, including empty ones
  * @param memTables the number of memtables, including the active one
  * @param memTableBytes the memory used by memtables
- * @param indexBytes the memory used by the filters and indexes of tables
+ * @param indexBytes the memory used by open tables outside the cache, mainly for the top levels of
+ *     their indexes
  * @param iteratorBytes the memory used by open iterators: data read ahead, and outdated data
  *     retained for them, such as flushed memtables
- * @param cacheBytes the memory used by cached blocks. Like all statistics about the cache, it
- *     covers all stores that share a {@link MemoryBudget}
+ * @param cacheBytes the memory used by cached data blocks, indexes and filters. Like all statistics
+ *     about the cache, it covers all stores that share a {@link MemoryBudget}
  * @param cacheCapacityBytes the maximum memory for cached blocks
- * @param cacheHits the number of blocks found in the cache
- * @param cacheMisses the number of blocks that had to be read
+ * @param cacheHits the number of data blocks found in the cache
+ * @param cacheMisses the number of data blocks that had to be read
  * @param filterNegatives the number of tables that lookups skipped because a Bloom filter excluded
  *     the key
  * @param filterFalsePositives the number of tables that lookups searched although they did not

@@ -22,13 +22,13 @@ import io.ashlar.storage.lsm.table.BlockCache;
  * their {@link StallPolicy} allows. The more stores are busy, the smaller and more frequent their
  * flushes become, so allow a megabyte or more for each busy store.
  *
- * <p><b>The other half.</b> Each additional store takes about 48 KiB. The indexes of tables take
- * what they need, about 35 bytes for each block, or 1 % of the data. Open iterators also take what
- * they need, for data read ahead and for flushed memtables that they retain. Filters take up to
- * half of the rest: if they need more, those of the last level are not loaded. The remainder is a
- * block cache shared by all stores according to use. A read-only store also takes the writes that
- * were still in its log, because it cannot flush them. Only these writes, the stores themselves,
- * their indexes and their iterators can exceed the budget, and the cache is then empty.
+ * <p><b>The other half.</b> Each additional store takes about 48 KiB. Each table takes about 2.5
+ * KiB, and the top level of its index about a ten-thousandth of its data before compression. Open
+ * iterators also take what they need, for data read ahead and for flushed memtables that they
+ * retain. The remainder is a cache of data blocks, indexes and filters, shared by all stores
+ * according to use. A read-only store also takes the writes that were still in its log, because it
+ * cannot flush them. Only these writes, the stores themselves, their tables and their iterators can
+ * exceed the budget, and the cache is then empty.
  *
  * <p><b>Threads.</b> The stores share at most four threads for flushes, three for short tasks, and
  * one more for compactions than {@link LsmOptionsBuilder#compactionThreads}. The threads end when
@@ -46,9 +46,10 @@ import io.ashlar.storage.lsm.table.BlockCache;
  *
  * <p><b>What is not counted:</b> batches that are being written; the part of a huge batch that
  * exceeds a quarter of the budget; the current block of an iterator or lookup in each table; and
- * the working memory of running flushes and compactions, about 64 KiB for each input table and 20
- * bytes for each key of the output table. Outside the heap, each store has a buffer of 64 KiB for
- * its log, which is written through the operating system's page cache.
+ * the working memory of running flushes and compactions, about 64 KiB for each sorted run that they
+ * read, and 500 KiB for their output. With larger values, it is two values for each run and four
+ * for the output. Outside the heap, each store has a buffer of 64 KiB for its log, which is written
+ * through the operating system's page cache.
  */
 public final class MemoryBudget {
   static final long MIN_BYTES = 1 << 20;
@@ -69,13 +70,9 @@ public final class MemoryBudget {
   @GuardedBy("this")
   private long wantedMemTableBytes;
 
-  /** The memory used by filters, indexes and open iterators. */
+  /** The memory used by open tables and iterators. */
   @GuardedBy("this")
   private long otherBytes;
-
-  /** The part of {@link #otherBytes} that filters use. */
-  @GuardedBy("this")
-  private long filterBytes;
 
   private MemoryBudget(long bytes) {
     this.bytes = bytes;
@@ -145,9 +142,6 @@ public final class MemoryBudget {
     private long ownOtherBytes;
 
     @GuardedBy("MemoryBudget.this")
-    private long ownFilterBytes;
-
-    @GuardedBy("MemoryBudget.this")
     private boolean closed;
 
     private Share(long ownMemTableBytes) {
@@ -178,34 +172,12 @@ public final class MemoryBudget {
       }
     }
 
-    /**
-     * Returns how much memory the store's filters may take: what those of the other stores leave,
-     * or an equal part if that is more. The others then give way when they next check. Negative if
-     * even the indexes have too little.
-     *
-     * @param ownIndexBytes the memory used by the indexes of the store's tables
-     */
-    long filterBytes(long ownIndexBytes) {
-      synchronized (MemoryBudget.this) {
-        long ofOthers = filterBytes - ownFilterBytes;
-        long forAll = (left() + ofOthers + ownOtherBytes - ownIndexBytes) / 2;
-        return Math.max(forAll - ofOthers, Math.floorDiv(forAll, Math.max(1, stores)));
-      }
-    }
-
-    /**
-     * Updates the memory used by the store's filters, indexes and iterators, and resizes the cache
-     * accordingly.
-     *
-     * @param latestFilterBytes the part of that memory that the filters use
-     */
-    void divide(long latestOtherBytes, long latestFilterBytes) {
+    /** Updates the memory used by the store's tables and iterators, and resizes the cache. */
+    void divide(long latestOtherBytes) {
       synchronized (MemoryBudget.this) {
         if (!closed) {
           otherBytes += latestOtherBytes - ownOtherBytes;
-          filterBytes += latestFilterBytes - ownFilterBytes;
           ownOtherBytes = latestOtherBytes;
-          ownFilterBytes = latestFilterBytes;
           resize();
         }
       }
@@ -218,7 +190,7 @@ public final class MemoryBudget {
         if (!closed) {
           stores--;
           wantedMemTableBytes -= ownMemTableBytes;
-          divide(0, 0);
+          divide(0);
           closed = true;
         }
       }

@@ -21,8 +21,11 @@ import io.ashlar.storage.lsm.state.MemTableQuota;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.Pressure;
 import io.ashlar.storage.lsm.state.ReadState;
+import io.ashlar.storage.lsm.state.Reclamation;
 import io.ashlar.storage.lsm.state.Tree;
+import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.KeyRange;
+import io.ashlar.storage.lsm.version.RangeTombstones;
 import io.ashlar.storage.lsm.version.Version;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -65,6 +68,7 @@ final class WriteSide implements AutoCloseable {
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
   private final Compactions compactions;
+  private final Reclamation reclamation;
   private final MemTableQuota.Account account;
 
   /** The memory of the active memtable when the account last read it. */
@@ -120,6 +124,7 @@ final class WriteSide implements AutoCloseable {
             engine.tree,
             options.reserveBytes,
             options.memTableBytes,
+            this::tableBytes,
             options.ticker);
     baseBytes =
         options.baseLevelBytes > 0 ? options.baseLevelBytes : BASE_FLUSHES * options.memTableBytes;
@@ -130,6 +135,9 @@ final class WriteSide implements AutoCloseable {
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
     CompactionJob compaction = job(options, limiter::await);
+    reclamation =
+        new Reclamation(
+            engine.tree, engine.snapshots, engine.clock, (RUNS - 1) * options.memTableBytes);
     compactions =
         new Compactions(
             engine.tree,
@@ -140,7 +148,7 @@ final class WriteSide implements AutoCloseable {
             options.ticker,
             reserve,
             options.compactionThreads,
-            options.tableBytes);
+            reclamation);
     flushes =
         new Flushes(
             engine.tree, flush, engine.publication, log, options.ticker, reserve, this::flushed);
@@ -210,6 +218,10 @@ final class WriteSide implements AutoCloseable {
 
   private void pause(long nanos) {
     maintenance.pause(nanos);
+  }
+
+  private long tableBytes() {
+    return strategy.shape().fileBytesFor(engine.tree.version().bytes());
   }
 
   private CompactionJob job(LsmOptions options, LongConsumer limiter) {
@@ -338,17 +350,37 @@ final class WriteSide implements AutoCloseable {
 
   /**
    * Checks whether there were any writes since the last call. If not, compactions may also do work
-   * that is only worthwhile on an idle store, such as reclaiming space. Also accounts for the
-   * memory of iterators, which are created and closed without notification.
+   * that is only worthwhile on an idle store. Also accounts for the memory of iterators, which are
+   * created and closed without notification.
    */
   void tidy() {
     long written = pipeline.writtenBytes();
     compactions.setIdle(written == writtenWhenTidied);
     writtenWhenTidied = written;
-    if (engine.tree.needsEarlyFlush()) {
+    reclamation.requestSurvey();
+    if (engine.tree.needsEarlyFlush() || hasLargeUnflushedDeletion()) {
       pipeline.freeze();
     }
     treeChanged();
+  }
+
+  /**
+   * Returns whether the active memtable deletes more whole tables than it would take to fill it.
+   * They stay until it is flushed, which may take days if there are few writes.
+   */
+  private boolean hasLargeUnflushedDeletion() {
+    ReadState state = engine.tree.enter();
+    try {
+      RangeTombstones deletions = state.active.rangeTombstones();
+      long deletedBytes =
+          state.tables.version.files().stream()
+              .filter(file -> deletions.newestCoveringAll(file.keys()) > file.largestSequence())
+              .mapToLong(FileMetadata::sizeBytes)
+              .sum();
+      return state.frozen.isEmpty() && deletedBytes > engine.options.memTableBytes;
+    } finally {
+      state.leave();
+    }
   }
 
   /** Writes a batch. */
@@ -463,8 +495,7 @@ final class WriteSide implements AutoCloseable {
   }
 
   private void compactStepwise() {
-    StepwiseCompaction steps =
-        new StepwiseCompaction(engine.tree.version(), engine.options.tableBytes);
+    StepwiseCompaction steps = new StepwiseCompaction(engine.tree.version(), tableBytes());
     Runnable step = () -> await(compactions.requestStep(steps));
     while (!steps.next(engine.tree.version()).inputs().isEmpty()) {
       runWithFallback(step, step); // The reserve may have taken its space back meanwhile.

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -233,22 +232,6 @@ class MemoryBudgetTest {
             disk.getPath("/one"), LsmOptions.builder().memory(memory).readOnly(true).build())) {
       assertThat(store.stats().cacheCapacityBytes()).isLessThan(BYTES - 50_000);
     }
-  }
-
-  @Test
-  void filtersOfAllStoresTogetherTakeHalfOfTheRest() {
-    List<MemoryBudget.Share> shares = Stream.generate(() -> memory.take(0)).limit(4).toList();
-    long rest = shares.get(0).cacheCapacityBytes();
-
-    for (int round = 0; round < 2; round++) {
-      for (MemoryBudget.Share share : shares) {
-        long filterBytes = share.filterBytes(0);
-        share.divide(filterBytes, filterBytes);
-      }
-    }
-
-    assertThat(shares).allMatch(share -> share.filterBytes(0) == rest / 8);
-    assertThat(shares.get(0).cacheCapacityBytes()).isEqualTo(rest / 2);
   }
 
   @Test

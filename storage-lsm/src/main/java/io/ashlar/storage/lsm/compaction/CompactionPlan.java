@@ -2,8 +2,10 @@ package io.ashlar.storage.lsm.compaction;
 
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.SortedRun;
+import io.ashlar.storage.lsm.version.Version;
 import io.ashlar.storage.lsm.version.VersionEdit;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,19 @@ public record CompactionPlan(
     MERGE,
 
     /** Assign them to another level, without reading or writing any data. */
-    MOVE
+    MOVE,
+    /** Remove them without reading them, because nothing in them is needed. */
+    DROP
+  }
+
+  /** Returns a plan that removes those files of a version that match a condition, if any. */
+  public static @Nullable CompactionPlan drop(Version version, Predicate<FileMetadata> isObsolete) {
+    List<SortedRun> inputs =
+        version.runs().stream()
+            .map(run -> SortedRun.of(run.level(), run.files().stream().filter(isObsolete).toList()))
+            .filter(run -> !run.files().isEmpty())
+            .toList();
+    return inputs.isEmpty() ? null : new CompactionPlan(Action.DROP, inputs, 0, 0);
   }
 
   /** Returns all files of the plan. */

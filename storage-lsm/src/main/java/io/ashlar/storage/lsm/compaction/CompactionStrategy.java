@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public interface CompactionStrategy {
+  /** Returns the target sizes. */
+  TreeShape shape();
+
   /**
    * Picks the compaction that is most needed to keep the tree in shape.
    *
@@ -33,9 +36,22 @@ public interface CompactionStrategy {
    */
   @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy);
 
+  /** Returns the fraction of dead bytes above which a busy store calls {@link #reclaim}. */
+  double maxDeadFraction();
+
   /**
-   * Picks a compaction that is worthwhile while the store is idle, usually to reclaim space.
-   * Repeated calls eventually return null.
+   * Picks a compaction that frees the dead data of a table, or is a step toward that.
+   *
+   * @param version the current files, which include the table
+   * @param dead the table, which is not busy, and its dead data
+   * @param busy returns whether a file must not be used
+   * @return a plan, or null if none is possible now
+   */
+  @Nullable CompactionPlan reclaim(Version version, DeadData dead, Predicate<FileMetadata> busy);
+
+  /**
+   * Picks a compaction that is worthwhile while the store is idle. Repeated calls eventually return
+   * null.
    *
    * @param version the current files
    * @param busy returns whether a file must not be used

@@ -38,7 +38,15 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Compaction in parts.</b> A level that is too large passes one file down, which is merged
  * with the files that it overlaps. The strategy picks the file that moves the most data for the
  * fewest writes, and adds its neighbors if they reduce the cost. A file without overlaps is only
- * moved in the metadata. Keys written in ascending order are therefore written only once.
+ * moved in the metadata. Keys written in ascending order therefore reach the last level without
+ * being rewritten.
+ *
+ * <p><b>Files grow with their level:</b> see {@link TreeShape#fileBytesFor}. Moved files keep their
+ * size, so once a level has many, they are concatenated. That rewrites ascending keys about once.
+ *
+ * <p><b>Dead data.</b> The sizes of the levels say nothing about deletions and expired values: a
+ * tombstone of a few bytes can hide gigabytes. The store estimates those separately, and calls
+ * {@link #reclaim} while more than a third of its bytes are dead.
  *
  * <p><b>Small files stay in level 0.</b> Some programs write little and flush often, for example
  * because they are started every minute. As long as the files of level 0 together are smaller than
@@ -55,8 +63,11 @@ import org.jspecify.annotations.Nullable;
  * @param shape the target sizes
  */
 public record Leveled(TreeShape shape) implements CompactionStrategy {
-  /** The maximum size of a merge of one level into the next, in files of full size. */
+  /** The maximum size of a merge of one level into the next, in files of minimum size. */
   private static final int LARGEST_MERGE_FILES = 25;
+
+  /** The same in files that have grown, if that is more. Level 0 may have to wait for the merge. */
+  private static final int LARGEST_MERGE_GROWN_FILES = 12;
 
   /**
    * The maximum size of the smallest levels relative to the level below, and the minimum worthwhile
@@ -69,6 +80,13 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
 
   @Override
   public @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
+    for (int level = 1; level < version.levels(); level++) {
+      // This comes first, because a busy store always has other work.
+      CompactionPlan concatenation = concatenate(version, level, busy);
+      if (concatenation != null) {
+        return concatenation;
+      }
+    }
     double[] scores = scores(version, busy);
     List<Integer> mostUrgentFirst =
         IntStream.range(0, scores.length)
@@ -118,6 +136,29 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       }
       if (end > from) {
         return within(level, files.subList(from, end));
+      }
+    }
+    return null;
+  }
+
+  /** Merges adjacent files that are far too small for a level with many files into one. */
+  private @Nullable CompactionPlan concatenate(
+      Version version, int level, Predicate<FileMetadata> busy) {
+    List<FileMetadata> files = version.level(level);
+    if (files.size() <= TreeShape.FEW_FILES) {
+      return null;
+    }
+    long fullBytes = shape.fileBytesFor(version.bytes());
+    Predicate<FileMetadata> isSmall =
+        file -> file.sizeBytes() <= fullBytes / shape.runs() && !busy.test(file);
+    for (int from = 0, to = 0; from < files.size(); from = ++to) {
+      long total = 0;
+      // Goes beyond the full size, because a few files left between large ones would stay there.
+      for (; to < files.size() && isSmall.test(files.get(to)) && total / 3 <= fullBytes / 2; to++) {
+        total += files.get(to).sizeBytes();
+      }
+      if (total >= fullBytes || to - from >= TreeShape.FEW_FILES) {
+        return within(level, files.subList(from, to));
       }
     }
     return null;
@@ -203,9 +244,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     }
     double[] targets = targets(version);
     int base = base(version, targets);
-    List<FileMetadata> movable = movable(version, base);
-    if (!movable.isEmpty()) {
-      return move(0, movable, base);
+    for (int level : new int[] {version.levels() - 1, base}) {
+      List<FileMetadata> movable = movable(version, level);
+      if (!movable.isEmpty()) {
+        return move(0, movable, level);
+      }
     }
     List<FileMetadata> below = version.overlapping(base, KeyRange.of(files, version.order()));
     if (below.stream().anyMatch(busy)) {
@@ -215,7 +258,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     files.forEach(file -> inputs.add(SortedRun.of(0, List.of(file))));
     inputs.add(SortedRun.of(base, below));
     int output = passOn(version, targets, inputs, busy);
-    return new CompactionPlan(CompactionPlan.Action.MERGE, inputs, output, shape.fileBytes());
+    return new CompactionPlan(
+        CompactionPlan.Action.MERGE, inputs, output, shape.fileBytesFor(version.bytes(output)));
   }
 
   /**
@@ -258,17 +302,18 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /**
-   * Returns the files of level 0 that can be moved to the base level, because they overlap nothing
-   * there or on the way.
+   * Returns the files of level 0 that can be moved to a level, because they overlap nothing there
+   * or on the way.
    */
-  private static List<FileMetadata> movable(Version version, int base) {
+  private static List<FileMetadata> movable(Version version, int target) {
     List<FileMetadata> files = version.level(0);
     List<FileMetadata> movable = new ArrayList<>();
     for (int i = files.size() - 1; i >= 0; i--) {
       FileMetadata file = files.get(i);
       boolean isFree =
-          !isWorthReading(version, file, base)
-              && version.overlapping(base, file.keys()).isEmpty()
+          !isWorthReading(version, file, target)
+              && IntStream.rangeClosed(1, target)
+                  .allMatch(level -> version.overlapping(level, file.keys()).isEmpty())
               && files.subList(i + 1, files.size()).stream()
                   .noneMatch(older -> older.keys().overlaps(file.keys(), version.order()));
       if (isFree) {
@@ -307,14 +352,10 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     return best == null ? null : compactFile(version, level, best, busy);
   }
 
-  /**
-   * Returns the number of bytes rewritten for each byte moved down. Tombstones lower the cost,
-   * because they free other data.
-   */
+  /** Returns the number of bytes rewritten for each byte moved down. */
   private static double cost(FileMetadata file, List<FileMetadata> below) {
     long rewritten = below.stream().mapToLong(FileMetadata::sizeBytes).sum();
-    double dead = (double) file.tombstones() / Math.max(1, file.entries());
-    return rewritten / (file.sizeBytes() * (1 + dead));
+    return (double) rewritten / file.sizeBytes();
   }
 
   /**
@@ -345,7 +386,10 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       CompactionPlan plan,
       Predicate<FileMetadata> busy) {
     CompactionPlan larger = down(version, level, more);
-    return larger.bytes() <= LARGEST_MERGE_FILES * shape.fileBytes()
+    return larger.bytes()
+            <= Math.max(
+                LARGEST_MERGE_FILES * shape.fileBytes(),
+                LARGEST_MERGE_GROWN_FILES * larger.targetFileBytes())
         && bytesMerged(larger) < bytesMerged(plan)
         && larger.files().stream().noneMatch(busy);
   }
@@ -365,31 +409,61 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         CompactionPlan.Action.MERGE,
         List.of(SortedRun.of(level, files), SortedRun.of(level + 1, below)),
         level + 1,
-        shape.fileBytes());
+        shape.fileBytesFor(version.bytes(level + 1)));
+  }
+
+  @Override
+  public double maxDeadFraction() {
+    return THIRD;
   }
 
   /**
-   * Merges downwards until obsolete data cannot exceed a T-th, and as long as any level except the
-   * last has files that consist mostly of tombstones.
+   * Moves the write that hides the dead entry one level down. If the entry needs no newer table,
+   * its own is merged instead. Each step moves data down or drops the entry, so the steps come to
+   * an end.
    */
+  @Override
+  public @Nullable CompactionPlan reclaim(
+      Version version, DeadData dead, Predicate<FileMetadata> busy) {
+    KeyRange key = KeyRange.closed(dead.key(), dead.key());
+    int level = 0;
+    int newerLevel = -1;
+    for (; !version.overlapping(level, key).contains(dead.file()); level++) {
+      if (dead.cause() == DeadData.Cause.HIDDEN
+          && version.overlapping(level, key).stream()
+              .anyMatch(file -> file.largestSequence() >= dead.hiddenAt())) {
+        newerLevel = level;
+      }
+    }
+    if (newerLevel >= 0) {
+      return pushDown(version, newerLevel, key, busy);
+    }
+    boolean mustSink = dead.cause() == DeadData.Cause.TOMBSTONE && level < version.levels() - 1;
+    return level == 0 || mustSink
+        ? pushDown(version, level, key, busy)
+        : within(level, List.of(dead.file()));
+  }
+
+  private @Nullable CompactionPlan pushDown(
+      Version version, int level, KeyRange key, Predicate<FileMetadata> busy) {
+    if (level == 0) {
+      return compactLevel0(version, busy);
+    }
+    CompactionPlan plan = compactFile(version, level, version.overlapping(level, key).get(0), busy);
+    return plan.files().stream().anyMatch(busy) ? null : plan;
+  }
+
+  /** Merges downwards until the upper levels have at most a T-th of the size of the last one. */
   @Override
   public @Nullable CompactionPlan pickIdle(Version version, Predicate<FileMetadata> busy) {
     int last = version.levels() - 1;
     long above = version.bytes() - version.bytes(last);
     boolean isWasteful = above * shape.ratio() > version.bytes(last);
-    for (int level = 0; level < last; level++) {
-      boolean mostlyDeletes =
-          version.level(level).stream()
-              .anyMatch(
-                  file -> file.tombstones() * 2 > file.entries() || file.rangeTombstones() > 0);
-      if (version.bytes(level) > 0 && (isWasteful || mostlyDeletes)) {
-        CompactionPlan plan = compact(version, level, busy);
-        if (plan != null) {
-          return plan;
-        }
-      }
+    CompactionPlan plan = null;
+    for (int level = 0; isWasteful && plan == null && level < last; level++) {
+      plan = version.bytes(level) > 0 ? compact(version, level, busy) : null;
     }
-    return null;
+    return plan;
   }
 
   @Override

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each byte is written once per size, that is log_T(N/M) times. An overwritten key may be in
  * every run. Therefore, everything is merged once all other runs together are twice as large as the
- * oldest one. The strategy became known through Cassandra (Size-Tiered Compaction, after Google's
- * <i>Bigtable</i>, OSDI 2006).
+ * oldest one, or once two thirds of the data are dead for any other reason. The strategy became
+ * known through Cassandra (Size-Tiered Compaction, after Google's <i>Bigtable</i>, OSDI 2006).
  *
  * @param shape the target sizes; {@link TreeShape#ratio} is ignored
  */
@@ -30,6 +30,18 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
     }
     CompactionPlan everything = tiers.newerOverOldest() > MAX_DEAD ? tiers.merge(0, runs) : null;
     return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs);
+  }
+
+  @Override
+  public double maxDeadFraction() {
+    return MAX_DEAD / (MAX_DEAD + 1.0);
+  }
+
+  @Override
+  public @Nullable CompactionPlan reclaim(
+      Version version, DeadData dead, Predicate<FileMetadata> busy) {
+    Tiers tiers = new Tiers(version, busy, shape);
+    return tiers.merge(0, tiers.runs().size());
   }
 
   @Override

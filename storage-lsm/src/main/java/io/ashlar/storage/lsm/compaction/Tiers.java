@@ -79,7 +79,7 @@ final class Tiers {
         CompactionPlan.Action.MERGE,
         runs.subList(from, to),
         level,
-        level == 0 ? Long.MAX_VALUE : shape.fileBytes());
+        level == 0 ? Long.MAX_VALUE : shape.fileBytesFor(version.bytes()));
   }
 
   private boolean isFree(int run) {

@@ -108,7 +108,7 @@ public final class Compactions implements Maintenance.Work {
   private final CompactionJob job;
   private final Runnable sampleClock;
   private final int mostAtOnce;
-  private final long tableBytes;
+  private final Reclamation reclamation;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
   /** The plans in progress. Only {@link #next} adds to it. */
@@ -126,7 +126,6 @@ public final class Compactions implements Maintenance.Work {
    * Creates the compactions of a store.
    *
    * @param mostAtOnce the maximum number of concurrent compactions
-   * @param tableBytes the size at which the output continues in another table
    */
   public Compactions(
       Tree tree,
@@ -137,14 +136,14 @@ public final class Compactions implements Maintenance.Work {
       LongSupplier nanoTime,
       DiskReserve reserve,
       int mostAtOnce,
-      long tableBytes) {
+      Reclamation reclamation) {
     this.tree = tree;
     this.files = files;
     this.strategies = strategies;
     this.job = job;
     this.sampleClock = sampleClock;
     this.mostAtOnce = mostAtOnce;
-    this.tableBytes = tableBytes;
+    this.reclamation = reclamation;
     pause = new RetryDelay("a compaction", PAUSE_NANOS, nanoTime, reserve);
   }
 
@@ -204,16 +203,19 @@ public final class Compactions implements Maintenance.Work {
     CompactionStrategy strategy = strategies.get();
     // Only regular samples tell a lasting step of the clock from two brief errors.
     sampleClock.run();
-    CompactionPlan plan = strategy.pick(version, busy::contains);
+    CompactionPlan plan = reclamation.pick(version, strategy, busy::contains);
     if (plan == null && idle) {
-      plan = strategy.pickIdle(version, busy::contains);
+      plan = reclamation.pickIdle(version, strategy, busy::contains);
     }
     CompactionPlan picked = plan;
     if (picked == null || meetsAnother(version, picked)) {
-      return null;
+      return reclamation.nextSurvey(version);
     }
     running.add(picked);
-    return cancelled -> compact(version, picked, cancelled);
+    return cancelled -> {
+      compact(version, picked, cancelled);
+      reclamation.survey(cancelled); // A busy store would never get to a separate job for it.
+    };
   }
 
   /** Returns whether a plan would write to a key range to which a running plan also writes. */
@@ -338,6 +340,7 @@ public final class Compactions implements Maintenance.Work {
   }
 
   private CompactionPlan merge(List<SortedRun> inputs, int level) {
+    long tableBytes = strategies.get().shape().fileBytesFor(tree.version().bytes());
     return new CompactionPlan(CompactionPlan.Action.MERGE, inputs, level, tableBytes);
   }
 }

@@ -27,6 +27,9 @@ public final class DiskReserve {
   /** The limit of the automatic size, in memtables: enough to merge level 0 into the next level. */
   private static final int MAX_MEMTABLES = 16;
 
+  /** The limit in tables, if that is more: enough for one step of a stepwise compaction. */
+  private static final int MAX_TABLES = 8;
+
   /** Covers the log of the deletions, and the writes until the next check. */
   private static final int SLACK_BYTES = 4 * CHECK_INTERVAL_BYTES;
 
@@ -40,7 +43,11 @@ public final class DiskReserve {
   private final WriteAheadLog log;
   private final Tree tree;
   private final long configuredBytes;
-  private final long maxAutomaticBytes;
+  private final long memTableBytes;
+
+  /** Returns the size of a table, which grows with the store. */
+  private final LongSupplier tableBytes;
+
   private final LongSupplier nanoTime;
 
   /** Also guards the writes of {@link #isShort}. */
@@ -57,13 +64,15 @@ public final class DiskReserve {
       Tree tree,
       long configuredBytes,
       long memTableBytes,
+      LongSupplier tableBytes,
       LongSupplier nanoTime) {
     this.space = space;
     this.log = log;
     this.tree = tree;
     this.configuredBytes = configuredBytes;
     this.nanoTime = nanoTime;
-    maxAutomaticBytes = MAX_MEMTABLES * memTableBytes;
+    this.memTableBytes = memTableBytes;
+    this.tableBytes = tableBytes;
     pausedUntilNanos = nanoTime.getAsLong();
   }
 
@@ -85,6 +94,8 @@ public final class DiskReserve {
   }
 
   private long automaticBytes(long addedBytes) {
+    long largestTable = Math.min(tableBytes.getAsLong(), tree.version().bytes());
+    long maxAutomaticBytes = Math.max(MAX_MEMTABLES * memTableBytes, MAX_TABLES * largestTable);
     if (space.usableBytes() > AMPLE_BYTES + maxAutomaticBytes) {
       return 0;
     }

@@ -170,7 +170,7 @@ public final class Lookup {
     }
     TableSet tables = state.tables;
     for (OpenTable table : tables.level(0)) {
-      if (table.filter.mayContain(nextHash)) {
+      if (table.reader.mayContain(next, nextHead, nextHash)) {
         return table;
       }
       spared++;
@@ -179,7 +179,7 @@ public final class Lookup {
       int index = tables.version.find(level, next, 0, next.length, nextHead);
       if (index >= 0) {
         OpenTable table = tables.level(level)[index];
-        if (table.filter.mayContain(nextHash)) {
+        if (table.reader.mayContain(next, nextHead, nextHash)) {
           return table;
         }
         spared++;
@@ -232,7 +232,7 @@ public final class Lookup {
   }
 
   private boolean search(OpenTable table) {
-    if (!table.filter.mayContain(hash)) {
+    if (!table.reader.mayContain(key, head, hash)) {
       spared++;
       return false;
     }

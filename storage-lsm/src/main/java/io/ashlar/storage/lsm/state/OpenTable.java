@@ -1,6 +1,5 @@
 package io.ashlar.storage.lsm.state;
 
-import io.ashlar.storage.lsm.table.BloomFilter;
 import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.RangeTombstones;
@@ -16,10 +15,13 @@ public final class OpenTable {
   public final RangeTombstones rangeTombstones;
 
   /**
-   * The Bloom filter, or {@link BloomFilter#NONE} as long as there is no memory for it. Written by
-   * {@link FilterMemory}. Readers may see an earlier one: it is immutable, and as correct.
+   * For each sampled entry, the sequence number of a write that hides it, or 0. Owned by the {@link
+   * GarbageSurvey} in progress.
    */
-  public BloomFilter filter = BloomFilter.NONE;
+  final long[] hiddenAt;
+
+  /** The sample has been compared with all writes up to this number. Owned by the same survey. */
+  long surveyedSequence;
 
   /** The number of table sets that contain the table. */
   private final AtomicInteger uses = new AtomicInteger();
@@ -34,11 +36,12 @@ public final class OpenTable {
     this.file = file;
     this.reader = reader;
     this.rangeTombstones = rangeTombstones;
+    hiddenAt = new long[reader.sample().size()];
   }
 
   /** Returns the memory that the table uses in addition to its cached blocks. */
   public long memoryBytes() {
-    return reader.indexBytes() + filter.memoryBytes();
+    return reader.memoryBytes();
   }
 
   void retain() {

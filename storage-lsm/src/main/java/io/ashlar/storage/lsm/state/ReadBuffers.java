@@ -9,8 +9,8 @@ import java.util.List;
  * are reused afterwards. Used by one thread at a time.
  */
 final class ReadBuffers {
-  /** Enough for the buffers of a hundred runs. */
-  private static final long MAX_KEPT_BYTES = 8 << 20;
+  /** Enough for the buffers of sixteen runs. */
+  private static final long MAX_KEPT_BYTES = 1 << 20;
 
   private final List<ReadBuffer> buffers = new ArrayList<>();
   private int used;

@@ -228,7 +228,7 @@ public final class Tree implements AutoCloseable {
 
   /**
    * Returns the memory that is retained only for readers of outdated states: flushed memtables, and
-   * the filters and indexes of replaced tables.
+   * the indexes of replaced tables.
    *
    * @param now the current state, which the caller has entered
    */

@@ -7,8 +7,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A few kilobytes of sorted entries, decompressed and ready to be searched. The entries never
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>With other comparators every key is stored whole. The comparator then works directly on the
  * block's bytes, and neither searches nor scans copy anything. Compression removes the repetition.
  */
-final class Block {
+final class Block extends CacheEntry {
   /**
    * The number of unused bytes at the end of every block's array, so that eight bytes can be loaded
    * at any position.
@@ -48,7 +46,7 @@ final class Block {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** The approximate size of this object and of the arrays' headers. */
-  private static final int OBJECT_BYTES = 160;
+  private static final int OBJECT_BYTES = 192;
 
   private static final byte[] NO_DATA = {};
   private static final long[] NO_RESTARTS = {};
@@ -77,23 +75,6 @@ final class Block {
   private int trailerAt;
   private int trailerWidth;
   private long trailerBase;
-
-  /** The block's place in the cache. Set before the block is shared, null if it is not cached. */
-  private @Nullable CachedBlocks home;
-
-  private int homeIndex;
-
-  /** The block's queue in the cache and its neighbors there. Guarded by the cache's shard. */
-  @Nullable BlockQueue queue;
-
-  @Nullable Block older;
-  @Nullable Block newer;
-
-  /**
-   * The number of recent uses, up to 3. Readers update it without synchronisation, because it is
-   * only a hint.
-   */
-  private int uses;
 
   /**
    * Creates a block that has no entries until {@link #parse} is called.
@@ -335,42 +316,8 @@ final class Block {
     return mismatch < 0 ? suffix : mismatch;
   }
 
-  /** Returns the memory used by the block in bytes. */
+  @Override
   int memoryBytes() {
     return (int) Math.min(Integer.MAX_VALUE, OBJECT_BYTES + 8L * restarts.length + data.length);
-  }
-
-  /** Sets the block's place in the cache. Called once, before the block is shared. */
-  void settle(CachedBlocks file, int index) {
-    home = file;
-    homeIndex = index;
-  }
-
-  CachedBlocks home() {
-    return Objects.requireNonNull(home);
-  }
-
-  int homeIndex() {
-    return homeIndex;
-  }
-
-  BlockQueue queue() {
-    return Objects.requireNonNull(queue);
-  }
-
-  /** Records a use. Blocks in steady use are not written to, so their cache lines stay shared. */
-  void use() {
-    if (uses < 3) {
-      uses++;
-    }
-  }
-
-  /** Removes one recorded use. Returns false if there is none. */
-  boolean takeUse() {
-    if (uses == 0) {
-      return false;
-    }
-    uses--;
-    return true;
   }
 }

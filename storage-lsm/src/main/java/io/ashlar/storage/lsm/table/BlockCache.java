@@ -1,17 +1,16 @@
 package io.ashlar.storage.lsm.table;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A cache of decompressed table blocks, up to a size limit that is never exceeded. Any number of
- * stores and threads may share one.
+ * A cache of decompressed data blocks, index partitions and filter pages, up to a size limit that
+ * is never exceeded. Any number of stores and threads may share one.
  *
- * <p>A hit takes no lock and allocates nothing, because each open file has direct references to its
- * cached blocks (see {@code CachedBlocks}). Misses are distributed over shards. The limit applies
- * to the memory that blocks use, not to their size in the file. A block that is evicted while it is
- * being read stays in memory until its last reader releases it: at most one block for each cursor
- * and lookup.
+ * <p>A hit takes no lock and allocates nothing. Misses are distributed over shards. The limit
+ * applies to the memory that blocks use, not to their size in the file. A block that is evicted
+ * while it is being read stays in memory until its last reader releases it: at most one block for
+ * each cursor and lookup.
  */
 public final class BlockCache {
   private static final int MAXIMUM_SHARDS = 16;
@@ -20,7 +19,7 @@ public final class BlockCache {
   private static final long SMALLEST_SHARD_BYTES = 4 << 20;
 
   private final CacheShard[] shards;
-  private final AtomicInteger sessions = new AtomicInteger();
+  private final AtomicLong nextBlockNumber = new AtomicLong(1);
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -65,18 +64,18 @@ public final class BlockCache {
     return used;
   }
 
-  /** Returns the number of hits. */
+  /** Returns the number of hits for data blocks. */
   public long hits() {
     return hits.sum();
   }
 
-  /** Returns the number of misses. */
+  /** Returns the number of misses for data blocks. */
   public long misses() {
     return misses.sum();
   }
 
-  CachedBlocks open(int blocks) {
-    return new CachedBlocks(this, sessions.getAndIncrement(), blocks);
+  <T extends CacheEntry> CachedBlocks<T> open(int blocks) {
+    return new CachedBlocks<>(this, nextBlockNumber.getAndAdd(blocks), blocks);
   }
 
   void countHit() {
@@ -87,8 +86,8 @@ public final class BlockCache {
     misses.increment();
   }
 
-  CacheShard shard(CachedBlocks file, int index) {
-    int mixed = (file.session + index * 31) * 0x9E37_79B9;
-    return shards[(mixed >>> 16) & (shards.length - 1)];
+  /** Chooses by the lowest bits of an id, because the shard's hash table uses the highest. */
+  CacheShard shard(long id) {
+    return shards[(int) id & (shards.length - 1)];
   }
 }

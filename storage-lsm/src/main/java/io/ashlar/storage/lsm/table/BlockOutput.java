@@ -27,7 +27,7 @@ final class BlockOutput {
 
   private long appended;
 
-  /** The number of blocks since the last one that was stored compressed. */
+  /** The number of data blocks since the last one that was stored compressed. */
   private int plainBlocks;
 
   /**
@@ -56,7 +56,8 @@ final class BlockOutput {
    */
   int write(byte kind, ByteSink unpacked, CompressionCodec codec) {
     int length = unpacked.size();
-    boolean isPromising = plainBlocks < SAMPLING || plainBlocks % SAMPLING == 0;
+    boolean isPromising =
+        kind != TableLayout.DATA || plainBlocks < SAMPLING || plainBlocks % SAMPLING == 0;
     boolean tryToPack = isPromising && codec.id() != Codecs.none().id();
     pending.reserve(
         TableLayout.BLOCK_HEADER_BYTES
@@ -66,7 +67,9 @@ final class BlockOutput {
     int body = header + TableLayout.BLOCK_HEADER_BYTES;
     int packed = tryToPack ? codec.compress(unpacked.array(), 0, length, target, body) : length;
     boolean worthIt = packed < length - (length >>> 3);
-    plainBlocks = worthIt ? 0 : plainBlocks + 1;
+    if (kind == TableLayout.DATA) {
+      plainBlocks = worthIt ? 0 : plainBlocks + 1;
+    }
     if (!worthIt) {
       packed = length;
       System.arraycopy(unpacked.array(), 0, target, body, length);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * cache shard to which it belongs.
  */
 final class BlockQueue {
-  private @Nullable Block oldest;
-  private @Nullable Block newest;
+  private @Nullable CacheEntry oldest;
+  private @Nullable CacheEntry newest;
   private long bytes;
   private int size;
 
@@ -23,11 +23,11 @@ final class BlockQueue {
   }
 
   /** Returns the oldest block. The queue must not be empty. */
-  Block oldest() {
+  CacheEntry oldest() {
     return Objects.requireNonNull(oldest);
   }
 
-  void add(Block block) {
+  void add(CacheEntry block) {
     block.queue = this;
     block.older = newest;
     if (newest == null) {
@@ -40,9 +40,9 @@ final class BlockQueue {
     size++;
   }
 
-  void remove(Block block) {
-    Block older = block.older;
-    Block newer = block.newer;
+  void remove(CacheEntry block) {
+    CacheEntry older = block.older;
+    CacheEntry newer = block.newer;
     if (older == null) {
       oldest = newer;
     } else {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockReader {
   private final BlockFile file;
-  private final FenceIndex fences;
-  private final CachedBlocks cached;
+  private final TableIndex index;
+  private final CachedBlocks<Block> cached;
   private final KeyComparator order;
   private final ReadPurpose purpose;
 
@@ -26,15 +26,25 @@ final class BlockReader {
   private long pieceStart;
   private long pieceEnd;
 
+  /** The block after the piece, and the size of all pieces since the cursor last jumped. */
+  private int blockAfterPiece;
+
+  private long sequentialBytes;
+
+  /** The index of the partition used last, which may not be in the cache. */
+  private @Nullable FenceIndex currentFences;
+
+  private int currentPartition;
+
   BlockReader(
       BlockFile file,
-      FenceIndex fences,
-      CachedBlocks cached,
+      TableIndex index,
+      CachedBlocks<Block> cached,
       KeyComparator order,
       ReadPurpose purpose,
       ReadBuffer buffer) {
     this.file = file;
-    this.fences = fences;
+    this.index = index;
     this.cached = cached;
     this.order = order;
     this.purpose = purpose;
@@ -42,32 +52,57 @@ final class BlockReader {
     own = purpose == ReadPurpose.COMPACTION ? new Block(order) : null;
   }
 
-  Block read(int index) {
-    boolean query = purpose == ReadPurpose.QUERY;
-    Block found = query ? cached.get(index) : cached.peek(index);
-    if (found != null) {
-      return found;
+  /** Returns the number of data blocks. */
+  int blocks() {
+    return index.blocks();
+  }
+
+  /** Returns the first block that may contain a key. The table must have a data block. */
+  int find(byte[] key, int offset, int length, long head) {
+    int partition = index.findPartition(key, offset, length, head);
+    return index.firstBlockOf(partition) + fences(partition).find(key, offset, length, head);
+  }
+
+  private FenceIndex fences(int partition) {
+    if (currentFences == null || partition != currentPartition) {
+      currentFences = index.fences(partition, purpose);
+      currentPartition = partition;
     }
-    long position = fences.position(index);
-    if (position < pieceStart || fences.position(index + 1) > pieceEnd) {
-      readPiece(index);
+    return currentFences;
+  }
+
+  Block read(int number) {
+    Block found = purpose == ReadPurpose.QUERY ? cached.get(number) : cached.peek(number);
+    return found != null ? found : load(number);
+  }
+
+  private Block load(int number) {
+    int partition = index.partitionOf(number);
+    FenceIndex fences = fences(partition);
+    int inPartition = number - index.firstBlockOf(partition);
+    long position = fences.position(inPartition);
+    if (position < pieceStart || fences.position(inPartition + 1) > pieceEnd) {
+      if (number != blockAfterPiece) {
+        sequentialBytes = 0;
+      }
+      blockAfterPiece = number + readPiece(fences, inPartition);
     }
     Block block = own != null ? own : new Block(order);
     int at = (int) (position - pieceStart);
-    file.read(block, position, buffer.bytes(), at, fences.length(index));
-    if (query) {
-      cached.add(index, block);
+    file.read(block, position, buffer.bytes(), at, fences.length(inPartition));
+    if (purpose == ReadPurpose.QUERY) {
+      cached.add(number, block);
     }
     return block;
   }
 
-  private void readPiece(int index) {
-    long from = fences.position(index);
+  /** Reads adjacent blocks of a partition, and returns their number. */
+  private int readPiece(FenceIndex fences, int first) {
+    long from = fences.position(first);
     long wanted =
-        from == pieceEnd
-            ? Math.min(purpose.largestReadBytes, 2 * (pieceEnd - pieceStart))
-            : purpose.firstReadBytes;
-    int next = index + 1;
+        Math.max(
+            purpose.firstReadBytes, Math.min(purpose.largestReadBytes, sequentialBytes * 3 / 2));
+    int next = first + 1;
     while (next < fences.blocks() && fences.position(next + 1) - from <= wanted) {
       next++;
     }
@@ -82,5 +117,7 @@ final class BlockReader {
     file.read(from, buffer.bytes(), length);
     pieceStart = from;
     pieceEnd = from + length;
+    sequentialBytes += length;
+    return next - first;
   }
 }

@@ -22,6 +22,9 @@ import java.util.Arrays;
  * from a product that depends on every bit of the hash, nine bits for each. All levels of a store
  * use the same hash.
  *
+ * <p><b>Pages.</b> Each partition of a table has a filter, which is stored in pages of 2 KiB. A
+ * lookup needs only the page with its line, and an object of this class is one such page.
+ *
  * <p><b>More bits above the last level.</b> A lookup pays for the false positives of all levels,
  * but nearly all keys, and so nearly all bits, are on the last one. Additional bits are therefore
  * cheap on the small levels above, and avoid just as many reads there (Dayan, Athanassoulis and
@@ -29,7 +32,7 @@ import java.util.Arrays;
  * bits the false positive rate is 0.2 %. A table that moves down without being rewritten keeps its
  * filter.
  */
-public final class BloomFilter {
+public final class BloomFilter extends CacheEntry {
   private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
   private static final int WORDS_A_LINE = 8;
   private static final int LINE_BITS = 512;
@@ -40,66 +43,69 @@ public final class BloomFilter {
    */
   private static final int MAX_PROBES = 6;
 
-  /** Excludes no key. Used if there is no filter, or no memory for it. */
-  public static final BloomFilter NONE =
-      new BloomFilter(new long[] {-1, -1, -1, -1, -1, -1, -1, -1}, 1, 1);
+  private static final int PAGE_LINES = 32;
+  private static final int OBJECT_BYTES = 104;
+
+  /** A block's header and the number of probes. */
+  private static final int PAGE_HEADER_BYTES = TableLayout.BLOCK_HEADER_BYTES + 1;
 
   private final long[] words;
-  private final int lines;
   private final int probes;
 
-  /** Creates a filter from the first lines of an array. */
-  private BloomFilter(long[] words, int lines, int probes) {
+  private BloomFilter(long[] words, int probes) {
     this.words = words;
-    this.lines = lines;
     this.probes = probes;
+  }
+
+  /** Returns a key's line in a filter of the given length. */
+  static int line(long hash, int lines) {
+    return (int) (((hash >>> 32) * lines) >>> 32);
+  }
+
+  static int pageOf(int line) {
+    return line / PAGE_LINES;
+  }
+
+  static int pages(int lines) {
+    return pageOf(lines + PAGE_LINES - 1);
+  }
+
+  /** Returns where a page begins within a stored filter, or where the last one ends. */
+  static long pageOffset(int page, int lines) {
+    return (long) page * PAGE_HEADER_BYTES
+        + (long) Math.min(lines, page * PAGE_LINES) * (LINE_BITS / Byte.SIZE);
   }
 
   /**
    * Returns whether a key may have been added.
    *
    * @param hash its {@link KeyHash}
+   * @param line its {@link #line}, which must be in this page
    * @return false if the key was not added
    */
-  public boolean mayContain(long hash) {
+  boolean mayContain(long hash, int line) {
+    int firstWord = (line & (PAGE_LINES - 1)) * WORDS_A_LINE;
     // The JIT unrolls the loop if its length is constant.
-    return probes == MAX_PROBES ? hasAll(hash, MAX_PROBES) : hasAll(hash, probes);
+    return probes == MAX_PROBES
+        ? hasAll(hash, firstWord, MAX_PROBES)
+        : hasAll(hash, firstWord, probes);
   }
 
-  private boolean hasAll(long hash, int probes) {
-    int line = line(hash);
+  private boolean hasAll(long hash, int firstWord, int probes) {
     long bits = hash * SPREAD;
     long all = 1;
     // Without an early exit at the first zero, because that branch would be mispredicted half of
     // the time.
     for (int i = 0; i < probes; i++) {
-      all &= words[line + (int) (bits >>> 61)] >>> (bits >>> 55);
+      all &= words[firstWord + (int) (bits >>> 61)] >>> (bits >>> 55);
       bits = Long.rotateLeft(bits, 9);
     }
     return all != 0;
   }
 
-  private void add(long hash) {
-    int line = line(hash);
-    long bits = hash * SPREAD;
-    for (int i = 0; i < probes; i++) {
-      words[line + (int) (bits >>> 61)] |= 1L << (bits >>> 55);
-      bits = Long.rotateLeft(bits, 9);
-    }
-  }
-
-  private int line(long hash) {
-    return (int) (((hash >>> 32) * lines) >>> 32) * WORDS_A_LINE;
-  }
-
-  /** Returns the memory that the filter uses. */
-  public long memoryBytes() {
-    return this == NONE ? 0 : 48 + 8L * words.length;
-  }
-
-  void write(ByteSink out) {
-    out.putVarint(probes);
-    out.putLongs(words, lines * WORDS_A_LINE);
+  @Override
+  int memoryBytes() {
+    return OBJECT_BYTES + Long.BYTES * words.length;
   }
 
   static BloomFilter read(ByteSource in) {
@@ -110,10 +116,10 @@ public final class BloomFilter {
     }
     long[] words = new long[length / Long.BYTES];
     in.readLongs(words);
-    return new BloomFilter(words, words.length / WORDS_A_LINE, probes);
+    return new BloomFilter(words, probes);
   }
 
-  /** Collects the hashes of a table's keys. Their number determines the size of the filter. */
+  /** Collects the hashes of a partition's keys. Their number determines the size of the filter. */
   static final class Builder {
     private long[] hashes = new long[1024];
     private int count;
@@ -132,25 +138,52 @@ public final class BloomFilter {
       return (long) Long.BYTES * (hashes.length + words.length);
     }
 
+    int keys() {
+      return count;
+    }
+
     /** Removes all keys. */
     void clear() {
       count = 0;
     }
 
-    /** Builds the filter, which is valid until the next one is built. */
-    BloomFilter build(int bitsPerKey) {
-      long lines = Math.max(1, ((long) count * bitsPerKey + LINE_BITS - 1) / LINE_BITS);
-      int length = Math.toIntExact(lines * WORDS_A_LINE);
+    /**
+     * Builds the filter, and removes all keys.
+     *
+     * @param page receives one page after another
+     * @param writePage called after each page
+     * @return the number of lines
+     */
+    int finish(int bitsPerKey, ByteSink page, Runnable writePage) {
+      int lines = Math.toIntExact(((long) count * bitsPerKey + LINE_BITS - 1) / LINE_BITS);
+      int length = Math.multiplyExact(lines, WORDS_A_LINE);
       if (words.length < length) {
         words = new long[length];
       } else {
         Arrays.fill(words, 0, length, 0);
       }
-      BloomFilter filter = new BloomFilter(words, (int) lines, probes(bitsPerKey));
+      int probes = probes(bitsPerKey);
       for (int i = 0; i < count; i++) {
-        filter.add(hashes[i]);
+        setBits(hashes[i], line(hashes[i], lines) * WORDS_A_LINE, probes);
       }
-      return filter;
+      for (int from = 0; from < length; from += PAGE_LINES * WORDS_A_LINE) {
+        page.truncate(0);
+        page.putByte(probes);
+        for (int word = from; word < Math.min(length, from + PAGE_LINES * WORDS_A_LINE); word++) {
+          page.putLong(words[word]);
+        }
+        writePage.run();
+      }
+      clear();
+      return lines;
+    }
+
+    private void setBits(long hash, int firstWord, int probes) {
+      long bits = hash * SPREAD;
+      for (int i = 0; i < probes; i++) {
+        words[firstWord + (int) (bits >>> 61)] |= 1L << (bits >>> 55);
+        bits = Long.rotateLeft(bits, 9);
+      }
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ashlar.storage.lsm.table;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -65,15 +64,6 @@ final class ByteSink {
     reserve(Long.BYTES);
     LONG.set(array, size, value);
     size += Long.BYTES;
-  }
-
-  /** Writes the first numbers of an array. */
-  void putLongs(long[] numbers, int count) {
-    int length = Math.multiplyExact(count, Long.BYTES);
-    reserve(length);
-    ByteBuffer room = ByteBuffer.wrap(array, size, length).slice();
-    room.order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().put(numbers, 0, count);
-    size += length;
   }
 
   /** Writes only the lowest bytes of a number. */

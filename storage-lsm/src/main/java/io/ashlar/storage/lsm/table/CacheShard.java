@@ -1,6 +1,9 @@
 package io.ashlar.storage.lsm.table;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One part of the {@link BlockCache}, with its own lock, size limit and queues. Its lock is needed
@@ -12,12 +15,28 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * is evicted. A scan therefore passes through that tenth and leaves the rest untouched. In the main
  * queue, a block goes round once more for each use, up to three. A block that is needed again soon
  * after its eviction was evicted too early, and goes directly to the main queue. The paper
- * remembers such blocks in a third queue. Here the number of the eviction is stored in the file's
- * array.
+ * remembers such blocks in a third queue. Here each hash bucket remembers the last block that it
+ * lost.
+ *
+ * <p>Readers search the hash table without the lock. While a bucket changes, they may miss a cached
+ * block, which only costs a read.
  */
 final class CacheShard {
   /** The fraction of the capacity for the small queue is one part in this many. */
   private static final int SMALL_QUEUE_PART = 10;
+
+  private static final int INITIAL_BUCKETS = 64;
+
+  private static final VarHandle BUCKET = MethodHandles.arrayElementVarHandle(CacheEntry[].class);
+
+  /** A power of two, and at least twice as many as there are blocks. Written under the lock. */
+  private volatile CacheEntry[] buckets = new CacheEntry[INITIAL_BUCKETS];
+
+  /**
+   * For each bucket, the lower half of the id that it lost last, and {@link #drops} at that time.
+   */
+  @GuardedBy("this")
+  private long[] ghosts = new long[INITIAL_BUCKETS];
 
   @GuardedBy("this")
   private final BlockQueue small = new BlockQueue();
@@ -44,33 +63,85 @@ final class CacheShard {
     makeRoom(0);
   }
 
+  /** Returns a cached block, or null. Takes no lock. */
+  @Nullable CacheEntry find(long id) {
+    CacheEntry[] table = buckets;
+    CacheEntry block = (CacheEntry) BUCKET.getAcquire(table, bucket(id, table.length));
+    while (block != null && block.id != id) {
+      block = block.nextInBucket;
+    }
+    return block;
+  }
+
+  private static int bucket(long id, int bucketCount) {
+    return (int) (((id >>> 32) * bucketCount) >>> 32);
+  }
+
   /** Adds a block, unless it is larger than the shard or another thread has already added it. */
-  synchronized void add(Block block) {
-    CachedBlocks home = block.home();
-    int index = block.homeIndex();
-    if (block.memoryBytes() > capacityBytes || home.peek(index) != null) {
+  synchronized void add(CacheEntry block) {
+    if (block.memoryBytes() > capacityBytes || find(block.id) != null) {
       return;
     }
     makeRoom(block.memoryBytes());
-    int droppedAt = home.droppedAt[index];
-    boolean missed = droppedAt != 0 && drops - droppedAt < main.size();
-    (missed ? main : small).add(block);
-    home.set(index, block);
+    if (2 * (small.size() + main.size()) >= buckets.length) {
+      grow();
+    }
+    link(block, buckets);
+    (wasEvictedRecently(block.id) ? main : small).add(block);
+  }
+
+  @GuardedBy("this")
+  private boolean wasEvictedRecently(long id) {
+    long ghost = ghosts[bucket(id, ghosts.length)];
+    return (int) (ghost >>> 32) == (int) id && drops - (int) ghost < main.size();
+  }
+
+  @GuardedBy("this")
+  private void grow() {
+    CacheEntry[] larger = new CacheEntry[2 * buckets.length];
+    ghosts = new long[larger.length];
+    for (CacheEntry first : buckets) {
+      for (CacheEntry block = first; block != null; ) {
+        CacheEntry next = block.nextInBucket;
+        link(block, larger);
+        block = next;
+      }
+    }
+    buckets = larger;
+  }
+
+  private static void link(CacheEntry block, CacheEntry[] table) {
+    int bucket = bucket(block.id, table.length);
+    block.nextInBucket = table[bucket];
+    BUCKET.setRelease(table, bucket, block);
   }
 
   /** Removes a block if it is cached. */
-  synchronized void remove(CachedBlocks home, int index) {
-    Block block = home.peek(index);
-    if (block != null) {
-      remove(block);
+  synchronized void remove(long id) {
+    int bucket = bucket(id, buckets.length);
+    CacheEntry previous = null;
+    CacheEntry block = buckets[bucket];
+    while (block != null && block.id != id) {
+      previous = block;
+      block = block.nextInBucket;
     }
+    if (block == null) {
+      return;
+    }
+    if (previous == null) {
+      BUCKET.setRelease(buckets, bucket, block.nextInBucket);
+    } else {
+      previous.nextInBucket = block.nextInBucket;
+    }
+    block.nextInBucket = null; // A cursor that still uses this block must not retain others.
+    block.queue().remove(block);
   }
 
   @GuardedBy("this")
   private void makeRoom(int bytes) {
     while (usedBytes() + bytes > capacityBytes) {
       boolean isFromSmall = small.bytes() > capacityBytes / SMALL_QUEUE_PART || main.bytes() == 0;
-      Block block = (isFromSmall ? small : main).oldest();
+      CacheEntry block = (isFromSmall ? small : main).oldest();
       if (block.takeUse()) {
         block.queue().remove(block);
         main.add(block);
@@ -78,14 +149,9 @@ final class CacheShard {
       }
       if (isFromSmall) {
         drops++;
-        block.home().droppedAt[block.homeIndex()] = drops;
+        ghosts[bucket(block.id, ghosts.length)] = block.id << 32 | Integer.toUnsignedLong(drops);
       }
-      remove(block);
+      remove(block.id);
     }
-  }
-
-  private static void remove(Block block) {
-    block.queue().remove(block);
-    block.home().set(block.homeIndex(), null);
   }
 }

@@ -5,13 +5,14 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 
 /**
- * The index of a table, which finds the block that may contain a key without reading any. Immutable
- * and thread-safe.
+ * Finds the block that may contain a key without reading any. Both levels of a {@link TableIndex}
+ * have this form: in the top level, the "blocks" are whole partitions. Immutable and thread-safe.
  *
  * <p>Between two blocks there is a <i>fence</i>: a key that is greater than all keys of the first
- * block, and not greater than any key of the second. In bytewise order it is the shortest prefix of
- * the second block's first key with this property (Bayer and Unterauer, "Prefix B-Trees", 1977),
- * which is usually a few bytes long. With other comparators it is the first key itself.
+ * block, and not greater than any key of the second. In bytewise order it is a short separator
+ * (Bayer and Unterauer, "Prefix B-Trees", 1977) just above the first block's last key, so that a
+ * seek for a key between the blocks reads only the second one. With other comparators it is the
+ * second block's first key.
  *
  * <p>A lookup is a binary search over one {@code long[]} with the fences' {@link KeyComparator#head
  * heads}. Only fences with the same head as the target are compared in full. The keys of a table
@@ -19,7 +20,10 @@ import java.util.Arrays;
  * common prefix of all fences is therefore compared once, and the heads are taken from the bytes
  * after it.
  */
-final class FenceIndex {
+final class FenceIndex extends CacheEntry {
+  /** The encoded size of a block's entry without its fence. */
+  private static final int MIN_ENTRY_BYTES = 3;
+
   private final KeyComparator order;
 
   /** The position of each block in the file, and the end of the last one. */
@@ -143,23 +147,24 @@ final class FenceIndex {
     return order.compare(fences, from, ends[block] - from, key, offset, length);
   }
 
-  long memoryBytes() {
-    return 160 + 21L * ends.length + fences.length;
+  @Override
+  int memoryBytes() {
+    return 208 + 21 * ends.length + fences.length;
   }
 
-  static FenceIndex read(ByteSource in, KeyComparator order) {
+  static FenceIndex read(ByteSource in, long firstPosition, KeyComparator order) {
     int blocks = in.readCount();
     long[] positions = new long[blocks + 1];
-    positions[0] = TableLayout.HEADER_BYTES;
+    positions[0] = firstPosition;
     int[] ends = new int[blocks];
     boolean[] continued = new boolean[blocks];
-    ByteSink fences = new ByteSink(in.remaining()); // An upper bound.
+    ByteSink fences = new ByteSink(Math.max(0, in.remaining() - MIN_ENTRY_BYTES * blocks));
     for (int block = 0; block < blocks; block++) {
-      positions[block + 1] = positions[block] + in.readCount();
       continued[block] = in.readByte() != 0;
       int length = in.readCount();
       in.readInto(fences, length);
       ends[block] = fences.size();
+      positions[block + 1] = positions[block] + in.readVarint();
     }
     if (blocks > 0 && (ends[0] != 0 || continued[0])) {
       throw new CorruptionException("the first block has a fence of " + ends[0] + " bytes");
@@ -169,52 +174,38 @@ final class FenceIndex {
 
   /** Builds the index while the blocks are written. */
   static final class Builder {
-    private final KeyComparator order;
-    private final ByteSink blocks;
+    private final ByteSink blocks = new ByteSink(256);
     private int count;
 
     /**
-     * Creates a builder.
+     * Begins a block.
      *
-     * @param blocks an empty buffer for the exclusive use of this builder
+     * @param continued whether its first key is the last key of the previous block
+     * @param fence the fence before it, which is ignored for the first block
      */
-    Builder(KeyComparator order, ByteSink blocks) {
-      this.order = order;
-      this.blocks = blocks;
+    void begin(boolean continued, ByteSink fence) {
+      int length = count == 0 ? 0 : fence.size();
+      blocks.putByte(count > 0 && continued ? 1 : 0);
+      blocks.putVarint(length);
+      blocks.put(fence.array(), 0, length);
     }
 
-    /**
-     * Adds a block.
-     *
-     * @param length its length in the file
-     * @param common the length of the prefix that its first key shares with the last key of the
-     *     previous block, or 0 for the first block
-     * @param continued whether these two keys are equal
-     * @param first an array that begins with the block's first key
-     * @param firstLength the length of that key
-     */
-    void add(int length, int common, boolean continued, byte[] first, int firstLength) {
-      int fence = firstLength;
-      if (count == 0) {
-        fence = 0;
-      } else if (!continued && KeyComparator.bytewise().equals(order)) {
-        fence = common + 1;
-      }
+    /** Ends the block, which has the given length in the file. */
+    void end(long length) {
       blocks.putVarint(length);
-      blocks.putByte(continued ? 1 : 0);
-      blocks.putVarint(fence);
-      blocks.put(first, 0, fence);
       count++;
     }
 
-    /** Returns the approximate size of the encoded index. */
-    int bytes() {
-      return blocks.size();
+    int count() {
+      return count;
     }
 
-    void write(ByteSink out) {
+    /** Encodes the index and starts the next one. */
+    void finish(ByteSink out) {
       out.putVarint(count);
       out.put(blocks.array(), 0, blocks.size());
+      blocks.truncate(0);
+      count = 0;
     }
   }
 }

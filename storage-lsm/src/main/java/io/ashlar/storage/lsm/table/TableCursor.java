@@ -18,7 +18,6 @@ final class TableCursor extends Cursor {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private final FenceIndex fences;
   private final BlockReader reader;
   private final KeyComparator order;
 
@@ -38,15 +37,14 @@ final class TableCursor extends Cursor {
    */
   private byte[] buffer = new byte[64];
 
-  TableCursor(FenceIndex fences, BlockReader reader, KeyComparator order) {
-    this.fences = fences;
+  TableCursor(BlockReader reader, KeyComparator order) {
     this.reader = reader;
     this.order = order;
   }
 
   @Override
   public void seekToFirst() {
-    if (fences.blocks() == 0) {
+    if (reader.blocks() == 0) {
       end();
     } else {
       enter(0);
@@ -56,10 +54,10 @@ final class TableCursor extends Cursor {
 
   @Override
   public void seekToLast() {
-    if (fences.blocks() == 0) {
+    if (reader.blocks() == 0) {
       end();
     } else {
-      moveTo(enter(fences.blocks() - 1).count() - 1);
+      moveTo(enter(reader.blocks() - 1).count() - 1);
     }
   }
 
@@ -68,8 +66,8 @@ final class TableCursor extends Cursor {
     // The target may be in this cursor's own buffer, which is therefore not modified before the
     // search is over.
     long wantedHead = order.head(wanted, offset, length);
-    int index = fences.blocks() == 0 ? 0 : fences.find(wanted, offset, length, wantedHead);
-    for (; index < fences.blocks(); index++) {
+    int index = reader.blocks() == 0 ? 0 : reader.find(wanted, offset, length, wantedHead);
+    for (; index < reader.blocks(); index++) {
       Block entered = enter(index);
       int found = entered.find(wanted, offset, length, wantedHead, seekTrailer);
       int first = found < 0 ? ~found : found;
@@ -126,7 +124,7 @@ final class TableCursor extends Cursor {
   }
 
   private void enterNext() {
-    if (blockIndex + 1 < fences.blocks()) {
+    if (blockIndex + 1 < reader.blocks()) {
       enter(blockIndex + 1);
       moveTo(0);
     } else {

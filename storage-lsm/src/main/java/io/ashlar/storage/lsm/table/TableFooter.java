@@ -7,23 +7,23 @@ import io.ashlar.storage.log.StorageException;
  * The last bytes of a table's file, which readers read first.
  *
  * @param tombstones the location of the range tombstones
- * @param filter the location of the Bloom filter
- * @param fences the location of the index
+ * @param sample the location of the sample of entries
+ * @param index the location of the index's top level
  * @param properties the location of the properties
  * @param uniqueId the file's id
  */
 record TableFooter(
     BlockHandle tombstones,
-    BlockHandle filter,
-    BlockHandle fences,
+    BlockHandle sample,
+    BlockHandle index,
     BlockHandle properties,
     long uniqueId) {
 
   void write(ByteSink out) {
     int from = out.size();
     write(tombstones, out);
-    write(filter, out);
-    write(fences, out);
+    write(sample, out);
+    write(index, out);
     write(properties, out);
     out.putLong(uniqueId);
     out.putInt(TableLayout.VERSION);

@@ -112,4 +112,12 @@ public record TableOptions(
         ? Integer.numberOfTrailingZeros(restartInterval)
         : 0;
   }
+
+  /**
+   * Returns the binary logarithm of the number of data blocks in a partition. That number is 128,
+   * or less if the partition's index would be much larger than a data block.
+   */
+  int partitionShift() {
+    return Integer.numberOfTrailingZeros(Integer.highestOneBit(Math.min(128, blockBytes / 16)));
+  }
 }

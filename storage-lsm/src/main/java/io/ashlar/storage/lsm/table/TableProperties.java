@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
  * @param keyBytes the total length of the entries' keys
  * @param valueBytes the total length of the entries' values
  * @param dataBytes the size of the entries in the file
+ * @param lastExpiryMillis the latest {@linkplain SampledEntry#expiryMillis expiry time} of any
+ *     entry
  * @param comparatorName the name of the comparator
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared by the store's comparator only.
@@ -35,6 +37,7 @@ public record TableProperties(
     long keyBytes,
     long valueBytes,
     long dataBytes,
+    long lastExpiryMillis,
     String comparatorName) {
 
   void write(ByteSink out) {
@@ -50,6 +53,7 @@ public record TableProperties(
     out.putVarint(keyBytes);
     out.putVarint(valueBytes);
     out.putVarint(dataBytes);
+    out.putLong(lastExpiryMillis);
     out.putSized(comparatorName.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -68,6 +72,7 @@ public record TableProperties(
             in.readVarint(),
             in.readVarint(),
             in.readVarint(),
+            in.readLong(),
             new String(in.readSized(), StandardCharsets.UTF_8));
     if (in.remaining() > 0) {
       throw new CorruptionException("properties continue after byte " + in.position());

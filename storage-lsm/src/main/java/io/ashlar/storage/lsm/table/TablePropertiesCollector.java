@@ -23,6 +23,7 @@ final class TablePropertiesCollector {
   private long keys;
   private long keyBytes;
   private long valueBytes;
+  private long lastExpiryMillis = Long.MIN_VALUE;
 
   TablePropertiesCollector(KeyComparator order) {
     this.order = order;
@@ -32,11 +33,7 @@ final class TablePropertiesCollector {
     return entries > 0;
   }
 
-  long keys() {
-    return keys;
-  }
-
-  void countEntry(boolean newKey, int keyLength, long trailer, int valueLength) {
+  void countEntry(boolean newKey, int keyLength, long trailer, int valueLength, long expiryMillis) {
     entries++;
     if (newKey) {
       keys++;
@@ -46,6 +43,7 @@ final class TablePropertiesCollector {
     }
     keyBytes += keyLength;
     valueBytes += valueLength;
+    lastExpiryMillis = Math.max(lastExpiryMillis, expiryMillis);
     countSequence(Trailer.sequence(trailer));
   }
 
@@ -87,6 +85,7 @@ final class TablePropertiesCollector {
         keyBytes,
         valueBytes,
         dataBytes,
+        lastExpiryMillis,
         order.name());
   }
 }

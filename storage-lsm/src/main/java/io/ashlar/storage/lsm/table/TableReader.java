@@ -12,20 +12,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open table. Thread-safe. Blocks are read on demand and kept in the {@link BlockCache}. The
- * {@link FenceIndex index} stays in memory, and the caller decides whether the Bloom filter does. A
- * lookup whose block is cached takes no lock and allocates nothing.
+ * An open table. Thread-safe. Blocks are read on demand and kept in the {@link BlockCache}. Only
+ * the top level of the {@link TableIndex index} stays in memory. A lookup whose block is cached
+ * takes no lock and allocates nothing.
  *
  * <p>All data is verified when it is read: the reader returns exactly what was written, or throws a
  * {@link CorruptionException}.
  */
 public final class TableReader implements AutoCloseable {
+  /** The approximate size of the objects that the store has for each open table. */
+  private static final int TABLE_OBJECT_BYTES = 1024;
+
+  /** The same for a sampled entry or a range tombstone, without its keys. */
+  private static final int ENTRY_OBJECT_BYTES = 64;
+
   private final BlockFile file;
   private final KeyComparator order;
   private final TableProperties properties;
-  private final FenceIndex fences;
+  private final TableIndex index;
+  private final List<SampledEntry> sample;
+  private final long memoryBytes;
   private final List<RangeTombstone> rangeTombstones;
-  private final CachedBlocks cached;
+  private final CachedBlocks<Block> cached;
   private final TableFooter footer;
   private volatile boolean closed;
 
@@ -44,10 +52,18 @@ public final class TableReader implements AutoCloseable {
           file + " is ordered by " + properties.comparatorName() + ", the store by " + order.name(),
           null);
     }
-    fences = FenceIndex.read(read(TableLayout.FENCES, footer.fences(), buffer), order);
+    index = new TableIndex(read(TableLayout.TOP_LEVEL, footer.index(), buffer), file, order, cache);
+    sample = EntrySampler.read(read(TableLayout.SAMPLE, footer.sample(), buffer));
     ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
     rangeTombstones = ranges == null ? List.of() : TombstoneBlock.read(ranges);
-    cached = cache.open(fences.blocks());
+    cached = cache.open(index.blocks());
+    memoryBytes =
+        TABLE_OBJECT_BYTES
+            + index.memoryBytes()
+            + sample.stream().mapToLong(entry -> ENTRY_OBJECT_BYTES + entry.key().length).sum()
+            + rangeTombstones.stream()
+                .mapToLong(range -> ENTRY_OBJECT_BYTES + range.from().length + range.to().length)
+                .sum();
   }
 
   /**
@@ -121,24 +137,21 @@ public final class TableReader implements AutoCloseable {
   }
 
   /**
-   * Reads the Bloom filter, which excludes most keys without entries. Range tombstones may cover an
+   * Asks the Bloom filter, which excludes most keys without entries. Range tombstones may cover an
    * excluded key nevertheless.
    *
-   * @param buffer the buffer to use until this method returns
-   * @return a filter that the table does not retain. If the table has none, it excludes no key
+   * @param key the key
+   * @param head {@link KeyComparator#head} of the key
+   * @param hash its {@link io.ashlar.storage.lsm.entry.KeyHash}
+   * @return false if the table has no entry of the key
    */
-  public BloomFilter readFilter(ReadBuffer buffer) {
-    ByteSource lines = readIfThere(TableLayout.FILTER, footer.filter(), buffer);
-    return lines == null ? BloomFilter.NONE : BloomFilter.read(lines);
-  }
-
-  /** Returns the memory that the Bloom filter takes, or 0 if there is none. */
-  public long filterBytes() {
-    return footer.filter().length();
+  public boolean mayContain(byte[] key, long head, long hash) {
+    return index.blocks() > 0
+        && index.mayContain(index.findPartition(key, 0, key.length, head), hash);
   }
 
   /**
-   * Looks up a key. Does not use the Bloom filter: see {@link #readFilter}.
+   * Looks up a key. Does not use the Bloom filter: see {@link #mayContain}.
    *
    * @param key the array that contains the key
    * @param offset the index of its first byte
@@ -151,43 +164,46 @@ public final class TableReader implements AutoCloseable {
   public boolean get(
       byte[] key, int offset, int length, long head, long seekTrailer, FoundEntry found) {
     checkOpen();
-    if (fences.blocks() == 0) {
+    if (index.blocks() == 0) {
       return false;
     }
-    int index = fences.find(key, offset, length, head);
-    do {
-      Block block = block(index);
-      int entry = block.find(key, offset, length, head, seekTrailer);
-      if (entry >= 0) {
-        block.read(entry, found);
-        return true;
-      }
-      if (~entry < block.count()) {
-        return false;
-      }
-      // Newer entries of the key may have filled the block.
-      index++;
-    } while (fences.continues(index, key, offset, length));
+    int partition = index.findPartition(key, offset, length, head);
+    do { // Entries of the key that are too new may fill whole blocks, and even partitions.
+      FenceIndex fences = index.fences(partition, ReadPurpose.QUERY);
+      int inPartition = fences.find(key, offset, length, head);
+      do {
+        int number = index.firstBlockOf(partition) + inPartition;
+        Block block = cached.get(number);
+        if (block == null) {
+          block = load(number, fences.position(inPartition), fences.length(inPartition));
+        }
+        int entry = block.find(key, offset, length, head, seekTrailer);
+        if (entry >= 0) {
+          block.read(entry, found);
+          return true;
+        }
+      } while (fences.continues(++inPartition, key, offset, length));
+    } while (index.continues(++partition, key, offset, length));
     return false;
   }
 
   /** Returns the first block that may contain a key, or null if it is not cached. */
   @Nullable Block cachedBlock(byte[] key, long head) {
     checkOpen();
-    return fences.blocks() == 0 ? null : cached.get(fences.find(key, 0, key.length, head));
+    if (index.blocks() == 0) {
+      return null;
+    }
+    int partition = index.findPartition(key, 0, key.length, head);
+    FenceIndex fences = index.fences(partition, ReadPurpose.QUERY);
+    return cached.get(index.firstBlockOf(partition) + fences.find(key, 0, key.length, head));
   }
 
-  private Block block(int index) {
-    Block block = cached.get(index);
-    if (block == null) {
-      long position = fences.position(index);
-      int length = fences.length(index);
-      byte[] stored = new byte[length];
-      file.read(position, stored, length);
-      block = new Block(order);
-      file.read(block, position, stored, 0, length);
-      cached.add(index, block);
-    }
+  private Block load(int number, long position, int length) {
+    byte[] stored = new byte[length];
+    file.read(position, stored, length);
+    Block block = new Block(order);
+    file.read(block, position, stored, 0, length);
+    cached.add(number, block);
     return block;
   }
 
@@ -211,8 +227,8 @@ public final class TableReader implements AutoCloseable {
    */
   public Cursor cursor(ReadPurpose purpose, ReadBuffer buffer) {
     checkOpen();
-    BlockReader blocks = new BlockReader(file, fences, cached, order, purpose, buffer);
-    return new TableCursor(fences, blocks, order);
+    BlockReader blocks = new BlockReader(file, index, cached, order, purpose, buffer);
+    return new TableCursor(blocks, order);
   }
 
   /**
@@ -223,9 +239,12 @@ public final class TableReader implements AutoCloseable {
    * @return a number of bytes in the file, which increases with the key
    */
   public long bytesBefore(byte[] key, long head) {
-    return fences.blocks() == 0
-        ? 0
-        : fences.position(fences.find(key, 0, key.length, head)) - fences.position(0);
+    if (index.blocks() == 0) {
+      return 0;
+    }
+    FenceIndex fences =
+        index.fences(index.findPartition(key, 0, key.length, head), ReadPurpose.QUERY);
+    return fences.position(fences.find(key, 0, key.length, head)) - TableLayout.HEADER_BYTES;
   }
 
   /** Returns the range tombstones in the order in which they were written. */
@@ -257,23 +276,27 @@ public final class TableReader implements AutoCloseable {
       throw new CorruptionException(
           String.format("%s begins with uniqueId=%x, ends with %x", file, id, uniqueId()));
     }
-    CachedBlocks none = new BlockCache(0).open(fences.blocks());
+    CachedBlocks<Block> none = new BlockCache(0).open(index.blocks());
     ReadBuffer buffer = new ReadBuffer(bytes -> {});
-    BlockReader reader = new BlockReader(file, fences, none, order, ReadPurpose.COMPACTION, buffer);
-    for (int index = 0; index < fences.blocks(); index++) {
-      reader.read(index);
+    BlockReader reader = new BlockReader(file, index, none, order, ReadPurpose.COMPACTION, buffer);
+    for (int block = 0; block < index.blocks(); block++) {
+      reader.read(block);
     }
+    index.verify();
     read(TableLayout.PROPERTIES, footer.properties(), buffer);
-    read(TableLayout.FENCES, footer.fences(), buffer);
-    readIfThere(TableLayout.FILTER, footer.filter(), buffer);
+    read(TableLayout.TOP_LEVEL, footer.index(), buffer);
+    read(TableLayout.SAMPLE, footer.sample(), buffer);
     readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
   }
 
-  /**
-   * Returns the memory that the open table uses in addition to its cached blocks and its filter.
-   */
-  public long indexBytes() {
-    return fences.memoryBytes() + cached.memoryBytes();
+  /** Returns a random sample of the entries, which is empty only if there are none. */
+  public List<SampledEntry> sample() {
+    return sample;
+  }
+
+  /** Returns the memory that the open table uses outside the cache. */
+  public long memoryBytes() {
+    return memoryBytes;
   }
 
   private void checkOpen() {
@@ -288,6 +311,7 @@ public final class TableReader implements AutoCloseable {
     if (!closed) {
       closed = true;
       cached.close();
+      index.close();
       file.close();
     }
   }

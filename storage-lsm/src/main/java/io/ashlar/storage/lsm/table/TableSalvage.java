@@ -25,7 +25,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   /**
    * Copies all intact entries and range tombstones.
    *
-   * @param file the corrupted table, which is read into memory as a whole
+   * @param file the corrupted table
    * @param options the comparator, codec and unique id, as for a reader. If the id is 0, it is read
    *     from the file
    * @param target receives the entries. The caller must finish it
@@ -33,23 +33,28 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
    * @throws CorruptionException if the id is 0 and cannot be found in the file
    */
   public static TableSalvage copy(ReadableFile file, TableOptions options, TableWriter target) {
-    byte[] bytes = readable(file);
-    long uniqueId = options.uniqueId() != 0 ? options.uniqueId() : uniqueId(file, bytes);
+    Window window = new Window(file);
+    long size = file.size();
+    byte[] header = window.read(0, (int) Math.min(size, TableLayout.HEADER_BYTES));
+    int footerLength = (int) Math.min(size, TableLayout.FOOTER_BYTES);
+    TableFooter footer = footer(window.read(size - footerLength, footerLength));
+    long uniqueId = options.uniqueId() != 0 ? options.uniqueId() : uniqueId(file, header, footer);
     BlockFile blocks = new BlockFile(file, uniqueId, options.codec());
     long entries = 0;
     long ranges = 0;
     long lost = 0;
-    int at = isHeader(bytes) ? TableLayout.HEADER_BYTES : 0;
-    int end = bytes.length - (footer(bytes) == null ? 0 : TableLayout.FOOTER_BYTES);
+    long at = isHeader(header) ? TableLayout.HEADER_BYTES : 0;
+    long end = size - (footer == null ? 0 : TableLayout.FOOTER_BYTES);
     while (at < end) {
-      int length = storedLength(bytes, at, end);
-      byte[] content = length == 0 ? null : unpack(blocks, bytes, at, length);
+      int length = storedLength(window, at, end);
+      byte[] stored = window.read(at, length);
+      byte[] content = length == 0 ? null : unpack(blocks, stored, at);
       if (content == null) {
         at++;
         lost++;
         continue;
       }
-      byte kind = bytes[at + TableLayout.BLOCK_KIND];
+      byte kind = stored[TableLayout.BLOCK_KIND];
       if (kind == TableLayout.DATA) {
         Block block = new Block(options.order());
         block.parse(content, content.length - Block.SLACK);
@@ -67,27 +72,48 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   }
 
   /**
-   * Reads the whole file. Parts that the disk cannot read are filled with zeros and then treated
-   * like any other corruption.
+   * Reads a file piece by piece, because a table may be larger than the heap. Pieces that the disk
+   * cannot read are filled with zeros and then treated like any other corruption.
    */
-  private static byte[] readable(ReadableFile file) {
-    byte[] bytes = new byte[Math.toIntExact(file.size())];
-    for (int at = 0; at < bytes.length; at += PIECE) {
-      int length = Math.min(PIECE, bytes.length - at);
-      try {
-        file.read(at, bytes, at, length);
-      } catch (StorageException e) {
-        Arrays.fill(bytes, at, at + length, (byte) 0);
+  private static final class Window {
+    private final ReadableFile file;
+    private final long size;
+    private final byte[] piece = new byte[PIECE];
+    private long piecePosition = -1;
+
+    Window(ReadableFile file) {
+      this.file = file;
+      size = file.size();
+    }
+
+    byte[] read(long position, int length) {
+      byte[] bytes = new byte[length];
+      for (int done = 0; done < length; ) {
+        int offset = (int) ((position + done) % PIECE);
+        load(position + done - offset);
+        int count = Math.min(length - done, PIECE - offset);
+        System.arraycopy(piece, offset, bytes, done, count);
+        done += count;
+      }
+      return bytes;
+    }
+
+    private void load(long position) {
+      if (position != piecePosition) {
+        piecePosition = position;
+        try {
+          file.read(position, piece, 0, (int) Math.min(PIECE, size - position));
+        } catch (StorageException e) {
+          Arrays.fill(piece, (byte) 0);
+        }
       }
     }
-    return bytes;
   }
 
-  private static long uniqueId(ReadableFile file, byte[] bytes) {
-    if (isHeader(bytes)) {
-      return TableHeader.read(bytes);
+  private static long uniqueId(ReadableFile file, byte[] header, @Nullable TableFooter footer) {
+    if (isHeader(header)) {
+      return TableHeader.read(header);
     }
-    TableFooter footer = footer(bytes);
     if (footer == null) {
       throw new CorruptionException(
           file + ": neither header nor footer is intact, which have the table's id");
@@ -108,12 +134,11 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   }
 
   private static @Nullable TableFooter footer(byte[] bytes) {
-    int from = bytes.length - TableLayout.FOOTER_BYTES;
-    if (from < 0) {
+    if (bytes.length < TableLayout.FOOTER_BYTES) {
       return null;
     }
     try {
-      return TableFooter.read(Arrays.copyOfRange(bytes, from, bytes.length));
+      return TableFooter.read(bytes);
     } catch (CorruptionException e) {
       return null;
     }
@@ -123,23 +148,30 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
    * Returns the length of a block that may begin at this position, or 0 if none can. Excludes
    * nearly every position.
    */
-  private static int storedLength(byte[] bytes, int at, int end) {
+  private static int storedLength(Window window, long at, long end) {
     if (end - at < TableLayout.BLOCK_HEADER_BYTES) {
       return 0;
     }
-    int packed = new ByteSource(bytes, at, end).readInt();
-    byte kind = bytes[at + TableLayout.BLOCK_KIND];
+    byte[] header = window.read(at, TableLayout.BLOCK_HEADER_BYTES);
+    ByteSource in = new ByteSource(header, 0, header.length);
+    int packed = in.readInt();
+    int unpacked = in.readInt();
+    int kind = in.readByte();
+    boolean isCompressed = in.readByte() != Codecs.none().id();
+    // A corrupted length must not exhaust the heap. Writing a block takes three copies of it.
+    long maxLength = Math.min(Runtime.getRuntime().maxMemory() / 3, Integer.MAX_VALUE);
     boolean possible =
         packed >= 0
-            && packed <= end - at - TableLayout.BLOCK_HEADER_BYTES
+            && packed <= Math.min(end - at, maxLength) - TableLayout.BLOCK_HEADER_BYTES
+            && (isCompressed ? packed < unpacked : packed == unpacked)
             && kind >= TableLayout.DATA
-            && kind <= TableLayout.PROPERTIES;
+            && kind <= TableLayout.SAMPLE;
     return possible ? TableLayout.BLOCK_HEADER_BYTES + packed : 0;
   }
 
-  private static byte @Nullable [] unpack(BlockFile blocks, byte[] bytes, int at, int length) {
+  private static byte @Nullable [] unpack(BlockFile blocks, byte[] stored, long at) {
     try {
-      return blocks.unpack(bytes[at + TableLayout.BLOCK_KIND], at, bytes, at, length);
+      return blocks.unpack(stored[TableLayout.BLOCK_KIND], at, stored, 0, stored.length);
     } catch (CorruptionException e) {
       return null;
     }

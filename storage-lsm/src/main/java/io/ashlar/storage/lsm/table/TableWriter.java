@@ -1,8 +1,8 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.Cursor;
-import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
@@ -13,9 +13,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Writes a table from sorted entries in one pass: data blocks as they fill up, and finally the
- * parts that readers keep in memory. The caller owns the file: it creates the file, closes it, and
- * deletes it if the table was not finished. Not thread-safe.
+ * Writes a table from sorted entries in one pass: data blocks as they fill up, a filter and an
+ * index after each partition of them, and finally the parts that readers keep in memory. The caller
+ * owns the file: it creates the file, closes it, and deletes it if the table was not finished. Not
+ * thread-safe.
  */
 public final class TableWriter implements AutoCloseable {
   private final KeyComparator order;
@@ -24,8 +25,8 @@ public final class TableWriter implements AutoCloseable {
   private final BlockOutput out;
   private final BlockBuilder block;
   private final ByteSink unpacked;
-  private final FenceIndex.Builder fences;
-  private final BloomFilter.Builder filter;
+  private final IndexWriter index;
+  private final EntrySampler sampler;
   private final TablePropertiesCollector tally;
   private final List<RangeTombstone> rangeTombstones = new ArrayList<>();
 
@@ -35,12 +36,10 @@ public final class TableWriter implements AutoCloseable {
   private int lastLength;
   private long lastTrailer;
 
-  /** The beginning of the current block: see {@link FenceIndex.Builder#add}. */
-  private byte[] blockFirst = new byte[64];
+  /** The fence before the current block. */
+  private final ByteSink fence = new ByteSink(64);
 
-  private int blockFirstLength;
-  private int blockCommon;
-  private boolean blockContinued;
+  private long dataBytes;
 
   /** The first key of the table. */
   private byte[] tableFirst = {};
@@ -61,10 +60,10 @@ public final class TableWriter implements AutoCloseable {
     isBytewise = order.equals(KeyComparator.bytewise());
     buffers.clear();
     unpacked = buffers.unpacked;
-    filter = buffers.filter;
     out = new BlockOutput(file, options.uniqueId(), buffers.pending);
     block = new BlockBuilder(options.restartShift(), buffers.keys, buffers.values);
-    fences = new FenceIndex.Builder(order, buffers.fences);
+    index = new IndexWriter(out, options, buffers);
+    sampler = new EntrySampler(options.uniqueId());
     tally = new TablePropertiesCollector(order);
   }
 
@@ -113,25 +112,45 @@ public final class TableWriter implements AutoCloseable {
       common = sameKey ? keyLength : mismatch;
       checkOrder(common, sameKey, key, keyOffset, keyLength, trailer);
     }
-    if (!sameKey && options.filterBitsPerKey() > 0) {
-      filter.add(KeyHash.of(key, keyOffset, keyLength));
-    }
     if (block.isEmpty()) {
-      blockFirst = withRoom(blockFirst, keyLength);
-      System.arraycopy(key, keyOffset, blockFirst, 0, keyLength);
-      blockFirstLength = keyLength;
-      blockCommon = common;
-      blockContinued = sameKey;
-      if (!tally.hasEntries()) {
-        tableFirst = Arrays.copyOf(blockFirst, keyLength);
-      }
+      beginBlock(common, sameKey, key, keyOffset, keyLength);
     }
+    if (!sameKey) {
+      index.addKey(key, keyOffset, keyLength);
+    }
+    long bytesBefore = block.bytes();
     block.add(common, key, keyOffset, keyLength, trailer, value, valueOffset, valueLength);
-    tally.countEntry(!sameKey, keyLength, trailer, valueLength);
+    long expiryMillis = expiryMillis(trailer, value, valueOffset);
+    sampler.offer(key, keyOffset, keyLength, trailer, expiryMillis, block.bytes() - bytesBefore);
+    tally.countEntry(!sameKey, keyLength, trailer, valueLength, expiryMillis);
     remember(key, keyOffset, keyLength, trailer);
     if (block.bytes() >= options.blockBytes()) {
       writeBlock();
     }
+  }
+
+  private static long expiryMillis(long trailer, byte[] value, int valueOffset) {
+    return switch (Trailer.kind(trailer)) {
+      case Trailer.DELETE -> Long.MIN_VALUE;
+      case Trailer.PUT_UNTIL -> BatchFormat.longAt(value, valueOffset);
+      default -> Long.MAX_VALUE;
+    };
+  }
+
+  /** Chooses the {@linkplain FenceIndex fence} between the last key and a block's first key. */
+  private void beginBlock(int common, boolean sameKey, byte[] key, int keyOffset, int keyLength) {
+    fence.truncate(0);
+    if (!tally.hasEntries()) {
+      tableFirst = Arrays.copyOfRange(key, keyOffset, keyOffset + keyLength);
+    } else if (sameKey || !isBytewise) {
+      fence.put(key, keyOffset, keyLength);
+    } else if (common + 1 < lastLength && last[common + 1] != (byte) 0xFF) {
+      fence.put(last, 0, common + 1);
+      fence.putByte(last[common + 1] + 1);
+    } else {
+      fence.put(key, keyOffset, common + 1);
+    }
+    index.beginBlock(sameKey, fence);
   }
 
   private void checkOrder(
@@ -194,17 +213,15 @@ public final class TableWriter implements AutoCloseable {
 
   /** Returns the approximate size of the file if the table were finished now. */
   public long estimatedBytes() {
-    return out.position()
-        + block.bytes()
-        + fences.bytes()
-        + tally.keys() * options.filterBitsPerKey() / Byte.SIZE;
+    return out.position() + block.bytes() + index.pendingBytes();
   }
 
   private void writeBlock() {
     unpacked.truncate(0);
     block.finish(unpacked);
     int length = out.write(TableLayout.DATA, unpacked, options.codec());
-    fences.add(length, blockCommon, blockContinued, blockFirst, blockFirstLength);
+    dataBytes += length;
+    index.endBlock(length);
   }
 
   /**
@@ -218,9 +235,9 @@ public final class TableWriter implements AutoCloseable {
       writeBlock();
     }
     finished = true;
+    BlockHandle topLevel = index.finish();
     TableProperties properties =
-        tally.properties(
-            tableFirst, Arrays.copyOf(last, lastLength), out.position() - TableLayout.HEADER_BYTES);
+        tally.properties(tableFirst, Arrays.copyOf(last, lastLength), dataBytes);
 
     BlockHandle tombstones = BlockHandle.NONE;
     if (!rangeTombstones.isEmpty()) {
@@ -228,23 +245,16 @@ public final class TableWriter implements AutoCloseable {
       TombstoneBlock.write(rangeTombstones, unpacked);
       tombstones = writeUnpacked(TableLayout.TOMBSTONES, options.codec());
     }
-    BlockHandle filterPlace = BlockHandle.NONE;
-    if (options.filterBitsPerKey() > 0 && tally.hasEntries()) {
-      unpacked.truncate(0);
-      filter.build(options.filterBitsPerKey()).write(unpacked);
-      filterPlace = writeUnpacked(TableLayout.FILTER, Codecs.none());
-    }
     unpacked.truncate(0);
-    fences.write(unpacked);
-    BlockHandle fencePlace = writeUnpacked(TableLayout.FENCES, options.codec());
+    sampler.write(index.blocks(), unpacked);
+    BlockHandle sample = writeUnpacked(TableLayout.SAMPLE, Codecs.none());
     unpacked.truncate(0);
     properties.write(unpacked);
     BlockHandle propertiesPlace = writeUnpacked(TableLayout.PROPERTIES, Codecs.none());
 
     long checksum =
         out.finish(
-            new TableFooter(
-                tombstones, filterPlace, fencePlace, propertiesPlace, options.uniqueId()));
+            new TableFooter(tombstones, sample, topLevel, propertiesPlace, options.uniqueId()));
     return new TableSummary(properties, out.position(), options.uniqueId(), checksum);
   }
 

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -105,7 +106,7 @@ class StrategyTest {
   }
 
   @Test
-  void keysWrittenInOrderAreWrittenOnce() {
+  void ascendingKeysOfASmallStoreAreWrittenOnce() {
     SimulatedTree tree = new SimulatedTree(new Leveled(SHAPE));
 
     for (int key = 0; key < 5 * KEYS; key += MEMTABLE) {
@@ -116,10 +117,29 @@ class StrategyTest {
     assertThat(tree.version().level(0)).hasSizeLessThan(SHAPE.runs());
   }
 
+  /** A thousand budgets are 16,000 flushes, each of which once remained as a file. */
+  @ParameterizedTest
+  @Tag("soak")
+  @CsvSource({"1, false, 2.2", "-1, false, 2.2", "1, true, 8"})
+  void filesGrowWithAStoreOfOrderedKeys(int step, boolean hasHotKey, double maxWrites) {
+    int entries = 20;
+    long flush = entries * SimulatedTree.ENTRY_BYTES;
+    SimulatedTree tree = new SimulatedTree(new Leveled(new TreeShape(4, 10 * flush, 10, flush)));
+
+    for (int first = 0; first < 16_000 * entries; first += entries) {
+      int[] keys = IntStream.range(first, first + entries).map(i -> 1_000_000 + step * i).toArray();
+      keys[0] = hasHotKey ? 0 : keys[0];
+      tree.flush(keys);
+    }
+
+    assertThat(tree.version().files().size()).isLessThan(600);
+    assertThat(tree.writeAmplification()).isLessThan(maxWrites);
+  }
+
   @Test
   void leveledMergesSmallNeighboursWithinALevel() {
     VersionEdit.Builder edit = VersionEdit.builder();
-    for (int number = 1; number <= 300; number++) {
+    for (int number = 1; number <= 60; number++) {
       String key = "%03d".formatted(number);
       edit.added(3, file(number, 300, key, key));
     }
@@ -129,7 +149,7 @@ class StrategyTest {
 
     assertThat(plan.action()).isEqualTo(CompactionPlan.Action.MERGE);
     assertThat(plan.outputLevel()).isEqualTo(3);
-    assertThat(plan.files()).hasSize(300);
+    assertThat(plan.files()).hasSize(60);
     assertThat(new Leveled(SHAPE).pick(version, file -> file.number() % 4 == 0)).isNull();
   }
 

@@ -28,7 +28,7 @@ class BlockCacheTest {
   @Test
   void readsABlockOnce() {
     BlockCache cache = new BlockCache(1 << 20);
-    CachedBlocks file = cache.open(3);
+    CachedBlocks<Block> file = cache.open(3);
     Block block = block(10);
 
     assertThat(file.get(1)).isNull();
@@ -43,7 +43,7 @@ class BlockCacheTest {
   @Test
   void keepsTheFirstCopyOfABlockThatIsLoadedTwice() {
     BlockCache cache = new BlockCache(1 << 20);
-    CachedBlocks file = cache.open(1);
+    CachedBlocks<Block> file = cache.open(1);
     Block first = block(10);
     file.add(0, first);
 
@@ -56,7 +56,7 @@ class BlockCacheTest {
   @Test
   void doesNotCacheABlockLargerThanItsCapacity() {
     BlockCache cache = new BlockCache(1000);
-    CachedBlocks file = cache.open(1);
+    CachedBlocks<Block> file = cache.open(1);
 
     file.add(0, block(1000));
 
@@ -68,8 +68,8 @@ class BlockCacheTest {
   @Test
   void scanDoesNotEvictHotBlocks() {
     BlockCache cache = new BlockCache(100L * block(500).memoryBytes());
-    CachedBlocks used = cache.open(50);
-    CachedBlocks scanned = cache.open(1000);
+    CachedBlocks<Block> used = cache.open(50);
+    CachedBlocks<Block> scanned = cache.open(1000);
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < 50; i++) {
         if (used.get(i) == null) {
@@ -90,8 +90,8 @@ class BlockCacheTest {
   @Test
   void keepsABlockThatComesBackSoonAfterItWasDropped() {
     BlockCache cache = new BlockCache(20L * block(500).memoryBytes());
-    CachedBlocks used = cache.open(10);
-    CachedBlocks scanned = cache.open(200);
+    CachedBlocks<Block> used = cache.open(10);
+    CachedBlocks<Block> scanned = cache.open(200);
     for (int i = 0; i < 10; i++) {
       used.add(i, block(500));
       used.get(i);
@@ -116,8 +116,8 @@ class BlockCacheTest {
   @Test
   void dropsTheBlocksOfAFileThatIsClosed() {
     BlockCache cache = new BlockCache(1 << 20);
-    CachedBlocks closed = cache.open(2);
-    CachedBlocks other = cache.open(2);
+    CachedBlocks<Block> closed = cache.open(2);
+    CachedBlocks<Block> other = cache.open(2);
     closed.add(0, block(10));
     other.add(0, block(10));
 
@@ -133,7 +133,7 @@ class BlockCacheTest {
   @Test
   void shrinksImmediatelyWhenItsBoundIsLowered() {
     BlockCache cache = new BlockCache(1 << 20);
-    CachedBlocks file = cache.open(100);
+    CachedBlocks<Block> file = cache.open(100);
     for (int i = 0; i < 100; i++) {
       file.add(i, block(1000));
     }
@@ -176,7 +176,7 @@ class BlockCacheTest {
   void neverExceedsItsBoundUnderFourThreads(SeededRandom random) throws Exception {
     long capacity = 9 << 20;
     BlockCache cache = new BlockCache(capacity);
-    CachedBlocks shared = cache.open(4000);
+    CachedBlocks<Block> shared = cache.open(4000);
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(5);
     try {
@@ -209,14 +209,15 @@ class BlockCacheTest {
     assertThat(cache.usedBytes()).isZero();
   }
 
-  private static void readManyBlocks(BlockCache cache, CachedBlocks shared, SeededRandom random) {
-    CachedBlocks own = cache.open(100);
+  private static void readManyBlocks(
+      BlockCache cache, CachedBlocks<Block> shared, SeededRandom random) {
+    CachedBlocks<Block> own = cache.open(100);
     for (int i = 0; i < 20_000; i++) {
       if (random.nextInt(1000) == 0) {
         own.close();
         own = cache.open(100);
       }
-      CachedBlocks file = random.nextInt(4) == 0 ? own : shared;
+      CachedBlocks<Block> file = random.nextInt(4) == 0 ? own : shared;
       int index = random.nextInt(file == own ? 100 : 4000);
       Block found = file.get(index);
       int length = 1000 + index;

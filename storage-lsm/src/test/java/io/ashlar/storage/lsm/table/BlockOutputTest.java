@@ -21,7 +21,7 @@ class BlockOutputTest {
     block.reserve(BLOCK_BYTES);
     Arrays.fill(block.array(), (byte) content);
     block.advance(BLOCK_BYTES);
-    return out.write((byte) 0, block, new ZeroTailCodec()) < BLOCK_BYTES;
+    return out.write(TableLayout.DATA, block, new ZeroTailCodec()) < BLOCK_BYTES;
   }
 
   /** Returns for each of ten compressible blocks whether it is compressed. */

@@ -8,7 +8,10 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,13 +40,13 @@ class BloomFilterTest {
     for (int i = 0; i < KEYS; i++) {
       builder.add(hash(keys.apply(i)));
     }
-    BloomFilter filter = builder.build(bitsPerKey);
+    LongPredicate filter = writeAndRead(builder, bitsPerKey);
     for (int i = 0; i < KEYS; i++) {
-      assertThat(filter.mayContain(hash(keys.apply(i)))).isTrue();
+      assertThat(filter.test(hash(keys.apply(i)))).isTrue();
     }
     int wrong = 0;
     for (int i = KEYS; i < KEYS + ABSENT; i++) {
-      if (filter.mayContain(hash(keys.apply(i)))) {
+      if (filter.test(hash(keys.apply(i)))) {
         wrong++;
       }
     }
@@ -60,13 +63,11 @@ class BloomFilterTest {
     for (long hash : hashes) {
       builder.add(hash);
     }
-    ByteSink written = new ByteSink(16);
-    builder.build(random.nextInt(1, 64)).write(written);
 
-    BloomFilter read = BloomFilter.read(new ByteSource(written.array(), 0, written.size()));
+    LongPredicate read = writeAndRead(builder, random.nextInt(1, 64));
 
     for (long hash : hashes) {
-      assertThat(read.mayContain(hash)).isTrue();
+      assertThat(read.test(hash)).isTrue();
     }
   }
 
@@ -85,5 +86,19 @@ class BloomFilterTest {
 
   private static long hash(byte[] key) {
     return KeyHash.of(key, 0, key.length);
+  }
+
+  private static LongPredicate writeAndRead(BloomFilter.Builder builder, int bitsPerKey) {
+    List<BloomFilter> pages = new ArrayList<>();
+    ByteSink page = new ByteSink(16);
+    int lines =
+        builder.finish(
+            bitsPerKey,
+            page,
+            () -> pages.add(BloomFilter.read(new ByteSource(page.array(), 0, page.size()))));
+    return hash -> {
+      int line = BloomFilter.line(hash, lines);
+      return pages.get(BloomFilter.pageOf(line)).mayContain(hash, line);
+    };
   }
 }

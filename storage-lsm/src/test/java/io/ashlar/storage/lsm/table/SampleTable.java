@@ -43,16 +43,12 @@ final class SampleTable {
     return TableReader.open(ReadableFile.open(path), cache, options);
   }
 
-  static BloomFilter filter(TableReader table) {
-    return table.readFilter(new ReadBuffer(bytes -> {}));
-  }
-
   /** The newest entry that a reader of a sequence number sees. */
   static @Nullable SampleEntry get(
       TableReader table, KeyComparator order, byte[] key, long sequence) {
     FoundEntry found = new FoundEntry();
     boolean there =
-        filter(table).mayContain(KeyHash.of(key, 0, key.length))
+        table.mayContain(key, order.head(key, 0, key.length), KeyHash.of(key, 0, key.length))
             && table.get(
                 key, 0, key.length, order.head(key, 0, key.length), Trailer.seek(sequence), found);
     return there ? SampleEntry.of(key, found) : null;

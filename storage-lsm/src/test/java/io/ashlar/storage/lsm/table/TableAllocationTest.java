@@ -67,14 +67,14 @@ class TableAllocationTest {
     try (TableReader table = SampleTable.open(path, SampleTable.options())) {
       Cursor cursor = table.cursor(ReadPurpose.QUERY);
       FoundEntry found = new FoundEntry();
-      BloomFilter filter = SampleTable.filter(table);
+
       // The first rounds read the blocks and let the JVM link and compile what it calls.
       for (int round = 0; round < 5; round++) {
-        readAll(table, filter, cursor, found, entries);
+        readAll(table, cursor, found, entries);
       }
 
       long before = allocated();
-      readAll(table, filter, cursor, found, entries);
+      readAll(table, cursor, found, entries);
       long allocated = allocated() - before;
 
       assertThat(allocated).as("bytes for %d reads", 3 * ENTRIES).isLessThan(ENTRIES);
@@ -82,17 +82,15 @@ class TableAllocationTest {
   }
 
   private static void readAll(
-      TableReader table,
-      BloomFilter filter,
-      Cursor cursor,
-      FoundEntry found,
-      List<SampleEntry> entries) {
+      TableReader table, Cursor cursor, FoundEntry found, List<SampleEntry> entries) {
+
     for (int i = 0; i < ENTRIES; i++) {
       byte[] key = entries.get(i).key();
       long head = ORDER.head(key, 0, key.length);
       long hash = KeyHash.of(key, 0, key.length);
       long seek = Trailer.seek(ENTRIES);
-      assertTrue(filter.mayContain(hash) && table.get(key, 0, key.length, head, seek, found));
+      assertTrue(
+          table.mayContain(key, head, hash) && table.get(key, 0, key.length, head, seek, found));
     }
     int steps = 0;
     for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {

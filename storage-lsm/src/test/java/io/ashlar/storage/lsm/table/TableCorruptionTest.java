@@ -65,8 +65,18 @@ class TableCorruptionTest {
           .as("verification after a flip at %d", at)
           .isThrownBy(() -> verify(flipped));
     }
-    // Only the header at the beginning is not needed to read.
-    assertThat(rejected).isEqualTo(intact.length - TableLayout.HEADER_BYTES);
+    // Reads do not need the header, and bypass a corrupted filter.
+    assertThat(rejected).isEqualTo(intact.length - TableLayout.HEADER_BYTES - filterBytes(intact));
+  }
+
+  private static int filterBytes(byte[] file) {
+    int bytes = 0;
+    for (int at = TableLayout.HEADER_BYTES; at < file.length - TableLayout.FOOTER_BYTES; ) {
+      int length = TableLayout.BLOCK_HEADER_BYTES + new ByteSource(file, at, file.length).readInt();
+      bytes += file[at + TableLayout.BLOCK_KIND] == TableLayout.FILTER ? length : 0;
+      at += length;
+    }
+    return bytes;
   }
 
   private boolean readsAllOrRejects(int at) {
@@ -78,7 +88,10 @@ class TableCorruptionTest {
         cursor.next();
       }
       assertThat(cursor.isValid()).isFalse();
-      assertThat(SampleTable.filter(table)).isNotEqualTo(BloomFilter.NONE); // scans do not need it
+      for (SampleEntry entry : entries) {
+        assertThat(SampleTable.get(table, OPTIONS.order(), entry.key(), entries.size()))
+            .isEqualTo(entry);
+      }
       assertThat(table.rangeTombstones()).usingRecursiveComparison().isEqualTo(List.of(RANGE));
       return true;
     } catch (CorruptionException e) {
@@ -162,7 +175,7 @@ class TableCorruptionTest {
     byte[] file = Files.readAllBytes(path);
     int footer = file.length - TableLayout.FOOTER_BYTES;
     int version = file.length - 16;
-    file[version] = 2;
+    file[version] = 3;
     int sum = TableHeader.checksum(file, footer, version + 4 - footer);
     for (int i = 0; i < 4; i++) {
       file[version + 4 + i] = (byte) (sum >>> 8 * i);
@@ -171,7 +184,7 @@ class TableCorruptionTest {
 
     assertThatExceptionOfType(StorageException.class)
         .isThrownBy(() -> SampleTable.open(path, OPTIONS))
-        .withMessage(path + ": table of format 2, this library reads 1");
+        .withMessage(path + ": table of format 3, this library reads 2");
   }
 
   @Test
@@ -186,7 +199,11 @@ class TableCorruptionTest {
       assertThat(SampleTable.get(table, KeyComparator.bytewise(), zeros, 1)).isEqualTo(entry);
     }
     assertThatExceptionOfType(StorageException.class)
-        .isThrownBy(() -> SampleTable.open(other, OPTIONS))
+        .isThrownBy(() -> {
+          try (TableReader table = SampleTable.open(other, OPTIONS)) {
+            table.verify();
+          }
+        })
         .withMessageContaining("codec 64");
   }
 }

@@ -74,7 +74,8 @@ class TableModelTest {
       if (random.nextBoolean()) {
         random.nextBytes(value);
       }
-      long trailer = Trailer.of(random.nextLong(sequences), random.nextInt(4));
+      int kinds = value.length < Long.BYTES ? 3 : 4; // An expiring value begins with its time.
+      long trailer = Trailer.of(random.nextLong(sequences), random.nextInt(kinds));
       sorted.add(new SampleEntry(shape.draw(random), trailer, value));
     }
     return new ArrayList<>(sorted);

@@ -12,6 +12,7 @@ import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,8 +124,8 @@ class TableTest {
     SampleTable.write(path, OPTIONS, List.of(put("a", 7, ""), put("a", 3, ""), put("b", 5, "")));
 
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
-      assertThat(SampleTable.filter(table).mayContain(hash("a"))).isTrue();
-      assertThat(SampleTable.filter(table).mayContain(hash("b"))).isTrue();
+      assertThat(mayContain(table, "a")).isTrue();
+      assertThat(mayContain(table, "b")).isTrue();
       assertThat(get(table, "a", Trailer.MAX_SEQUENCE)).isNotNull();
     }
   }
@@ -138,7 +139,7 @@ class TableTest {
     TableSummary summary = SampleTable.write(path, OPTIONS, List.of(put("c", 5, "")), range);
 
     try (TableReader table = SampleTable.open(path, OPTIONS)) {
-      assertThat(SampleTable.filter(table).mayContain(hash("d"))).isFalse();
+      assertThat(mayContain(table, "d")).isFalse();
       assertThat(table.rangeTombstones())
           .singleElement()
           .satisfies(read -> {
@@ -291,7 +292,9 @@ class TableTest {
     return text.getBytes(UTF_8);
   }
 
-  private static long hash(String key) {
-    return KeyHash.of(bytes(key), 0, bytes(key).length);
+  private static boolean mayContain(TableReader table, String text) {
+    byte[] key = text.getBytes(StandardCharsets.UTF_8);
+    return table.mayContain(
+        key, KeyComparator.bytewise().head(key, 0, key.length), KeyHash.of(key, 0, key.length));
   }
 }

@@ -1,0 +1,119 @@
+package io.ashlar.storage.lsm.state;
+
+import io.ashlar.storage.lsm.compaction.CompactionPlan;
+import io.ashlar.storage.lsm.compaction.CompactionStrategy;
+import io.ashlar.storage.lsm.compaction.Garbage;
+import io.ashlar.storage.lsm.version.FileMetadata;
+import io.ashlar.storage.lsm.version.Version;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the estimate of a store's dead data current, and decides when to free it. Thread-safe.
+ *
+ * <p>Obsolete tables go first, because dropping them costs nothing. Other dead data competes with
+ * the compactions that keep the tree in shape. A busy store always has some of those to do, and a
+ * mass deletion can take minutes to clean up, so neither may have priority. They take turns, with
+ * about the same number of bytes for each.
+ */
+public final class Reclamation {
+  /** An idle store tolerates one part in this many of the dead data that a busy one does. */
+  private static final int IDLE_PART = 3;
+
+  private final Tree tree;
+  private final SnapshotList snapshots;
+  private final ExpiryClock clock;
+  private final long slackBytes;
+
+  /** Held during a survey. */
+  private final ReentrantLock surveying = new ReentrantLock();
+
+  /** The version that needs no further survey, or null. Opening a store does not cause one. */
+  private volatile @Nullable Version surveyed;
+
+  /** Written by the survey in progress. */
+  private volatile Garbage garbage = Garbage.NONE;
+
+  /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
+  private long turnBytes;
+
+  /**
+   * Creates the reclamation of a store.
+   *
+   * @param slackBytes the dead bytes that a busy store tolerates at any size, so that a small one
+   *     is not rewritten after every flush
+   */
+  public Reclamation(Tree tree, SnapshotList snapshots, ExpiryClock clock, long slackBytes) {
+    this.tree = tree;
+    this.snapshots = snapshots;
+    this.clock = clock;
+    this.slackBytes = slackBytes;
+    surveyed = tree.version();
+  }
+
+  /** Requests a survey, because values expire and snapshots end although no table changes. */
+  public void requestSurvey() {
+    surveyed = null;
+  }
+
+  /** Returns a job that updates the estimate, or null if it is current or being updated. */
+  Maintenance.@Nullable Job nextSurvey(Version version) {
+    if (version.equals(surveyed)) {
+      return null;
+    }
+    surveyed = version;
+    return this::survey;
+  }
+
+  /** Updates the estimate, which may read some blocks. */
+  void survey(BooleanSupplier cancelled) {
+    surveying.lock();
+    try {
+      TableSet tables = tree.retainTables();
+      try {
+        surveyed = tables.version;
+        garbage =
+            new GarbageSurvey(tables, snapshots.sequences(), clock.confirmedMillis())
+                .run(cancelled);
+      } catch (OutOfMemoryError e) {
+        garbage = Garbage.NONE; // Nothing else has changed, and the next survey tries again.
+      } finally {
+        tables.release();
+      }
+    } finally {
+      surveying.unlock();
+    }
+  }
+
+  /** Picks the next compaction of a busy store: one that frees dead data, or the strategy's own. */
+  @Nullable CompactionPlan pick(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    Garbage known = garbage;
+    CompactionPlan drop =
+        CompactionPlan.drop(version, busy.negate().and(known.obsolete()::contains));
+    if (drop != null) {
+      return drop;
+    }
+    CompactionPlan shaping = strategy.pick(version, busy);
+    if (shaping == null || turnBytes > 0) {
+      CompactionPlan freeing =
+          known.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
+      if (freeing != null) {
+        turnBytes -= freeing.bytes();
+        return freeing;
+      }
+    }
+    turnBytes = shaping == null ? 0 : shaping.bytes();
+    return shaping;
+  }
+
+  /** Picks a compaction that is only worthwhile while the store is idle. */
+  @Nullable CompactionPlan pickIdle(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    CompactionPlan freeing =
+        garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction() / IDLE_PART, 0);
+    return freeing != null ? freeing : strategy.pickIdle(version, busy);
+  }
+}
