@@ -65,8 +65,7 @@ public final class LsmOptions {
     compression = builder.compression;
     memory = builder.memory;
     memoryBytes = memory == null ? builder.memoryBytes : memory.bytes();
-    long part = memoryBytes / (memory == null ? 16 : 64);
-    memTableBytes = orElse(builder.memTableBytes, clamp(part, 64 << 10, 64 << 20));
+    memTableBytes = orElse(builder.memTableBytes, clamp(memoryBytes / 16, 64 << 10, 64 << 20));
     tableBytes = orElse(builder.tableBytes, memTableBytes);
     blockBytes = builder.blockBytes;
     filterBitsPerKey = builder.filterBitsPerKey;

@@ -136,7 +136,7 @@ public final class LsmOptionsBuilder {
    * tables, but lengthen recovery. A shared {@link #memory} that runs short flushes them earlier.
    *
    * @param bytes from 4 KiB to 1 GiB, at most an eighth of {@link #memoryBytes}. Default: a
-   *     sixteenth of it, or a 64th of a shared {@link #memory}, at most 64 MiB
+   *     sixteenth of it, or of a shared {@link #memory}, at most 64 MiB
    * @return this builder
    */
   public LsmOptionsBuilder memTableBytes(long bytes) {

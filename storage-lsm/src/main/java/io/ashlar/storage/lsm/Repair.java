@@ -14,6 +14,7 @@ import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTableAllocator;
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
@@ -25,13 +26,21 @@ import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.table.TableSalvage;
+import io.ashlar.storage.lsm.table.TableSummary;
 import io.ashlar.storage.lsm.table.TableWriter;
+import io.ashlar.storage.lsm.version.FileMetadata;
+import io.ashlar.storage.lsm.version.LevelCursor;
 import io.ashlar.storage.lsm.version.ManifestState;
 import io.ashlar.storage.lsm.version.VersionEdit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +59,7 @@ final class Repair {
   private final Consumer<String> report;
   private final List<Cursor> cursors = new ArrayList<>();
   private final List<RangeTombstone> deletions = new ArrayList<>();
+  private final Map<FileMetadata, TableReader> readers = new HashMap<>();
   private long lastSequence;
 
   /**
@@ -113,6 +123,7 @@ final class Repair {
       for (Table table : sources.tables) {
         readTable(parts, from.table(table.number), table.uniqueId, store);
       }
+      addTableCursors();
       CompactionJob job =
           new CompactionJob(
               options.comparator,
@@ -125,6 +136,28 @@ final class Repair {
           job.flush(cursors, deletions, () -> false).lastSequence(lastSequence).build();
       store.tree.prepare(saved);
       store.tree.install(saved, List.of());
+    }
+  }
+
+  /** Chains disjoint tables into sorted runs, because a buffer for each could exceed the heap. */
+  private void addTableCursors() {
+    KeyComparator order = options.comparator;
+    List<FileMetadata> left = new ArrayList<>(readers.keySet());
+    Comparator<byte[]> byKey = (a, b) -> order.compare(a, 0, a.length, b, 0, b.length);
+    left.sort(Comparator.comparing(FileMetadata::smallest, byKey));
+    while (!left.isEmpty()) {
+      List<FileMetadata> run = new ArrayList<>();
+      for (FileMetadata file : left) {
+        if (run.isEmpty() || run.get(run.size() - 1).keys().isBefore(file.keys(), order)) {
+          run.add(file);
+        }
+      }
+      left.removeAll(Set.copyOf(run));
+      cursors.add(
+          new LevelCursor(
+              order,
+              run,
+              file -> Objects.requireNonNull(readers.get(file)).cursor(ReadPurpose.COMPACTION)));
     }
   }
 
@@ -179,7 +212,7 @@ final class Repair {
 
   private void take(TableReader table) {
     lastSequence = Math.max(lastSequence, table.properties().largestSequence());
-    cursors.add(table.cursor(ReadPurpose.COMPACTION));
+    readers.put(new TableSummary(table.properties(), 0, 0, 0).metadata(readers.size()), table);
     deletions.addAll(table.rangeTombstones());
   }
 

@@ -135,9 +135,7 @@ final class WriteSide implements AutoCloseable {
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
     CompactionJob compaction = job(options, limiter::await);
-    reclamation =
-        new Reclamation(
-            engine.tree, engine.snapshots, engine.clock, (RUNS - 1) * options.memTableBytes);
+    reclamation = new Reclamation(engine.tree, engine.snapshots, engine.clock);
     compactions =
         new Compactions(
             engine.tree,

@@ -7,11 +7,9 @@ import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
-import io.ashlar.storage.lsm.table.TableProperties;
 import io.ashlar.storage.lsm.table.TableSummary;
 import io.ashlar.storage.lsm.table.TableWriter;
 import io.ashlar.storage.lsm.version.FileMetadata;
-import io.ashlar.storage.lsm.version.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,18 +71,7 @@ final class NewTable implements TableOutput {
     TableSummary summary = writer.finish();
     file.close();
     end();
-    TableProperties properties = summary.properties();
-    return new FileMetadata(
-        number,
-        summary.sizeBytes(),
-        new KeyRange(properties.smallest(), properties.largest(), properties.largestExcluded()),
-        properties.smallestSequence(),
-        properties.largestSequence(),
-        properties.entries(),
-        properties.tombstones(),
-        properties.rangeTombstones(),
-        summary.uniqueId(),
-        summary.checksum());
+    return summary.metadata(number);
   }
 
   @Override

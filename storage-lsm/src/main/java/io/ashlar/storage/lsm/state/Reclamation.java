@@ -25,7 +25,6 @@ public final class Reclamation {
   private final Tree tree;
   private final SnapshotList snapshots;
   private final ExpiryClock clock;
-  private final long slackBytes;
 
   /** Held during a survey. */
   private final ReentrantLock surveying = new ReentrantLock();
@@ -39,17 +38,10 @@ public final class Reclamation {
   /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
   private long turnBytes;
 
-  /**
-   * Creates the reclamation of a store.
-   *
-   * @param slackBytes the dead bytes that a busy store tolerates at any size, so that a small one
-   *     is not rewritten after every flush
-   */
-  public Reclamation(Tree tree, SnapshotList snapshots, ExpiryClock clock, long slackBytes) {
+  public Reclamation(Tree tree, SnapshotList snapshots, ExpiryClock clock) {
     this.tree = tree;
     this.snapshots = snapshots;
     this.clock = clock;
-    this.slackBytes = slackBytes;
     surveyed = tree.version();
   }
 
@@ -98,6 +90,8 @@ public final class Reclamation {
     }
     CompactionPlan shaping = strategy.pick(version, busy);
     if (shaping == null || turnBytes > 0) {
+      // About three flushes, so that a small store is not rewritten after each one.
+      long slackBytes = strategy.shape().baseBytes() / 3;
       CompactionPlan freeing =
           known.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
       if (freeing != null) {
