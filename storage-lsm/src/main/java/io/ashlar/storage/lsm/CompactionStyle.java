@@ -9,14 +9,14 @@ package io.ashlar.storage.lsm;
 public enum CompactionStyle {
   /**
    * Keeps one sorted run per level. This gives lower read and space amplification, but higher write
-   * amplification. The tables take at most about twice the size of the live data. It is the
-   * default.
+   * amplification. The tables take at most about twice the uncompressed size of the live data. It
+   * is the default.
    */
   LEVELED,
 
   /**
    * Merges runs of similar size into one. This gives lower write amplification, but the tables take
-   * up to about four times the size of the live data.
+   * up to about four times the uncompressed size of the live data.
    */
   SIZE_TIERED
 }

@@ -357,9 +357,9 @@ public final class LsmOptionsBuilder {
 
   /**
    * Sets the clock that determines when values expire. The store trusts the time that it reads when
-   * it is opened. If the clock is ahead then, values may be dropped before they expire. If it jumps
-   * ahead by more than a minute later on, compactions wait ten minutes before they drop what has
-   * expired in that jump.
+   * it is opened. If the clock is ahead then, values are dropped before they expire, from the first
+   * write on or after ten minutes. If it jumps ahead by more than a minute later on, compactions
+   * wait ten minutes before they drop what has expired in that jump.
    *
    * @param source default: the system clock. If it is set back by up to a minute while the store is
    *     open, the store treats it as standing still

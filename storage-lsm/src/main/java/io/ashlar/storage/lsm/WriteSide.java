@@ -14,6 +14,7 @@ import io.ashlar.storage.lsm.compaction.WriteLimiter;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.state.Compactions;
 import io.ashlar.storage.lsm.state.DiskReserve;
+import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.Flushes;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.Maintenance;
@@ -23,18 +24,18 @@ import io.ashlar.storage.lsm.state.Pressure;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Reclamation;
 import io.ashlar.storage.lsm.state.Tree;
-import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.KeyRange;
-import io.ashlar.storage.lsm.version.RangeTombstones;
 import io.ashlar.storage.lsm.version.Version;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,8 @@ final class WriteSide implements AutoCloseable {
 
   /** Changes in the size of flushes are ignored if they are smaller than one part in this many. */
   private static final int LARGE_CHANGE = 4;
+
+  private static final long CLOSING_RECLAMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Engine engine;
   private final WriteAheadLog log;
@@ -97,8 +100,8 @@ final class WriteSide implements AutoCloseable {
 
   private final LongAdder tableBytesWritten = new LongAdder();
 
-  /** Accessed only by the thread that calls {@link #tidy}. */
-  private long writtenWhenTidied = -1;
+  /** Written by {@link #tidy}, and negative before its first call. */
+  private volatile long writtenWhenTidied = -1;
 
   /**
    * Creates the write side from the components that the engine has opened, and flushes what was
@@ -135,7 +138,7 @@ final class WriteSide implements AutoCloseable {
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
     CompactionJob compaction = job(options, limiter::await);
-    reclamation = new Reclamation(engine.tree, engine.snapshots, engine.clock);
+    reclamation = new Reclamation(engine.tree, engine.snapshots, surveyClock(engine));
     compactions =
         new Compactions(
             engine.tree,
@@ -173,6 +176,20 @@ final class WriteSide implements AutoCloseable {
     engine.closeWithStore(account);
     account.open();
     treeChanged();
+  }
+
+  /**
+   * Returns the time by which surveys find expired values. Clocks are most often wrong just after a
+   * boot, so merely opening a store must not drop its tables.
+   */
+  private static LongSupplier surveyClock(Engine engine) {
+    LongSupplier ticker = engine.options.ticker;
+    long trustedAt = ticker.getAsLong() + ExpiryClock.CONFIRMATION_NANOS;
+    long lastRecovered = engine.publication.visible();
+    return () ->
+        engine.publication.visible() > lastRecovered || ticker.getAsLong() - trustedAt >= 0
+            ? engine.clock.confirmedMillis()
+            : Long.MIN_VALUE;
   }
 
   /** Adds the flushes that the budget requests to those of full memtables. */
@@ -356,29 +373,10 @@ final class WriteSide implements AutoCloseable {
     compactions.setIdle(written == writtenWhenTidied);
     writtenWhenTidied = written;
     reclamation.requestSurvey();
-    if (engine.tree.needsEarlyFlush() || hasLargeUnflushedDeletion()) {
+    if (engine.tree.needsEarlyFlush() || reclamation.needsFlush(engine.options.memTableBytes)) {
       pipeline.freeze();
     }
     treeChanged();
-  }
-
-  /**
-   * Returns whether the active memtable deletes more whole tables than it would take to fill it.
-   * They stay until it is flushed, which may take days if there are few writes.
-   */
-  private boolean hasLargeUnflushedDeletion() {
-    ReadState state = engine.tree.enter();
-    try {
-      RangeTombstones deletions = state.active.rangeTombstones();
-      long deletedBytes =
-          state.tables.version.files().stream()
-              .filter(file -> deletions.newestCoveringAll(file.keys()) > file.largestSequence())
-              .mapToLong(FileMetadata::sizeBytes)
-              .sum();
-      return state.frozen.isEmpty() && deletedBytes > engine.options.memTableBytes;
-    } finally {
-      state.leave();
-    }
   }
 
   /** Writes a batch. */
@@ -555,6 +553,17 @@ final class WriteSide implements AutoCloseable {
     return version.level(0).size() > 2 * RUNS && version.bytes(0) < engine.options.memTableBytes;
   }
 
+  /** Without this, a store that is only ever open for a moment would never free dead data. */
+  private void reclaimBeforeClosing(long maxWaitNanos) {
+    if (writtenWhenTidied < 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
+      reclamation.discardEstimate();
+      maintenance.wake();
+      maintenance.await(
+          () -> !isWritable() || maintenance.tasks() == 0 || !reclamation.isBehind(strategy),
+          maxWaitNanos);
+    }
+  }
+
   /**
    * Rejects further writes and makes all previous ones durable. Waits for background work in
    * progress, up to a time limit.
@@ -580,6 +589,7 @@ final class WriteSide implements AutoCloseable {
               null);
         }
       }
+      reclaimBeforeClosing(Math.min(longestWait, CLOSING_RECLAMATION_NANOS));
     } finally {
       if (!maintenance.stop(this::hasManySmallTables, longestWait)) {
         LOG.warn("{} is closed although a flush or compaction has not ended", engine.directory);

@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param obsolete the tables of which certainly nothing is needed
  * @param partlyDead the other tables with dead data, by descending fraction
+ * @param cluttered the tables of the last level with many range tombstones that no snapshot needs
+ *     any more. Those take little space, but stay on the heap
  */
-public record Garbage(Set<FileMetadata> obsolete, List<DeadData> partlyDead) {
-  public static final Garbage NONE = new Garbage(Set.of(), List.of());
+public record Garbage(
+    Set<FileMetadata> obsolete, List<DeadData> partlyDead, List<FileMetadata> cluttered) {
+  public static final Garbage NONE = new Garbage(Set.of(), List.of(), List.of());
 
   /**
-   * Picks a compaction for the table with the largest dead fraction, if the store has too much dead
-   * data. Tables below the limit are left alone, which bounds the bytes rewritten for each one
-   * freed.
+   * Picks a compaction for a cluttered table, or else for the table with the largest dead fraction,
+   * if the store has too much dead data. Tables below the limit are left alone, which bounds the
+   * bytes rewritten for each one freed.
    *
    * @param maxFraction the fraction of the store that may be dead
    * @param slackBytes the dead bytes that are tolerated in addition
@@ -33,6 +36,11 @@ public record Garbage(Set<FileMetadata> obsolete, List<DeadData> partlyDead) {
       double maxFraction,
       long slackBytes) {
     Set<FileMetadata> current = new HashSet<>(version.files());
+    for (FileMetadata file : cluttered) {
+      if (current.contains(file) && !busy.test(file)) {
+        return Leveled.within(version.levels() - 1, List.of(file));
+      }
+    }
     List<DeadData> available =
         partlyDead.stream()
             .filter(dead -> current.contains(dead.file()) && !busy.test(dead.file()))

@@ -164,7 +164,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     return null;
   }
 
-  private CompactionPlan within(int level, List<FileMetadata> files) {
+  /** Merges adjacent files into one file of the same level. */
+  static CompactionPlan within(int level, List<FileMetadata> files) {
     List<SortedRun> inputs =
         level > 0
             ? List.of(SortedRun.of(level, files))

@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
  */
 public final class ExpiryClock {
   private static final long SMALL_STEP_MILLIS = 60_000;
-  private static final long CONFIRMATION_NANOS = TimeUnit.MINUTES.toNanos(10);
+  public static final long CONFIRMATION_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final InstantSource source;
   private final LongSupplier nanoTime;

@@ -47,6 +47,9 @@ final class GarbageSurvey {
   /** The number of tables between two checks for cancellation. */
   private static final int TABLES_PER_CHECK = 256;
 
+  /** So many take about as much memory as an open table itself. */
+  private static final int FEW_RANGE_TOMBSTONES = 16;
+
   /** A sorted run, with its range tombstones as of each snapshot that has been needed so far. */
   private record Run(
       SortedRun sorted,
@@ -108,7 +111,12 @@ final class GarbageSurvey {
       }
     }
     partlyDead.sort(Comparator.comparingDouble(DeadData::fraction).reversed());
-    return new Garbage(obsolete, partlyDead);
+    List<FileMetadata> cluttered =
+        version.level(version.levels() - 1).stream()
+            .filter(file -> file.rangeTombstones() > FEW_RANGE_TOMBSTONES)
+            .filter(file -> isSeenByAll(file.largestSequence()))
+            .toList();
+    return new Garbage(obsolete, partlyDead, cluttered);
   }
 
   /** Returns whether range tombstones hide a whole table from every reader that sees some of it. */

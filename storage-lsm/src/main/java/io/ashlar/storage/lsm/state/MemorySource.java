@@ -1,6 +1,8 @@
 package io.ashlar.storage.lsm.state;
 
+import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
+import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.memtable.MemoryRun;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.version.RangeTombstones;
@@ -67,5 +69,14 @@ public final class MemorySource {
       arranged = known;
     }
     return known;
+  }
+
+  /** Returns whether the memtable overwrites or deletes a key. */
+  boolean hides(byte[] key, KeyComparator order) {
+    long head = order.head(key, 0, key.length);
+    FoundEntry found = new FoundEntry();
+    return rangeTombstones().newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE) >= 0
+        || (entries.get(key, 0, key.length, head, Trailer.seek(Trailer.MAX_SEQUENCE), found)
+            && Trailer.kind(found.trailer()) != Trailer.MERGE);
   }
 }

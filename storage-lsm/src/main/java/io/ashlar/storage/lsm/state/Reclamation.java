@@ -3,10 +3,12 @@ package io.ashlar.storage.lsm.state;
 import io.ashlar.storage.lsm.compaction.CompactionPlan;
 import io.ashlar.storage.lsm.compaction.CompactionStrategy;
 import io.ashlar.storage.lsm.compaction.Garbage;
+import io.ashlar.storage.lsm.table.SampledEntry;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Version;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +24,12 @@ public final class Reclamation {
   /** An idle store tolerates one part in this many of the dead data that a busy one does. */
   private static final int IDLE_PART = 3;
 
+  /** The active memtable may hide one part in this many of the tables. */
+  private static final int UNFLUSHED_PART = 10;
+
   private final Tree tree;
   private final SnapshotList snapshots;
-  private final ExpiryClock clock;
+  private final LongSupplier clockMillis;
 
   /** Held during a survey. */
   private final ReentrantLock surveying = new ReentrantLock();
@@ -32,22 +37,28 @@ public final class Reclamation {
   /** The version that needs no further survey, or null. Opening a store does not cause one. */
   private volatile @Nullable Version surveyed;
 
-  /** Written by the survey in progress. */
+  /** Written by the survey in progress, and when the store closes. */
   private volatile Garbage garbage = Garbage.NONE;
 
   /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
   private long turnBytes;
 
-  public Reclamation(Tree tree, SnapshotList snapshots, ExpiryClock clock) {
+  public Reclamation(Tree tree, SnapshotList snapshots, LongSupplier clockMillis) {
     this.tree = tree;
     this.snapshots = snapshots;
-    this.clock = clock;
+    this.clockMillis = clockMillis;
     surveyed = tree.version();
   }
 
   /** Requests a survey, because values expire and snapshots end although no table changes. */
   public void requestSurvey() {
     surveyed = null;
+  }
+
+  /** Requests a survey, and counts as {@linkplain #isBehind behind} until one has ended. */
+  public void discardEstimate() {
+    garbage = Garbage.NONE;
+    requestSurvey();
   }
 
   /** Returns a job that updates the estimate, or null if it is current or being updated. */
@@ -67,7 +78,7 @@ public final class Reclamation {
       try {
         surveyed = tables.version;
         garbage =
-            new GarbageSurvey(tables, snapshots.sequences(), clock.confirmedMillis())
+            new GarbageSurvey(tables, snapshots.sequences(), clockMillis.getAsLong())
                 .run(cancelled);
       } catch (OutOfMemoryError e) {
         garbage = Garbage.NONE; // Nothing else has changed, and the next survey tries again.
@@ -82,18 +93,14 @@ public final class Reclamation {
   /** Picks the next compaction of a busy store: one that frees dead data, or the strategy's own. */
   @Nullable CompactionPlan pick(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
-    Garbage known = garbage;
     CompactionPlan drop =
-        CompactionPlan.drop(version, busy.negate().and(known.obsolete()::contains));
+        CompactionPlan.drop(version, busy.negate().and(garbage.obsolete()::contains));
     if (drop != null) {
       return drop;
     }
     CompactionPlan shaping = strategy.pick(version, busy);
     if (shaping == null || turnBytes > 0) {
-      // About three flushes, so that a small store is not rewritten after each one.
-      long slackBytes = strategy.shape().baseBytes() / 3;
-      CompactionPlan freeing =
-          known.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
+      CompactionPlan freeing = reclaim(version, strategy, busy);
       if (freeing != null) {
         turnBytes -= freeing.bytes();
         return freeing;
@@ -103,11 +110,48 @@ public final class Reclamation {
     return shaping;
   }
 
+  private @Nullable CompactionPlan reclaim(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    // About three flushes, so that a small store is not rewritten after each one.
+    long slackBytes = strategy.shape().baseBytes() / 3;
+    return garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
+  }
+
   /** Picks a compaction that is only worthwhile while the store is idle. */
   @Nullable CompactionPlan pickIdle(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
     CompactionPlan freeing =
         garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction() / IDLE_PART, 0);
     return freeing != null ? freeing : strategy.pickIdle(version, busy);
+  }
+
+  /** Returns whether the store has too much dead data, or no estimate. */
+  @SuppressWarnings("ReferenceEquality") // The result of a survey may be just as empty.
+  public boolean isBehind(CompactionStrategy strategy) {
+    return garbage == Garbage.NONE
+        || !garbage.obsolete().isEmpty()
+        || reclaim(tree.version(), strategy, file -> false) != null;
+  }
+
+  /**
+   * Returns whether the active memtable hides so much that it should be flushed early. Surveys see
+   * only tables, and a few small writes may take days to fill it.
+   */
+  public boolean needsFlush(long memTableBytes) {
+    ReadState state = tree.enter();
+    try {
+      long hiddenBytes = 0;
+      for (OpenTable table : state.tables.all()) {
+        for (SampledEntry entry : table.reader.sample()) {
+          if (state.active.hides(entry.key(), state.tables.version.order())) {
+            hiddenBytes += table.file.sizeBytes() / table.reader.sample().size();
+          }
+        }
+      }
+      long tolerated = memTableBytes + state.tables.version.bytes() / UNFLUSHED_PART;
+      return state.frozen.isEmpty() && hiddenBytes > tolerated;
+    } finally {
+      state.leave();
+    }
   }
 }

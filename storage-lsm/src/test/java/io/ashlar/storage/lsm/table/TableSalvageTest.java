@@ -99,7 +99,9 @@ class TableSalvageTest {
       entries.add(put(String.format("key%03d", i), i, "value " + i * i));
     }
     SampleTable.write(file, OPTIONS, entries);
-    disk.injectAt(2, FileFault.ioError(), OperationKind.READ);
+    disk.inject(
+        FileFault.ioError(),
+        operation -> operation.kind() == OperationKind.READ && operation.position() == 4096);
 
     try (ReadableFile source = ReadableFile.open(file);
         AppendableFile target = AppendableFile.create(disk.getPath("/repaired"));
