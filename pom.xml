@@ -114,6 +114,8 @@
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
     <kafka.version>4.1.2</kafka.version>
+    <!-- The state stores use internal types of Kafka Streams, and support only this minor version. -->
+    <kafka-streams.version>4.4.0</kafka-streams.version>
     <spring-kafka.version>4.0.9</spring-kafka.version>
     <postgresql.version>42.7.15</postgresql.version>
 

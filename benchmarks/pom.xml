@@ -15,6 +15,7 @@
   <description>JMH benchmarks that compare each library with its peers.</description>
 
   <properties>
+    <kafka.version>${kafka-streams.version}</kafka.version>
     <!-- An application: it exports no API and is not published. -->
     <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
     <maven.install.skip>true</maven.install.skip>

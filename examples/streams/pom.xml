@@ -15,8 +15,9 @@
   <description>Kafka Streams on Ashlar's state stores, with an instance that is killed and returns.</description>
 
   <properties>
+    <kafka.version>${kafka-streams.version}</kafka.version>
     <!-- The broker's libraries bring two versions of Scala. -->
-    <scala.version>2.13.16</scala.version>
+    <scala.version>2.13.18</scala.version>
   </properties>
 
   <dependencyManagement>

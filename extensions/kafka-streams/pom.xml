@@ -16,9 +16,27 @@
   <description>State stores for Kafka Streams on Ashlar's LSM store, within one memory budget.</description>
 
   <properties>
+    <kafka.version>${kafka-streams.version}</kafka.version>
     <!-- The version that Kafka Streams brings. The tests compare the stores with it. -->
-    <rocksdb.version>9.7.3</rocksdb.version>
+    <rocksdb.version>10.1.3</rocksdb.version>
+    <!-- The broker's libraries bring two versions of Scala. -->
+    <scala.version>2.13.18</scala.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>${scala.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -57,6 +75,12 @@
       <scope>test</scope>
     </dependency>
 
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- Kafka's own store tests, and what they need. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -67,9 +91,16 @@
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <classifier>test-fixtures</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>
-      <classifier>test</classifier>
+      <classifier>test-fixtures</classifier>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,8 +1,10 @@
 package io.ashlar.benchmarks.streams;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Properties;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -10,6 +12,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.processor.api.FixedKeyProcessor;
 import org.apache.kafka.streams.processor.api.FixedKeyProcessorContext;
 import org.apache.kafka.streams.processor.api.FixedKeyRecord;
@@ -42,6 +45,20 @@ final class Partition implements AutoCloseable {
       Path folder,
       long recordCacheBytes,
       BiConsumer<Object, Object> results) {
+    this(
+        library,
+        operator::apply,
+        folder,
+        Map.of(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, recordCacheBytes),
+        results);
+  }
+
+  Partition(
+      String library,
+      Function<KStream<String, String>, KStream<?, ?>> operator,
+      Path folder,
+      Map<String, ?> settings,
+      BiConsumer<Object, Object> results) {
     StreamsBuilder builder = new StreamsBuilder();
     operator
         .apply(
@@ -50,7 +67,7 @@ final class Partition implements AutoCloseable {
         .foreach(results::accept);
     Properties properties = new Properties();
     properties.put(StreamsConfig.STATE_DIR_CONFIG, folder.toString());
-    properties.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, recordCacheBytes);
+    properties.putAll(settings);
     properties.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, suppliers(library));
     driver = new TopologyTestDriver(builder.build(), properties);
   }
@@ -64,10 +81,14 @@ final class Partition implements AutoCloseable {
   }
 
   void process(String key, long timestamp) {
+    process(key, timestamp, PAYLOAD);
+  }
+
+  void process(String key, long timestamp, String payload) {
     RecordHeaders headers = new RecordHeaders();
     context.setRecordContext(new ProcessorRecordContext(timestamp, offset++, 0, "input", headers));
     context.setCurrentNode(source);
-    context.forward(new Record<>(key, timestamp % 2 + PAYLOAD, timestamp, headers));
+    context.forward(new Record<>(key, timestamp % 2 + payload, timestamp, headers));
   }
 
   @Override

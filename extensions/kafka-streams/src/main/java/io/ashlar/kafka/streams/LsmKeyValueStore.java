@@ -12,16 +12,27 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.processor.StateStoreContext;
+import org.apache.kafka.streams.state.HeadersBytesStore;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.TimestampedBytesStore;
 import org.jspecify.annotations.Nullable;
 
-/** A key-value store whose keys and values are those of its {@link LsmStore}. */
+/** A key-value store in an {@link LsmStore}. A prefix separates its keys from the reserved ones. */
 class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byte[]> {
+  /** Fewer entries are counted, because an estimate is only precise to a block of a table. */
+  private static final int COUNTED_ENTRIES = 1000;
+
   /** Makes Kafka store the timestamp of each record in its value. */
   static final class Timestamped extends LsmKeyValueStore implements TimestampedBytesStore {
     Timestamped(String name) {
+      super(name);
+    }
+  }
+
+  /** Makes Kafka store the headers and the timestamp of each record in its value. */
+  static final class WithHeaders extends LsmKeyValueStore implements HeadersBytesStore {
+    WithHeaders(String name) {
       super(name);
     }
   }
@@ -47,17 +58,17 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
 
   @Override
   void restore(Bytes key, byte @Nullable [] value, WriteBatch batch) {
-    add(key.get(), value, batch);
+    add(storedKey(key.get()), value, batch);
   }
 
   @Override
   public byte @Nullable [] get(Bytes key) {
-    return read(key.get());
+    return read(storedKey(key.get()));
   }
 
   @Override
   public void put(Bytes key, byte @Nullable [] value) {
-    write(key.get(), value);
+    write(storedKey(key.get()), value);
   }
 
   @Override
@@ -72,7 +83,7 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
   @Override
   public void putAll(List<KeyValue<Bytes, byte[]>> entries) {
     WriteBatch batch = new WriteBatch();
-    entries.forEach(entry -> add(entry.key.get(), entry.value, batch));
+    entries.forEach(entry -> add(storedKey(entry.key.get()), entry.value, batch));
     change(store -> store.write(batch));
   }
 
@@ -107,15 +118,18 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
   public <S extends Serializer<P>, P> KeyValueIterator<Bytes, byte[]> prefixScan(
       P prefix, S serializer) {
     byte[] bytes = serializer.serialize(null, Objects.requireNonNull(prefix, "prefix"));
-    return iterate(ReadOptions.ofDefaults().prefix(bytes), Direction.FORWARD);
+    return iterate(ReadOptions.ofDefaults().prefix(storedKey(bytes)), Direction.FORWARD);
   }
 
   /** Kafka's upper bound is inclusive, so the range ends at the next possible key. */
   private ReadOptions bounds(@Nullable Bytes from, @Nullable Bytes to) {
     warnIfReversed(from, to);
     ReadOptions all = ReadOptions.ofDefaults();
-    ReadOptions bounds = from == null ? all : all.from(from.get());
-    return to == null ? bounds : bounds.to(Arrays.copyOf(to.get(), to.get().length + 1));
+    ReadOptions bounds = from == null ? all : all.from(storedKey(from.get()));
+    return bounds.to(
+        to == null
+            ? ReservedKey.endOfData()
+            : storedKey(Arrays.copyOf(to.get(), to.get().length + 1)));
   }
 
   private KeyValueIterator<Bytes, byte[]> iterate(ReadOptions bounds, Direction direction) {
@@ -124,12 +138,32 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
 
   private static @Nullable KeyValue<Bytes, byte[]> next(LsmIterator source, Direction direction) {
     direction.advance(source);
-    return source.isValid() ? KeyValue.pair(Bytes.wrap(source.key()), source.value()) : null;
+    if (!source.isValid()) {
+      return null;
+    }
+    byte[] stored = source.key();
+    return KeyValue.pair(Bytes.wrap(Arrays.copyOfRange(stored, 1, stored.length)), source.value());
   }
 
   /** Like RocksDB's estimate, this includes old versions that no compaction has dropped yet. */
   @Override
   public long approximateNumEntries() {
-    return call(store -> store.estimate(new byte[0], null).entries());
+    long estimate = call(store -> store.estimate(new byte[0], ReservedKey.endOfData()).entries());
+    if (estimate >= COUNTED_ENTRIES) {
+      return estimate;
+    }
+    try (KeyValueIterator<Bytes, byte[]> entries = all()) {
+      long count = 0;
+      for (; count < COUNTED_ENTRIES && entries.hasNext(); entries.next()) {
+        count++;
+      }
+      return count;
+    }
+  }
+
+  private static byte[] storedKey(byte[] key) {
+    byte[] stored = new byte[1 + key.length];
+    System.arraycopy(key, 0, stored, 1, key.length);
+    return stored;
   }
 }

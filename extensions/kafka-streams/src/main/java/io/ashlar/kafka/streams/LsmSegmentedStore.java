@@ -21,6 +21,7 @@ import org.apache.kafka.streams.processor.internals.ProcessorContextUtils;
 import org.apache.kafka.streams.processor.internals.metrics.TaskMetrics;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.internals.SegmentedBytesStore.KeySchema;
+import org.apache.kafka.streams.state.internals.WithRetentionPeriod;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Kafka's tests require three more habits of its segmented stores. They open their files at the
  * first use, a scan begins at the first call of its iterator, and closing the store ends its scans.
  */
-abstract class LsmSegmentedStore extends LsmStateStore {
-  /** Holds the segment length with which the keys were written. It sorts before all of them. */
-  private static final byte[] SEGMENT_LENGTH_KEY = {};
+abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionPeriod {
+  /** Holds the segment length with which the keys were written. */
+  private static final byte[] SEGMENT_LENGTH_KEY = ReservedKey.SEGMENT_LENGTH.bytes();
 
   private static final StorageCodec<Long> TIMES = StorageCodec.longs();
   private static final byte[] FIRST_KEY = TIMES.encode(Long.MIN_VALUE);
@@ -63,6 +64,12 @@ abstract class LsmSegmentedStore extends LsmStateStore {
 
   /** Decodes one of Kafka's binary keys. */
   abstract Windowed<Bytes> decode(byte[] binaryKey);
+
+  /** Lets Kafka skip the expired part of the changelog when it restores the store. */
+  @Override
+  public final long retentionPeriod() {
+    return retentionMillis;
+  }
 
   @Override
   final Path rocksDbDirectory(Path taskDirectory) {
@@ -99,7 +106,8 @@ abstract class LsmSegmentedStore extends LsmStateStore {
    */
   private void moveToCurrentSegments(LsmStore store) {
     WriteBatch batch = new WriteBatch().delete(SEGMENT_LENGTH_KEY);
-    try (LsmIterator entries = store.iterator(ReadOptions.ofDefaults().from(FIRST_KEY))) {
+    try (LsmIterator entries =
+        store.iterator(ReadOptions.ofDefaults().to(ReservedKey.endOfData()))) {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         byte[] old = entries.key();
         batch.delete(old).put(storedKey(Bytes.wrap(binaryKey(old))), entries.value());

@@ -3,13 +3,21 @@ package io.ashlar.kafka.streams;
 import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.kstream.Windowed;
+import org.apache.kafka.streams.state.HeadersBytesStore;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.SessionStore;
 import org.apache.kafka.streams.state.internals.SessionKeySchema;
 import org.jspecify.annotations.Nullable;
 
 /** A session store. A binary key consists of the key, the session's end and its start. */
-final class LsmSessionStore extends LsmSegmentedStore implements SessionStore<Bytes, byte[]> {
+class LsmSessionStore extends LsmSegmentedStore implements SessionStore<Bytes, byte[]> {
+  /** Makes Kafka store the headers of each record in its value. */
+  static final class WithHeaders extends LsmSessionStore implements HeadersBytesStore {
+    WithHeaders(String name, long retentionMillis, long segmentMillis) {
+      super(name, retentionMillis, segmentMillis);
+    }
+  }
+
   LsmSessionStore(String name, long retentionMillis, long segmentMillis) {
     super(name, new SessionKeySchema(), retentionMillis, segmentMillis);
   }

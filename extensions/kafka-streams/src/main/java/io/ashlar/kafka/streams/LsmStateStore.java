@@ -2,6 +2,7 @@ package io.ashlar.kafka.streams;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmIterator;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,11 +24,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.apache.kafka.streams.errors.ProcessorStateException;
+import org.apache.kafka.streams.errors.TaskCorruptedException;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.processor.internals.ChangelogRecordDeserializationHelper;
@@ -36,8 +40,8 @@ import org.apache.kafka.streams.query.PositionBound;
 import org.apache.kafka.streams.query.Query;
 import org.apache.kafka.streams.query.QueryConfig;
 import org.apache.kafka.streams.query.QueryResult;
+import org.apache.kafka.streams.state.HeadersBytesStore;
 import org.apache.kafka.streams.state.TimestampedBytesStore;
-import org.apache.kafka.streams.state.internals.OffsetCheckpoint;
 import org.apache.kafka.streams.state.internals.StoreQueryUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,9 +51,9 @@ import org.slf4j.LoggerFactory;
  * The common base of all three kinds of state store: an {@link LsmStore} in the task's directory,
  * its restoration from the changelog, and the position that interactive queries report.
  *
- * <p><b>Durability.</b> Writes bypass the store's log. Kafka calls {@link #flush} before it records
- * a changelog offset in its checkpoint file, and after a crash replays the changelog from that
- * offset. With exactly-once processing, it deletes the store after a crash instead.
+ * <p><b>Durability.</b> Writes bypass the store's log. After a crash, Kafka replays the changelog
+ * from the offset in the {@link CommitState}. With exactly-once processing, the store reports its
+ * task as corrupted instead, and Kafka deletes and restores it.
  *
  * <p><b>Threads.</b> One thread at a time writes, and interactive queries read from any thread. A
  * write holds the position's monitor, as Kafka's query code does, so that a result and its position
@@ -71,6 +75,9 @@ abstract class LsmStateStore implements StateStore {
 
   /** Null until the files are opened, and after closing. Written under this object's monitor. */
   private volatile @Nullable LsmStore store;
+
+  /** Set before {@link #store}. */
+  private @Nullable CommitState commits;
 
   private @Nullable StateStoreContext context;
   private Position position = Position.emptyPosition();
@@ -96,20 +103,19 @@ abstract class LsmStateStore implements StateStore {
 
   @Override
   public final void init(StateStoreContext opener, StateStore root) {
+    SupportedSetup.requireSettings(opener.appConfigs());
     close();
     Path taskDirectory = opener.stateDir().toPath();
     claim(rocksDbDirectory(taskDirectory));
-    OffsetCheckpoint positionFile =
-        new OffsetCheckpoint(taskDirectory.resolve(name + ".position").toFile());
     context = opener;
-    position = StoreQueryUtils.readPositionFromCheckpoint(positionFile);
+    position = Position.emptyPosition();
     budget = ProcessBudget.acquire(opener.appConfigs());
     try {
       initialized(opener);
-      opener.register(
-          root,
-          (RecordBatchingStateRestoreCallback) this::restoreAll,
-          () -> StoreQueryUtils.checkpointPosition(positionFile, position));
+      if (mustDiscardUncommittedWrites()) {
+        files(); // Kafka expects the report of a corrupted task now.
+      }
+      opener.register(root, (RecordBatchingStateRestoreCallback) this::restoreAll);
     } catch (RuntimeException | Error e) {
       close(); // Kafka closes only the stores that it has registered.
       throw e;
@@ -117,10 +123,10 @@ abstract class LsmStateStore implements StateStore {
   }
 
   /**
-   * Kafka's checkpoint file does not say which engine it describes, so after a switch, either
-   * engine would continue with an empty store and no error. A file in the place of RocksDB's
-   * directory makes RocksDB fail, and a directory there makes this store fail. The file also names
-   * the format of the values, because only RocksDB can add timestamps to an existing store.
+   * After a switch of the engine, a store without a changelog would continue empty, and after a
+   * switch back with outdated content. A file in the place of RocksDB's directory makes RocksDB
+   * fail, and a directory there makes this store fail. The file also names the format of the
+   * values, because only RocksDB can add timestamps or headers to an existing store.
    */
   private void claim(Path directory) {
     if (Files.isDirectory(directory)) {
@@ -129,25 +135,36 @@ abstract class LsmStateStore implements StateStore {
               + " contains the state of RocksDB, which Ashlar cannot read. Call"
               + " KafkaStreams.cleanUp() once, so that the store is restored from its changelog");
     }
-    boolean isTimestamped = this instanceof TimestampedBytesStore;
+    String claim =
+        "Ashlar has this store and its offsets, with %s. To change that, call cleanUp() once.\n"
+            .formatted(valueFormat());
     try {
       String earlier = Files.exists(directory) ? Files.readString(directory, ISO_8859_1) : "";
-      if (earlier.equals(claimText(!isTimestamped))) {
+      if (earlier.endsWith("\n") && !earlier.equals(claim)) {
         throw new ProcessorStateException(
             "the store " + name + " has changed the format of its values. " + earlier.strip());
       }
-      if (!earlier.equals(claimText(isTimestamped))) { // It is missing, or a power loss tore it.
+      if (!earlier.equals(claim)) { // It is missing, or a power loss tore it.
         Files.createDirectories(directory.resolveSibling(""));
-        Files.writeString(directory, claimText(isTimestamped));
+        Files.writeString(directory, claim);
       }
     } catch (IOException e) {
       throw new ProcessorStateException("cannot create " + directory, e);
     }
   }
 
-  private static String claimText(boolean isTimestamped) {
-    return "Ashlar has this store, with %s values. To change that, call cleanUp() once.\n"
-        .formatted(isTimestamped ? "timestamped" : "plain");
+  private String valueFormat() {
+    if (this instanceof HeadersBytesStore) {
+      return "values with headers";
+    }
+    return this instanceof TimestampedBytesStore ? "timestamped values" : "plain values";
+  }
+
+  /** A global store, whose task has no partition, receives only committed records. */
+  private boolean mustDiscardUncommittedWrites() {
+    Object guarantee = context().appConfigs().get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG);
+    return String.valueOf(guarantee).trim().equals(StreamsConfig.EXACTLY_ONCE_V2)
+        && context().taskId().partition() >= 0;
   }
 
   /** Returns the files, which are opened at their first use. */
@@ -172,16 +189,37 @@ abstract class LsmStateStore implements StateStore {
     LsmOptions options = LsmOptions.builder().memory(memory).writeOptions(UNLOGGED).build();
     try {
       open = LsmStore.open(directory, options);
+      commits = new CommitState(open);
+      if (commits.hasUncommittedWrites() && mustDiscardUncommittedWrites()) {
+        throw corrupted(
+            new ProcessorStateException(
+                "the store " + name + " was not closed cleanly, and may have uncommitted writes"));
+      }
+      position.merge(commits.position());
       prepare(open);
       store = open;
       return open;
     } catch (StorageException e) {
-      throw new ProcessorStateException("cannot open the store " + name + " in " + directory, e);
+      ProcessorStateException failure =
+          new ProcessorStateException("cannot open the store " + name + " in " + directory, e);
+      // A process that dies while Kafka deletes the task leaves only some of the files.
+      throw e instanceof CorruptionException && mustDiscardUncommittedWrites()
+          ? corrupted(failure)
+          : failure;
     } finally {
       if (open != null && store == null) {
         open.close();
       }
     }
+  }
+
+  private TaskCorruptedException corrupted(ProcessorStateException cause) {
+    return new TaskCorruptedException(Set.of(context().taskId()), cause);
+  }
+
+  /** Returns the commit state. The files must have been opened. */
+  private CommitState commits() {
+    return Objects.requireNonNull(commits);
   }
 
   private void restoreAll(Collection<ConsumerRecord<byte[], byte[]>> records) {
@@ -205,7 +243,7 @@ abstract class LsmStateStore implements StateStore {
   }
 
   private void writeAndClear(WriteBatch batch) {
-    run(open -> open.write(batch));
+    modify(open -> open.write(batch));
     batch.clear();
   }
 
@@ -221,9 +259,16 @@ abstract class LsmStateStore implements StateStore {
   /** Makes a change for the record that is being processed, and advances the position. */
   final void change(Consumer<LsmStore> change) {
     synchronized (getPosition()) {
-      run(change);
+      modify(change);
       StoreQueryUtils.updatePosition(position, context);
     }
+  }
+
+  private void modify(Consumer<LsmStore> change) {
+    run(open -> {
+      commits().beforeWrite();
+      change.accept(open);
+    });
   }
 
   /** Sets a value, or deletes the key if the value is null. */
@@ -287,6 +332,9 @@ abstract class LsmStateStore implements StateStore {
 
   @Override
   public final <R> QueryResult<R> query(Query<R> query, PositionBound bound, QueryConfig config) {
+    if (isOpen()) {
+      files(); // They have the position.
+    }
     return StoreQueryUtils.handleBasicQueries(query, bound, config, this, position, context);
   }
 
@@ -311,10 +359,24 @@ abstract class LsmStateStore implements StateStore {
   }
 
   @Override
-  public final void flush() {
-    if (store != null) {
-      run(LsmStore::flush);
+  @SuppressWarnings("deprecation") // Kafka will drop this method once all stores must return true.
+  public final boolean managesOffsets() {
+    return true;
+  }
+
+  @Override
+  public final void commit(Map<TopicPartition, Long> changelogOffsets) {
+    if (isOpen()) {
+      synchronized (getPosition()) {
+        run(open -> commits().commit(changelogOffsets, position));
+      }
     }
+  }
+
+  @Override
+  public final @Nullable Long committedOffset(TopicPartition changelog) {
+    files();
+    return commits().offset(changelog);
   }
 
   @Override
@@ -325,13 +387,13 @@ abstract class LsmStateStore implements StateStore {
     LsmStore open = store;
     budget = null;
     store = null;
-    try {
+    try (open) {
       if (!iterators.isEmpty()) {
         LOG.warn("Closing {} open iterators of the store {}", iterators.size(), name);
         iterators.forEach(StoreIterator::close);
       }
       if (open != null) {
-        open.close();
+        commits().beforeClose();
       }
     } catch (StorageException e) {
       throw new ProcessorStateException("cannot close the store " + name, e);

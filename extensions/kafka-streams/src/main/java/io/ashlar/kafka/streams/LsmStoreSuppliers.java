@@ -1,12 +1,17 @@
 package io.ashlar.kafka.streams;
 
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 import org.apache.kafka.streams.state.DslKeyValueParams;
 import org.apache.kafka.streams.state.DslSessionParams;
 import org.apache.kafka.streams.state.DslStoreSuppliers;
 import org.apache.kafka.streams.state.DslWindowParams;
+import org.apache.kafka.streams.state.HeadersBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.SessionBytesStoreSupplier;
@@ -44,12 +49,30 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
   /** Kafka's own stores use the same segments: half of the retention, and at least a minute. */
   private static final long MIN_SEGMENT_MILLIS = 60_000;
 
-  /** Creates the suppliers. Kafka Streams calls this constructor. */
-  public LsmStoreSuppliers() {}
+  /**
+   * Creates the suppliers. Kafka Streams calls this constructor.
+   *
+   * @throws ConfigException if the version of Kafka Streams is not 4.4
+   */
+  public LsmStoreSuppliers() {
+    SupportedSetup.requireVersion(SupportedSetup.runningVersion());
+  }
+
+  /**
+   * Checks the application's configuration.
+   *
+   * @throws ConfigException if {@code enable.transactional.statestores} is set
+   */
+  @Override
+  public void configure(Map<String, ?> configuration) {
+    SupportedSetup.requireSettings(configuration);
+  }
 
   @Override
   public KeyValueBytesStoreSupplier keyValueStore(DslKeyValueParams params) {
-    return new KeyValueSupplier(params.name(), params.isTimestamped());
+    return params.dslStoreFormat() == DslStoreFormat.HEADERS
+        ? new HeadersKeyValueSupplier(params)
+        : new KeyValueSupplier(params);
   }
 
   @Override
@@ -64,7 +87,9 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
           "the window size of store %s is %d ms, but must be from 0 to its retention of %d ms"
               .formatted(params.name(), windowSize, retention));
     }
-    return new WindowSupplier(params, retention, windowSize);
+    return params.dslStoreFormat() == DslStoreFormat.HEADERS
+        ? new HeadersWindowSupplier(params)
+        : new WindowSupplier(params);
   }
 
   @Override
@@ -72,7 +97,9 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
     if (needsTimeOrder(params.emitStrategy())) {
       return BuiltInDslStoreSuppliers.ROCKS_DB.sessionStore(params);
     }
-    return new SessionSupplier(params.name(), params.retentionPeriod().toMillis());
+    return params.storeFormat() == DslStoreFormat.HEADERS
+        ? new HeadersSessionSupplier(params)
+        : new SessionSupplier(params);
   }
 
   /**
@@ -87,11 +114,25 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
     return Math.max(retentionMillis / 2, MIN_SEGMENT_MILLIS);
   }
 
-  private record KeyValueSupplier(String name, boolean isTimestamped)
-      implements KeyValueBytesStoreSupplier {
+  private static class KeyValueSupplier implements KeyValueBytesStoreSupplier {
+    private final DslKeyValueParams params;
+
+    KeyValueSupplier(DslKeyValueParams params) {
+      this.params = params;
+    }
+
+    @Override
+    public String name() {
+      return params.name();
+    }
+
     @Override
     public KeyValueStore<Bytes, byte[]> get() {
-      return isTimestamped ? new LsmKeyValueStore.Timestamped(name) : new LsmKeyValueStore(name);
+      return switch (params.dslStoreFormat()) {
+        case PLAIN -> new LsmKeyValueStore(name());
+        case TIMESTAMPED -> new LsmKeyValueStore.Timestamped(name());
+        case HEADERS -> new LsmKeyValueStore.WithHeaders(name());
+      };
     }
 
     @Override
@@ -100,13 +141,31 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
     }
   }
 
-  private record WindowSupplier(DslWindowParams params, long retentionPeriod, long windowSize)
-      implements WindowBytesStoreSupplier {
+  private static class WindowSupplier implements WindowBytesStoreSupplier {
+    private final DslWindowParams params;
+
+    WindowSupplier(DslWindowParams params) {
+      this.params = params;
+    }
+
+    @Override
+    public long retentionPeriod() {
+      return params.retentionPeriod().toMillis();
+    }
+
+    @Override
+    public long windowSize() {
+      return params.windowSize().toMillis();
+    }
+
     @Override
     public WindowStore<Bytes, byte[]> get() {
-      return params.isTimestamped()
-          ? new LsmWindowStore.Timestamped(this)
-          : new LsmWindowStore(this);
+      return switch (Objects.requireNonNullElse(
+          params.dslStoreFormat(), DslStoreFormat.TIMESTAMPED)) {
+        case PLAIN -> new LsmWindowStore(this);
+        case TIMESTAMPED -> new LsmWindowStore.Timestamped(this);
+        case HEADERS -> new LsmWindowStore.WithHeaders(this);
+      };
     }
 
     @Override
@@ -121,7 +180,7 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
 
     @Override
     public long segmentIntervalMs() {
-      return segmentMillis(retentionPeriod);
+      return segmentMillis(retentionPeriod());
     }
 
     @Override
@@ -130,11 +189,28 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
     }
   }
 
-  private record SessionSupplier(String name, long retentionPeriod)
-      implements SessionBytesStoreSupplier {
+  private static class SessionSupplier implements SessionBytesStoreSupplier {
+    private final DslSessionParams params;
+
+    SessionSupplier(DslSessionParams params) {
+      this.params = params;
+    }
+
+    @Override
+    public String name() {
+      return params.name();
+    }
+
+    @Override
+    public long retentionPeriod() {
+      return params.retentionPeriod().toMillis();
+    }
+
     @Override
     public SessionStore<Bytes, byte[]> get() {
-      return new LsmSessionStore(name, retentionPeriod, segmentIntervalMs());
+      return params.storeFormat() == DslStoreFormat.HEADERS
+          ? new LsmSessionStore.WithHeaders(name(), retentionPeriod(), segmentIntervalMs())
+          : new LsmSessionStore(name(), retentionPeriod(), segmentIntervalMs());
     }
 
     @Override
@@ -144,7 +220,30 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
 
     @Override
     public long segmentIntervalMs() {
-      return segmentMillis(retentionPeriod);
+      return segmentMillis(retentionPeriod());
+    }
+  }
+
+  // Kafka's DSL chooses the format by the type of the supplier.
+
+  private static final class HeadersKeyValueSupplier extends KeyValueSupplier
+      implements HeadersBytesStoreSupplier {
+    HeadersKeyValueSupplier(DslKeyValueParams params) {
+      super(params);
+    }
+  }
+
+  private static final class HeadersWindowSupplier extends WindowSupplier
+      implements HeadersBytesStoreSupplier {
+    HeadersWindowSupplier(DslWindowParams params) {
+      super(params);
+    }
+  }
+
+  private static final class HeadersSessionSupplier extends SessionSupplier
+      implements HeadersBytesStoreSupplier {
+    HeadersSessionSupplier(DslSessionParams params) {
+      super(params);
     }
   }
 }

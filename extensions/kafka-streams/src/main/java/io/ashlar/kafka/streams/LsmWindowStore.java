@@ -4,6 +4,7 @@ import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.kstream.Windowed;
+import org.apache.kafka.streams.state.HeadersBytesStore;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.TimestampedBytesStore;
 import org.apache.kafka.streams.state.WindowBytesStoreSupplier;
@@ -17,6 +18,14 @@ class LsmWindowStore extends LsmSegmentedStore implements WindowStore<Bytes, byt
   /** Makes Kafka store the timestamp of each record in its value. */
   static final class Timestamped extends LsmWindowStore implements TimestampedBytesStore {
     Timestamped(WindowBytesStoreSupplier settings) {
+      super(settings);
+    }
+  }
+
+  /** Makes Kafka store the headers and the timestamp of each record in its value. */
+  static final class WithHeaders extends LsmWindowStore
+      implements TimestampedBytesStore, HeadersBytesStore {
+    WithHeaders(WindowBytesStoreSupplier settings) {
       super(settings);
     }
   }

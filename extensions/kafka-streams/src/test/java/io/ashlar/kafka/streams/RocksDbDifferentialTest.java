@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TestInputTopic;
@@ -75,22 +76,29 @@ class RocksDbDifferentialTest {
   }
 
   @Tag("ci")
-  @Seeds(value = 50, ci = 2, quick = 1)
+  @Seeds(value = 50, ci = 1, quick = 1)
   void topologiesEmitTheSameRecords(SeededRandom random) {
-    long seed = random.nextLong();
+    for (String format : List.of("default", "headers")) {
+      compareTopologies(format, random.nextLong());
+    }
+  }
 
-    Map<String, List<String>> expected = run(ENGINES.get(0), SeededRandom.of(seed));
-    Map<String, List<String>> actual = run(ENGINES.get(1), SeededRandom.of(seed));
+  private void compareTopologies(String format, long seed) {
+
+    Map<String, List<String>> expected = run(ENGINES.get(0), format, SeededRandom.of(seed));
+    Map<String, List<String>> actual = run(ENGINES.get(1), format, SeededRandom.of(seed));
 
     assertThat(expected).hasSize(9);
     expected.forEach(
         (operator, records) -> assertThat(actual.get(operator)).as(operator).isEqualTo(records));
   }
 
-  private Map<String, List<String>> run(DslStoreSuppliers engine, SeededRandom random) {
+  private Map<String, List<String>> run(
+      DslStoreSuppliers engine, String format, SeededRandom random) {
     Map<String, List<String>> output = new HashMap<>();
     List<Record<String, String>> batch = new ArrayList<>();
     Properties properties = new Properties();
+    properties.put(StreamsConfig.DSL_STORE_FORMAT_CONFIG, format);
     properties.put(StreamsConfig.STATE_DIR_CONFIG, directory.toString());
     properties.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, engine.getClass());
     properties.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
@@ -116,8 +124,8 @@ class RocksDbDifferentialTest {
   }
 
   /**
-   * The test driver commits after each input record, which flushes every store and empties the
-   * record cache. One input record therefore stands for a whole batch.
+   * The test driver commits after each input record, which empties the record cache. One input
+   * record therefore stands for a whole batch.
    */
   private static FixedKeyProcessor<String, String, String> forwarding(
       List<Record<String, String>> batch) {
@@ -179,7 +187,7 @@ class RocksDbDifferentialTest {
             random.nextBoolean(),
             EmitStrategy.onWindowUpdate(),
             false,
-            false);
+            DslStoreFormat.PLAIN);
     compare(
         random,
         engine -> engine.windowStore(params).get(),
@@ -201,7 +209,8 @@ class RocksDbDifferentialTest {
   @Seeds(value = 200, ci = 5, quick = 1)
   void sessionStoresAnswerEveryQueryAlike(SeededRandom random) {
     DslSessionParams params =
-        new DslSessionParams("sessions", Duration.ofMinutes(3), EmitStrategy.onWindowUpdate());
+        new DslSessionParams(
+            "sessions", Duration.ofMinutes(3), EmitStrategy.onWindowUpdate(), DslStoreFormat.PLAIN);
     compare(
         random,
         engine -> engine.sessionStore(params).get(),
@@ -263,7 +272,7 @@ class RocksDbDifferentialTest {
             .isEqualTo(expected);
         found += expected.size();
         if (random.nextInt(50) == 0) {
-          stores.get(1).flush();
+          stores.get(1).commit(Map.of());
         }
       }
       assertThat(found).isGreaterThan(400);

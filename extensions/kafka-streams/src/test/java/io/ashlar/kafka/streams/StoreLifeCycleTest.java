@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.apache.kafka.streams.errors.ProcessorStateException;
@@ -27,11 +29,15 @@ import org.apache.kafka.streams.state.DslStoreSuppliers;
 import org.apache.kafka.streams.state.DslWindowParams;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.ValueTimestampHeaders;
 import org.apache.kafka.streams.state.WindowStore;
 import org.apache.kafka.streams.state.internals.WindowKeySchema;
 import org.apache.kafka.test.InternalMockProcessorContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to a store when an application restarts, changes or loses a task. */
 class StoreLifeCycleTest {
@@ -48,7 +54,7 @@ class StoreLifeCycleTest {
   }
 
   private static KeyValueStore<Bytes, byte[]> table(DslStoreSuppliers engine, String name) {
-    return engine.keyValueStore(new DslKeyValueParams(name, false)).get();
+    return engine.keyValueStore(new DslKeyValueParams(name, DslStoreFormat.PLAIN)).get();
   }
 
   private static WindowStore<Bytes, byte[]> windows(
@@ -62,7 +68,7 @@ class StoreLifeCycleTest {
                 false,
                 EmitStrategy.onWindowUpdate(),
                 false,
-                false))
+                DslStoreFormat.PLAIN))
         .get();
   }
 
@@ -70,7 +76,6 @@ class StoreLifeCycleTest {
     return Duration.ofMinutes(count).toMillis();
   }
 
-  /** Kafka's checkpoint would say that the empty store is up to date. */
   @Test
   void switchFromRocksDbWithoutCleanUpIsAnError() {
     open(table(ROCKS_DB, "table")).close();
@@ -97,7 +102,11 @@ class StoreLifeCycleTest {
   void switchToTimestampedValuesWithoutCleanUpIsAnError() {
     open(table(ASHLAR, "table")).close();
 
-    assertThatThrownBy(() -> open(ASHLAR.keyValueStore(new DslKeyValueParams("table", true)).get()))
+    assertThatThrownBy(() ->
+            open(
+                ASHLAR
+                    .keyValueStore(new DslKeyValueParams("table", DslStoreFormat.TIMESTAMPED))
+                    .get()))
         .hasMessageContaining("cleanUp()");
   }
 
@@ -186,5 +195,44 @@ class StoreLifeCycleTest {
     first.close();
     second.init(context, second);
     second.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.9.1", "4.1.2", "4.3.2", "4.40.0", "4.5.0"})
+  void otherVersionsOfKafkaStreamsAreRejected(String version) {
+    assertThatThrownBy(() -> SupportedSetup.requireVersion(version))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll("only Kafka Streams 4.4", version);
+  }
+
+  @Test
+  void transactionalStoresAreRejected() {
+    Map<String, String> settings =
+        Map.of(
+            "enable.transactional.statestores", "true", "processing.guarantee", "exactly_once_v2");
+    StateStore store = table(ASHLAR, "table");
+
+    assertThatThrownBy(() -> ASHLAR.configure(settings)).hasMessageContaining("not transactional");
+    // Kafka does not configure the suppliers that an application creates itself.
+    assertThatThrownBy(() -> store.init(Contexts.create(directory, settings), store))
+        .hasMessageContaining("not transactional");
+  }
+
+  @Test
+  void valuesKeepTheirHeaders() {
+    var store =
+        open(
+            Stores.timestampedKeyValueStoreWithHeadersBuilder(
+                    ASHLAR.keyValueStore(new DslKeyValueParams("table", DslStoreFormat.HEADERS)),
+                    Serdes.String(),
+                    Serdes.String())
+                .withLoggingDisabled()
+                .build());
+    var value = ValueTimestampHeaders.make("value", 7, new RecordHeaders().add("trace", VALUE));
+
+    store.put("key", value);
+
+    assertThat(store.get("key")).isEqualTo(value);
+    store.close();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kafka.streams.LsmStoreSuppliers;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.state.DslKeyValueParams;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -22,7 +23,8 @@ class KafkaKeyValueStoreTest extends AbstractKeyValueStoreTest {
   protected <K, V> KeyValueStore<K, V> createKeyValueStore(StateStoreContext context) {
     KeyValueStore<K, V> created =
         Stores.keyValueStoreBuilder(
-                new LsmStoreSuppliers().keyValueStore(new DslKeyValueParams("my-store", false)),
+                new LsmStoreSuppliers()
+                    .keyValueStore(new DslKeyValueParams("my-store", DslStoreFormat.PLAIN)),
                 (Serde<K>) context.keySerde(),
                 (Serde<V>) context.valueSerde())
             .build();

@@ -8,6 +8,7 @@ import java.util.List;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.kstream.Windowed;
@@ -34,7 +35,10 @@ class KafkaSessionStoreTest extends AbstractSessionBytesStoreTest {
   <K, V> SessionStore<K, V> buildSessionStore(long retention, Serde<K> keys, Serde<V> values) {
     DslSessionParams params =
         new DslSessionParams(
-            "sessions", Duration.ofMillis(retention), EmitStrategy.onWindowUpdate());
+            "sessions",
+            Duration.ofMillis(retention),
+            EmitStrategy.onWindowUpdate(),
+            DslStoreFormat.PLAIN);
     return Stores.sessionStoreBuilder(new LsmStoreSuppliers().sessionStore(params), keys, values)
         .build();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.kafka.streams.LsmStoreSuppliers;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.streams.DslStoreFormat;
 import org.apache.kafka.streams.kstream.EmitStrategy;
 import org.apache.kafka.streams.state.DslWindowParams;
 import org.apache.kafka.streams.state.Stores;
@@ -29,7 +30,7 @@ class KafkaWindowStoreTest extends AbstractWindowBytesStoreTest {
             retainDuplicates,
             EmitStrategy.onWindowUpdate(),
             false,
-            false);
+            DslStoreFormat.PLAIN);
     return Stores.windowStoreBuilder(new LsmStoreSuppliers().windowStore(params), keys, values)
         .build();
   }

@@ -1,0 +1,29 @@
+package io.ashlar.kafka.streams;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The keys under which a store describes itself. They sort after all data, and so next to the
+ * newest windows. At the other end, they would make each new table overlap all old ones.
+ */
+enum ReservedKey {
+  IN_USE('u'),
+  OFFSETS('o'),
+  POSITION('p'),
+  SEGMENT_LENGTH('s');
+
+  private final byte suffix;
+
+  ReservedKey(char suffix) {
+    this.suffix = (byte) suffix;
+  }
+
+  /** Returns the exclusive upper bound of the keys with data. */
+  static byte[] endOfData() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(-1).array();
+  }
+
+  byte[] bytes() {
+    return ByteBuffer.allocate(Long.BYTES + 1).put(endOfData()).put(suffix).array();
+  }
+}
