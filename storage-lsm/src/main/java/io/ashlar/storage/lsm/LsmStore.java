@@ -518,9 +518,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Closes the store and makes all writes durable, whatever their {@link Durability}. Waits for
    * flushes and compactions in progress, but no longer than {@link LsmOptionsBuilder#closeTimeout}
    * in each of three steps: for the flush of unlogged writes, for background work, and for the
-   * background threads to end. A store that was open for less than ten seconds also spends up to
-   * two seconds on freeing dead data. Reads and iterators in progress either complete normally or
-   * throw {@link IllegalStateException}. Idempotent.
+   * background threads to end. If its first write was in the last ten seconds, a store without an
+   * executor may also spend up to two seconds on freeing dead data. Reads and iterators in progress
+   * either complete normally or throw {@link IllegalStateException}. Idempotent.
    *
    * @throws io.ashlar.storage.log.StorageException if some writes may not be durable. The store is
    *     closed nevertheless

@@ -553,14 +553,17 @@ final class WriteSide implements AutoCloseable {
     return version.level(0).size() > 2 * RUNS && version.bytes(0) < engine.options.memTableBytes;
   }
 
-  /** Without this, a store that is only ever open for a moment would never free dead data. */
+  /** Without this, a store that is only ever written for a moment would never free dead data. */
   private void reclaimBeforeClosing(long maxWaitNanos) {
-    if (writtenWhenTidied < 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
+    if (writtenWhenTidied <= 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
       reclamation.discardEstimate();
       maintenance.wake();
-      maintenance.await(
-          () -> !isWritable() || maintenance.tasks() == 0 || !reclamation.isBehind(strategy),
-          maxWaitNanos);
+      try {
+        maintenance.await(
+            () -> maintenance.tasks() == 0 || !reclamation.isBehind(strategy), maxWaitNanos);
+      } catch (StorageException e) {
+        LOG.debug("closing does not wait for compactions; all writes are durable", e);
+      }
     }
   }
 

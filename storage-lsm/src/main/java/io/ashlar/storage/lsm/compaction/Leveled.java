@@ -148,7 +148,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     if (files.size() <= TreeShape.FEW_FILES) {
       return null;
     }
-    long fullBytes = shape.fileBytesFor(version.bytes());
+    long fullBytes = shape.fileBytesFor(version.bytes(level));
     Predicate<FileMetadata> isSmall =
         file -> file.sizeBytes() <= fullBytes / shape.runs() && !busy.test(file);
     for (int from = 0, to = 0; from < files.size(); from = ++to) {

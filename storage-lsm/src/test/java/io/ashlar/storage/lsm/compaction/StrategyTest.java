@@ -136,6 +136,24 @@ class StrategyTest {
     assertThat(tree.writeAmplification()).isLessThan(maxWrites);
   }
 
+  /**
+   * With files of a fixed size, this takes 13.8 writes. The files of an upper level were once
+   * concatenated and split again without end.
+   */
+  @Test
+  void growingFilesCostRandomKeysFewAdditionalWrites() {
+    long flush = 40 * SimulatedTree.ENTRY_BYTES;
+    SimulatedTree tree = new SimulatedTree(new Leveled(new TreeShape(4, 10 * flush, 10, flush)));
+    SeededRandom random = SeededRandom.of(1);
+
+    for (int i = 0; i < 2_000; i++) {
+      tree.flush(random.ints(40, 0, Integer.MAX_VALUE).toArray());
+    }
+
+    assertThat(tree.writeAmplification()).isLessThan(1.15 * 13.8);
+    assertThat(tree.version().files().size()).isLessThan(300);
+  }
+
   @Test
   void leveledMergesSmallNeighboursWithinALevel() {
     VersionEdit.Builder edit = VersionEdit.builder();
