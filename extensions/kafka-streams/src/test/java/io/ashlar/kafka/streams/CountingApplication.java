@@ -72,7 +72,7 @@ final class CountingApplication {
     settings.put("default.value.serde", Serdes.StringSerde.class);
     settings.put("processing.guarantee", "exactly_once_v2");
     settings.put("commit.interval.ms", endsEarly ? 100 : 60_000);
-    settings.put("transaction.timeout.ms", 120_000);
+    settings.put("producer.transaction.timeout.ms", 120_000);
     settings.put("statestore.cache.max.bytes", 0);
     settings.put("dsl.store.suppliers.class", LsmStoreSuppliers.class);
     settings.put(LsmStoreSuppliers.MEMORY_BYTES_CONFIG, 1 << 20);
