@@ -249,7 +249,7 @@ public final class RaftClient implements AutoCloseable {
    * @param file is created or replaced atomically, after its checksums were verified. Only its
    *     owner can read it
    * @return the last entry that the backup covers
-   * @throws IllegalArgumentException if the state machine has no snapshots, or the snapshot fails
+   * @throws IllegalArgumentException if the snapshot fails
    * @throws UncheckedIOException if the file cannot be written
    */
   public long backup(Path file) {

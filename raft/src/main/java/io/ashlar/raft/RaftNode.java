@@ -149,8 +149,8 @@ public final class RaftNode implements AutoCloseable {
    * Takes a snapshot of this member's state, so that the log before it can be deleted. The member
    * also does this automatically; see {@link RaftNodeBuilder#maxLogBytes}.
    *
-   * @return the last entry that the snapshot covers, once it is durable. Fails with an {@link
-   *     UnsupportedOperationException} if the state machine has no snapshots
+   * @return the last entry that the snapshot covers, once it is durable. Fails with the snapshot's
+   *     exception if it cannot be written
    */
   public CompletableFuture<Long> snapshot() {
     return runtime.snapshot();

@@ -67,10 +67,15 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the log size at which this member takes a snapshot and deletes the commands that it
-   * covers. The log is also held in memory. Default: 64 MiB or a sixteenth of the maximum heap,
-   * whichever is smaller. If the last snapshot is larger than this limit, the log may grow to the
-   * snapshot's size, up to four times the limit.
+   * Sets the log size by which this member takes a snapshot and deletes the commands that it
+   * covers. The log is also held in memory, where a command takes about 70 bytes more than its
+   * length. Default: 64 MiB or a sixteenth of the maximum heap, whichever is smaller. If the last
+   * snapshot is larger than this limit, the log may grow to the snapshot's size, up to four times
+   * the limit. Each snapshot begins at a random point in the second half, so that the members do
+   * not pause together.
+   *
+   * <p>If snapshots are slow or fail, the log may grow by another eighth of the heap. It is then
+   * full: the member accepts no commands until it has a snapshot, and stops if that fails too.
    *
    * @param bytes at least 1
    * @return this builder
@@ -268,7 +273,7 @@ public final class RaftNodeBuilder {
    * @return a new node
    * @throws IllegalArgumentException if the cluster describes a client, has more than 99 members,
    *     or has no directory although the log is on disk; if a named group is set to serve clients;
-   *     or if the transport has several threads
+   *     if the transport has several threads; or if the state's type cannot be encoded
    * @throws io.ashlar.storage.log.StorageException if the directory is in use or belongs to another
    *     member, or if it is corrupt and there is no other member to recover from
    * @throws IllegalStateException if the directory is empty and the cluster lists only this member,
@@ -284,6 +289,9 @@ public final class RaftNodeBuilder {
     } else if (cluster.members().size() > MAX_MEMBERS) {
       throw new IllegalArgumentException(
           "members=" + cluster.members().size() + ", must be from 1 to " + MAX_MEMBERS);
+    }
+    if (stateMachine instanceof TypedStateMachine<?, ?> typed) {
+      Objects.requireNonNull(typed.snapshotter(), "snapshotter");
     }
     return new RaftNode(
         new RaftSettings(

@@ -41,7 +41,7 @@ public final class RaftRecovery {
    * received are lost, so choose the survivor with the longest log.
    *
    * @param cluster the member, which is stopped
-   * @param stateMachine a new state machine, as for a normal start; it must support snapshots
+   * @param stateMachine a new state machine, as for a normal start
    * @throws IllegalArgumentException if the cluster has no directory
    * @throws StorageException if the directory is in use, empty or corrupt
    */

@@ -1,7 +1,5 @@
 package io.ashlar.raft;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * in the result instead of throwing an exception.
  *
  * <p>Unless it is a {@link DurableStateMachine}, a state begins empty with each start. The member
- * restores the newest snapshot and applies the commands after it again. Without {@link #snapshot},
- * it applies every command since the group was created, and the log grows without bound.
+ * restores the newest snapshot and applies the commands after it again.
  *
  * <p>One member's state machine may be slower than the others. Once about 64 MiB of commands are
  * waiting for it, the member accepts new commands only as fast as it applies them.
@@ -24,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Called by one thread at a time, except for {@link #versionOf}. A leader whose state machine
  * makes no progress for five seconds steps down.
  */
-@FunctionalInterface
-public interface StateMachine {
+public interface StateMachine extends Snapshotter {
   /**
    * Applies a command.
    *
@@ -39,32 +35,6 @@ public interface StateMachine {
    *     MiB
    */
   byte @Nullable [] apply(long index, byte[] command);
-
-  /**
-   * Begins a snapshot of the current state. No commands are applied while this method runs, so it
-   * should only capture the state, for example by copying a reference to an immutable map, and
-   * return a task that writes it while commands continue.
-   *
-   * @param folder an empty folder, for any files and folders
-   * @return a task that writes the state to the folder, or null if this state machine does not
-   *     support snapshots
-   * @throws IOException if that fails. The snapshot is abandoned, and the member continues
-   */
-  default @Nullable SnapshotTask snapshot(Path folder) throws IOException {
-    return null;
-  }
-
-  /**
-   * Replaces the state with the contents of a snapshot written by this or another member.
-   *
-   * @param folder the files of the snapshot, which must not be changed. They can be deleted after
-   *     this call
-   * @throws IOException if that fails, which stops this member
-   */
-  default void restore(Path folder) throws IOException {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " cannot restore the snapshot " + folder);
-  }
 
   /**
    * Responds to {@link RaftClient#query(byte[])}, without changing the state.

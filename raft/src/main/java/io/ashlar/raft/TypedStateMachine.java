@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 
 /**
@@ -33,6 +35,12 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   protected abstract R execute(long index, C command);
 
   /**
+   * {@return how the state is saved and restored, usually {@link Snapshotter#ofValue}} Called while
+   * the member is built, so that an unsupported type fails early, and again for each use.
+   */
+  protected abstract Snapshotter snapshotter();
+
+  /**
    * {@return the oldest {@link #version} that understands a command; 1 by default} Raise it for a
    * new kind of command, and for one that uses a new field, which an older release would ignore.
    * The rules of {@link StateMachine#versionOf} apply.
@@ -46,6 +54,16 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
   @Override
   public final byte[] apply(long index, byte[] command) {
     return types.encodeResultOrReason(execute(index, types.decodeCommand(command)));
+  }
+
+  @Override
+  public final SnapshotTask snapshot(Path folder) throws IOException {
+    return snapshotter().snapshot(folder);
+  }
+
+  @Override
+  public final void restore(Path folder) throws IOException {
+    snapshotter().restore(folder);
   }
 
   @Override

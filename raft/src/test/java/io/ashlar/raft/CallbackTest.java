@@ -31,7 +31,8 @@ class CallbackTest {
               "alone",
               options ->
                   options.stateMachine(
-                      (index, command) -> throwUndeclared(new IOException("full"))));
+                      StatelessMachine.of(
+                          (index, command) -> throwUndeclared(new IOException("full")))));
       CompletableFuture<Throwable> failure = new CompletableFuture<>();
       node.onFailure(
               cause -> {
@@ -44,8 +45,6 @@ class CallbackTest {
           .hasRootCauseMessage("bad");
       assertThatThrownBy(() -> node.client().query(new byte[1]))
           .hasMessageContaining("has no queries");
-      assertThatThrownBy(() -> node.client().backup(directory.resolve("backup")))
-          .hasMessageContaining("has no snapshots");
       assertThatThrownBy(() -> node.client().call(new byte[1]))
           .isInstanceOf(UnknownOutcomeException.class);
 

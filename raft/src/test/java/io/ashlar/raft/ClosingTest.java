@@ -184,7 +184,7 @@ class ClosingTest {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
       StateMachine slow =
-          new StateMachine() {
+          new StatelessMachine() {
             @Override
             public byte[] apply(long index, byte[] command) {
               return command;

@@ -119,18 +119,6 @@ class NodeSnapshotTest {
   }
 
   @Test
-  void aStateMachineWithoutSnapshotsSaysSo() {
-    try (TestCluster cluster = new TestCluster(directory, "alone")) {
-      RaftNode node =
-          cluster.start("alone", options -> options.stateMachine((index, command) -> command));
-      cluster.write("one");
-
-      assertThatThrownBy(() -> result(node.snapshot()))
-          .hasCauseInstanceOf(UnsupportedOperationException.class);
-    }
-  }
-
-  @Test
   void aSnapshotThatFailsIsAbandonedAndTheMemberContinues() {
     AtomicBoolean isFull = new AtomicBoolean(true);
     StateMachine state =
@@ -147,6 +135,11 @@ class NodeSnapshotTest {
                 throw new IOException("no space left");
               }
             };
+          }
+
+          @Override
+          public void restore(Path folder) throws IOException {
+            throw new IOException("cannot restore the snapshot");
           }
         };
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
@@ -235,7 +228,7 @@ class NodeSnapshotTest {
   }
 
   private static StateMachine machine(Saving saving) {
-    return new StateMachine() {
+    return new StatelessMachine() {
       @Override
       public byte[] apply(long index, byte[] command) {
         return command;
@@ -277,6 +270,11 @@ class NodeSnapshotTest {
             @Override
             public byte[] apply(long index, byte[] command) {
               return texts.apply(index, command);
+            }
+
+            @Override
+            public SnapshotTask snapshot(Path folder) {
+              return texts.snapshot(folder);
             }
 
             @Override

@@ -193,7 +193,7 @@ class OperationsTest {
   }
 
   /** A release whose commands are their versions. */
-  private record Release(int version) implements StateMachine {
+  private record Release(int version) implements StatelessMachine {
     @Override
     public int versionOf(byte[] command) {
       return command[0];

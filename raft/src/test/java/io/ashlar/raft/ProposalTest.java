@@ -59,7 +59,7 @@ class ProposalTest {
   @Test
   void outOfMemoryOnTheLeaderIsNotReportedAsAMalformedCommand() {
     StateMachine exhausted =
-        new StateMachine() {
+        new StatelessMachine() {
           @Override
           public int versionOf(byte[] command) {
             throw new OutOfMemoryError("Java heap space");

@@ -95,12 +95,13 @@ class RaftNodeTest {
         cluster.start(
             name,
             options ->
-                options.stateMachine((index, command) -> {
-                  if (slow.get().equals(name)) {
-                    awaitUninterruptibly(closing);
-                  }
-                  return command;
-                }));
+                options.stateMachine(
+                    StatelessMachine.of((index, command) -> {
+                      if (slow.get().equals(name)) {
+                        awaitUninterruptibly(closing);
+                      }
+                      return command;
+                    })));
       }
       RaftNode leader = cluster.awaitLeader();
       RaftNode follower = cluster.node(leader.name().equals("alpha") ? "beta" : "alpha");
@@ -248,10 +249,11 @@ class RaftNodeTest {
           cluster.start(
               "alone",
               options ->
-                  options.stateMachine((index, command) -> {
-                    awaitUninterruptibly(slow);
-                    return new byte[0];
-                  }));
+                  options.stateMachine(
+                      StatelessMachine.of((index, command) -> {
+                        awaitUninterruptibly(slow);
+                        return new byte[0];
+                      })));
       cluster.awaitLeader();
       List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
       for (int i = 0; i < 9; i++) {
@@ -395,9 +397,10 @@ class RaftNodeTest {
           cluster.start(
               "alone",
               options ->
-                  options.stateMachine((index, command) -> {
-                    throw new IllegalStateException("a bug");
-                  }));
+                  options.stateMachine(
+                      StatelessMachine.of((index, command) -> {
+                        throw new IllegalStateException("a bug");
+                      })));
       cluster.awaitLeader();
 
       ProposalResult result = result(node.propose(new byte[] {1}));
@@ -439,7 +442,8 @@ class RaftNodeTest {
   void stateMachineMayReturnNull() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       for (String name : List.of("alpha", "beta", "gamma")) {
-        cluster.start(name, options -> options.stateMachine((index, command) -> null));
+        cluster.start(
+            name, options -> options.stateMachine(StatelessMachine.of((index, command) -> null)));
       }
       cluster.awaitLeader();
       for (String name : List.of("alpha", "beta", "gamma")) {

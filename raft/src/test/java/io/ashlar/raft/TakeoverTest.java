@@ -73,7 +73,9 @@ class TakeoverTest {
 
     void start(SimulatedNode node) {
       RaftNode member =
-          VirtualNodes.member(node).stateMachine((index, command) -> new byte[0]).build();
+          VirtualNodes.member(node)
+              .stateMachine(StatelessMachine.of((index, command) -> new byte[0]))
+              .build();
       members.put(node.name(), member);
       for (int client = 0; client < CLIENTS; client++) {
         propose(node, member);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.engine.NoState;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,6 +46,11 @@ class TypedQueryTest {
     protected Long read(Times query) {
       return sum * query.factor();
     }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
+    }
   }
 
   // end
@@ -74,6 +80,11 @@ class TypedQueryTest {
   void queryOfAStateMachineWithoutQueriesFailsAndNamesTheClassToExtend() {
     StateMachine echo =
         new TypedStateMachine<>(COMMANDS) {
+          @Override
+          protected Snapshotter snapshotter() {
+            return new NoState();
+          }
+
           @Override
           protected Long execute(long index, Long command) {
             return command;
@@ -121,6 +132,11 @@ class TypedQueryTest {
     assertThatThrownBy(() ->
             new QueryableStateMachine<>(COMMANDS, QueryTypes.of(Long.class, Long.class)) {
               @Override
+              protected Snapshotter snapshotter() {
+                return new NoState();
+              }
+
+              @Override
               protected Long execute(long index, Long command) {
                 return command;
               }
@@ -152,6 +168,11 @@ class TypedQueryTest {
     StateMachine initials =
         new TypedStateMachine<>(texts) {
           @Override
+          protected Snapshotter snapshotter() {
+            return new NoState();
+          }
+
+          @Override
           protected String execute(long index, String name) {
             return name.substring(0, 1);
           }
@@ -169,7 +190,7 @@ class TypedQueryTest {
   @Test
   void resultsDoNotChangeWithTheArrayOfTheStateMachine() {
     StateMachine register =
-        new StateMachine() {
+        new StatelessMachine() {
           private final byte[] value = new byte[1];
 
           @Override

@@ -470,7 +470,8 @@ public final class SimulatedNodes implements NodeProgram {
 
   /** Ticks less often and with smaller files, which makes a run several times cheaper. */
   private RaftNodeBuilder tuned(RaftNodeBuilder group, SimulatedNode node) {
-    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 14, 1 << 20, 1 << 20, Long.MAX_VALUE);
+    Tuning tuning =
+        new Tuning(UnaryOperator.identity(), 1 << 14, 1 << 20, 1 << 24, 1 << 20, Long.MAX_VALUE);
     ReflectionSupport.invokeMethod(
         ReflectionSupport.findMethod(
                 RaftNodeBuilder.class, "instrument", Tuning.class, EngineObserver.class)

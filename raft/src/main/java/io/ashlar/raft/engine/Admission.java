@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       callers may have longer timeouts than this member.
  * </ul>
  *
+ * <p>Nor is a command admitted while the log is full for lack of a snapshot.
+ *
  * <p>Time is counted in ticks, so a command reads no clock. Confined to the event loop.
  */
 final class Admission {
@@ -30,6 +32,7 @@ final class Admission {
   private static final int MAX_WINDOWS = 16;
 
   private final RaftCore core;
+  private final SnapshotSchedule snapshots;
   private final long maxUncommitted;
   private final long maxWaitingTicks;
   private final long electionTicks;
@@ -47,8 +50,9 @@ final class Admission {
 
   private record Mark(long lastIndex, long tick) {}
 
-  Admission(RaftCore core, RaftSettings settings, int window) {
+  Admission(RaftCore core, SnapshotSchedule snapshots, RaftSettings settings, int window) {
     this.core = core;
+    this.snapshots = snapshots;
     this.electionTicks = settings.electionTimeout().toNanos() / settings.tickNanos();
     this.maxUncommitted = (long) MAX_WINDOWS * window;
     this.maxWaitingTicks =
@@ -82,7 +86,9 @@ final class Admission {
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
   @Nullable Reply rejection(int uncommitted) {
-    if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
+    if (!snapshots.admitsCommands()) {
+      return Reply.of(Reply.Status.BUSY, "the leader's log is full until it has made a snapshot");
+    } else if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
       // After a restart, a new leader only needs a round trip to learn that its log is committed.
       boolean mayWait = uncommitted < maxUncommitted && now - leadsSince < electionTicks;
       return Reply.of(

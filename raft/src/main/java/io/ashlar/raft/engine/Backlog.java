@@ -6,6 +6,7 @@ import io.ashlar.raft.core.SnapshotRequest;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits the entries that wait for the state machine of a follower.
@@ -14,15 +15,17 @@ import java.util.Queue;
  * state machine of each follower. Entries that are not applied stay in memory. So without a limit,
  * they would fill the memory of a follower that is slower than the others.
  *
- * <p>While the backlog is too large, each request from the leader is replaced by an empty heartbeat
- * before it reaches the core. To the leader, this looks like message loss: it stops when its window
- * is full, and retransmits the entries later. The core needs no special case, because a leader
- * sends the same heartbeats during a snapshot transfer.
+ * <p>While the backlog is too large, or the log is full for lack of a snapshot, each request from
+ * the leader is replaced by an empty heartbeat before it reaches the core. To the leader, this
+ * looks like message loss: it stops when its window is full, and retransmits the entries later. The
+ * core needs no special case, because a leader sends the same heartbeats during a snapshot
+ * transfer.
  *
  * <p>Confined to the event loop.
  */
 final class Backlog {
   private final long maxBytes;
+  private final BooleanSupplier isLogFull;
 
   /** The log had the entries up to this one at the start. They are in memory anyway. */
   private final long storedIndex;
@@ -41,9 +44,10 @@ final class Backlog {
    * @param maxBytes while more bytes wait, no further entries are taken
    * @param storedIndex the last entry that the log had at the start, which does not count
    */
-  Backlog(long maxBytes, long storedIndex) {
+  Backlog(long maxBytes, long storedIndex, BooleanSupplier isLogFull) {
     this.maxBytes = maxBytes;
     this.storedIndex = storedIndex;
+    this.isLogFull = isLogFull;
   }
 
   /** Adds entries that the state machine was given. */
@@ -63,7 +67,7 @@ final class Backlog {
 
   /** Returns a message as the algorithm gets it: a request of the leader may become a heartbeat. */
   Message limit(Message message) {
-    if (bytes <= maxBytes) {
+    if (bytes <= maxBytes && !isLogFull.getAsBoolean()) {
       return message;
     } else if (message instanceof AppendRequest request) {
       return heartbeat(request, request.round());

@@ -96,6 +96,7 @@ final class RaftEngine implements Network.Inputs {
   private final Proposals proposals;
   private final Queries queries;
   private final ReplicatedClock clock;
+  private final SnapshotSchedule schedule;
   private final Snapshots snapshots;
   private final Backlog backlog;
   private final Requests requests;
@@ -150,7 +151,10 @@ final class RaftEngine implements Network.Inputs {
             stored,
             settings.random());
     handedOut = stored.snapshotIndex();
-    backlog = new Backlog(MAX_BACKLOG, core.lastIndex());
+    schedule =
+        new SnapshotSchedule(
+            settings.maxLogBytes(), settings.tuning().overdueBytes(), stored, settings.random());
+    backlog = new Backlog(MAX_BACKLOG, core.lastIndex(), schedule::isFull);
     state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
     if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
       throw new StorageException(
@@ -182,7 +186,8 @@ final class RaftEngine implements Network.Inputs {
     roles = new RoleReporter(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(core, network, settings.random().nextLong());
-    admission = new Admission(core, settings, settings.coreOptions(id).maxInflightEntries());
+    admission =
+        new Admission(core, schedule, settings, settings.coreOptions(id).maxInflightEntries());
     proposals =
         new Proposals(
             core,
@@ -199,13 +204,15 @@ final class RaftEngine implements Network.Inputs {
             settings,
             directory,
             core,
+            schedule,
             applier,
             disk,
             network,
             loop,
             threads.executor("snapshots"),
             this::arrived,
-            () -> clock.advance(0));
+            () -> clock.advance(0),
+            this::fail);
     requests =
         new Requests(
             new Requests.Parts(
@@ -260,7 +267,7 @@ final class RaftEngine implements Network.Inputs {
       core.tick();
       admission.tick();
     }
-    clock.tick(state.needsTime());
+    clock.tick(state.needsTime() && !schedule.isFull());
     forwarding.tick(ticks * settings.tickNanos());
     reconfiguration.tick();
     proposals.retry();
@@ -311,16 +318,22 @@ final class RaftEngine implements Network.Inputs {
     turn();
   }
 
-  /** A member whose state machine hangs must not lead: every command would wait for it. */
+  /**
+   * A member whose state machine or snapshot hangs must not lead: every command would wait for it.
+   */
   private void checkProgress() {
     long progress = applier.progress();
-    stuckChecks = progress >= 0 && progress == lastProgress ? stuckChecks + 1 : 0;
+    boolean isStuck = schedule.isFull() || (progress >= 0 && progress == lastProgress);
+    stuckChecks = isStuck ? stuckChecks + 1 : 0;
     lastProgress = progress;
     core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
     if (stuckChecks == STUCK_CHECKS) {
       LOG.warn(
-          "{}: the state machine or a callback in its thread has made no progress for {} ms{}",
+          "{}: {} for {} ms{}",
           settings.label(),
+          schedule.isFull()
+              ? "the log is full, and has waited for a snapshot"
+              : "the state machine or a callback in its thread has made no progress",
           STUCK_CHECKS * CHECK_MILLIS,
           applier.stack());
     }
@@ -612,6 +625,7 @@ final class RaftEngine implements Network.Inputs {
       return name + " " + end;
     }
     return description.text()
+        + (schedule.isFull() ? "\n  its log is full until it has made a snapshot" : "")
         + (stuckChecks >= STUCK_CHECKS ? "\n  its state machine makes no progress" : "");
   }
 

@@ -19,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the log determines: the application's state machine, the sessions and the
@@ -139,12 +138,9 @@ public final class ReplicatedState {
     membership = next;
   }
 
-  /** Begins a snapshot. Returns null if the state machine has none. */
-  @Nullable SnapshotTask snapshot(Path folder) throws IOException {
+  /** Begins a snapshot. */
+  SnapshotTask snapshot(Path folder) throws IOException {
     SnapshotTask task = machine.snapshot(folder);
-    if (task == null) {
-      return null;
-    }
     byte[] group = encode(membership, changedIndex, false, sessions);
     return () -> {
       task.write();

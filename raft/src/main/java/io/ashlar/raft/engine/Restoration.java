@@ -1,7 +1,6 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.network.Cluster;
-import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Membership;
@@ -123,11 +122,7 @@ public final class Restoration {
         }
         SnapshotStore store = newStore();
         Path state = store.begin();
-        SnapshotTask task = machine.snapshot(state);
-        if (task == null) {
-          throw new IllegalArgumentException(machine.getClass().getName() + " has no snapshots");
-        }
-        task.write();
+        machine.snapshot(state).write();
         finish(store, state, replayed.membership(), Math.max(last, stored.term()));
       }
       SnapshotStore.delete(old);

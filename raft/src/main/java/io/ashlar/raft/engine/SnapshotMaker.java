@@ -4,6 +4,7 @@ import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
+import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots of this member's state, on request or when the log exceeds its size limit.
+ * Takes snapshots of this member's state, on request or when the {@link SnapshotSchedule} says so.
+ *
+ * <p>A failed snapshot is retried after the next interval. Once the log is full, there is one last
+ * attempt. If that fails too, the member stops, with a log that still fits its heap.
  *
  * <p>Confined to the event loop.
  */
 final class SnapshotMaker {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotMaker.class);
-
-  /** The log never grows beyond so many times the configured size. It is also in memory. */
-  private static final int MAX_GROWTH = 4;
 
   private final String name;
   private final Applier applier;
@@ -31,27 +32,22 @@ final class SnapshotMaker {
   private final Executor loop;
   private final SnapshotStore store;
   private final RandomGenerator random;
-  private final long triggerBytes;
+  private final SnapshotSchedule schedule;
   private final Consumer<Snapshot> onMade;
+  private final Consumer<Throwable> onFailure;
   private @Nullable CompletableFuture<Long> running;
-  private boolean supported = true;
+  private boolean isLastAttempt;
   private boolean isUrgent;
 
   /** Why this member makes no snapshots any more. */
   private @Nullable IllegalStateException end;
 
-  /** The size of the commands that were applied since the last snapshot began. */
-  private long bytesSince;
-
-  /** The size of the last snapshot. */
-  private long lastBytes;
-
   /**
    * Creates a maker.
    *
    * @param snapshotThread runs one task at a time, and is the only one to use the store
-   * @param triggerBytes after so many bytes of commands a snapshot is due
    * @param onMade is called in the event loop with a durable snapshot
+   * @param onFailure stops the member
    */
   SnapshotMaker(
       String name,
@@ -60,33 +56,31 @@ final class SnapshotMaker {
       Executor loop,
       SnapshotStore store,
       RandomGenerator random,
-      long triggerBytes,
-      Consumer<Snapshot> onMade) {
+      SnapshotSchedule schedule,
+      Consumer<Snapshot> onMade,
+      Consumer<Throwable> onFailure) {
     this.name = name;
     this.applier = applier;
     this.snapshotThread = snapshotThread;
     this.loop = loop;
     this.store = store;
     this.random = random;
-    this.triggerBytes = triggerBytes;
+    this.schedule = schedule;
     this.onMade = onMade;
+    this.onFailure = onFailure;
   }
 
-  /**
-   * Counts commands that are about to be applied, and makes a snapshot if it is due. A snapshot
-   * larger than the log since the last one would cost more than it saves, so the log may grow to
-   * the size of the last snapshot, but only within a limit.
-   *
-   * @param allowed false while a follower downloads the last one. That postpones a snapshot, but
-   *     not beyond the limit
-   */
-  void count(long bytes, boolean allowed) {
-    bytesSince += bytes;
-    boolean isDue = allowed && bytesSince > Math.max(triggerBytes, lastBytes);
-    if (supported
-        && running == null
-        && (isDue || isUrgent || bytesSince / MAX_GROWTH > triggerBytes)) {
+  /** Makes a snapshot if it is due. Called after the state machine was given further entries. */
+  void makeIfDue(boolean isUploading) {
+    if (running == null && (isUrgent || schedule.isDue(isUploading) || schedule.isFull())) {
       isUrgent = false;
+      CompletableFuture<Long> unused = make();
+    }
+  }
+
+  /** A full log gets no further entries, so none would trigger the next snapshot. */
+  private void makeIfFull() {
+    if (schedule.isFull()) {
       CompletableFuture<Long> unused = make();
     }
   }
@@ -110,7 +104,8 @@ final class SnapshotMaker {
     }
     CompletableFuture<Long> next = new CompletableFuture<>();
     running = next;
-    bytesSince = 0;
+    isLastAttempt = schedule.isFull();
+    schedule.beginInterval();
     long id = random.nextLong() | 1;
     snapshotThread.execute(() -> {
       try {
@@ -130,11 +125,6 @@ final class SnapshotMaker {
         throw new IllegalStateException("the member has not caught up with its state yet");
       }
       SnapshotTask task = state.snapshot(folder);
-      if (task == null) {
-        loop.execute(() -> supported = false);
-        throw new UnsupportedOperationException(
-            state.machine().getClass().getName() + " has no snapshots");
-      }
       snapshotThread.execute(() -> write(task, applied, folder, id));
     } catch (Throwable e) {
       snapshotThread.execute(() -> abandon(folder, e));
@@ -147,8 +137,11 @@ final class SnapshotMaker {
       Snapshot snapshot = store.complete(folder, id, applied.index(), applied.term());
       loop.execute(() -> {
         if (end == null) {
-          lastBytes = snapshot.length();
-          LOG.info("{} has a snapshot up to entry {}, {} bytes", name, applied.index(), lastBytes);
+          LOG.info(
+              "{} has a snapshot up to entry {}, {} bytes",
+              name,
+              applied.index(),
+              snapshot.length());
           onMade.accept(snapshot);
         }
       });
@@ -168,13 +161,18 @@ final class SnapshotMaker {
 
   private void fail(Throwable cause) {
     loop.execute(() -> {
-      if (supported) {
-        LOG.warn("{} could not make a snapshot", name, cause);
-      }
+      LOG.warn("{} could not make a snapshot, and will stop if its log fills up", name, cause);
       CompletableFuture<Long> failed = running;
       running = null;
       if (failed != null) {
         snapshotThread.execute(() -> failed.completeExceptionally(cause));
+      }
+      if (isLastAttempt && schedule.isFull()) {
+        onFailure.accept(
+            new StorageException(
+                "snapshots keep failing, and the log is full: fix the cause, and restart", cause));
+      } else {
+        makeIfFull();
       }
     });
   }
@@ -188,11 +186,13 @@ final class SnapshotMaker {
   }
 
   /** Ends a snapshot that the log names durably. */
-  void marked(long index) {
+  void marked(Snapshot snapshot) {
+    schedule.onSnapshot(snapshot.length());
     CompletableFuture<Long> done = running;
     running = null;
     if (done != null) {
-      snapshotThread.execute(() -> done.complete(index));
+      snapshotThread.execute(() -> done.complete(snapshot.mark().index()));
     }
+    makeIfFull();
   }
 }

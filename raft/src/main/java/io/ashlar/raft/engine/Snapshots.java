@@ -57,6 +57,7 @@ final class Snapshots implements SnapshotDownload.Owner {
   private final Executor snapshotThread;
   private final SnapshotStore store;
   private final Tuning tuning;
+  private final SnapshotSchedule schedule;
   private final SnapshotMaker maker;
   private final BackupPins backups = new BackupPins();
   private final SnapshotDownload download;
@@ -85,20 +86,24 @@ final class Snapshots implements SnapshotDownload.Owner {
    *
    * @param snapshotThread runs one task at a time, and is the only one to use the store
    * @param onArrived hands the leader's offer to the core, once the snapshot is on this disk
+   * @param onFailure stops the member
    */
   Snapshots(
       RaftSettings settings,
       MemberDirectory directory,
       RaftCore core,
+      SnapshotSchedule schedule,
       Applier applier,
       DiskWriter disk,
       Network network,
       Executor loop,
       Executor snapshotThread,
       Consumer<SnapshotRequest> onArrived,
-      Runnable appendEntry) {
+      Runnable appendEntry,
+      Consumer<Throwable> onFailure) {
     this.name = settings.label();
     this.core = core;
+    this.schedule = schedule;
     this.applier = applier;
     this.disk = disk;
     this.network = network;
@@ -117,8 +122,9 @@ final class Snapshots implements SnapshotDownload.Owner {
             loop,
             store,
             settings.random(),
-            settings.maxLogBytes(),
-            this::made);
+            schedule,
+            this::made,
+            onFailure);
     download = new SnapshotDownload(name, store, snapshotThread, loop, this);
   }
 
@@ -126,6 +132,7 @@ final class Snapshots implements SnapshotDownload.Owner {
   void begin() {
     Snapshot stored = newest;
     if (stored != null) {
+      schedule.onSnapshot(stored.length());
       applier.restore(stored);
     }
   }
@@ -141,7 +148,8 @@ final class Snapshots implements SnapshotDownload.Owner {
     for (Entry entry : entries) {
       bytes += entry.bytes();
     }
-    maker.count(bytes, uploadChecks == 0);
+    schedule.onCommitted(entries);
+    maker.makeIfDue(uploadChecks > 0);
     return bytes;
   }
 
@@ -169,7 +177,7 @@ final class Snapshots implements SnapshotDownload.Owner {
         () -> {
           core.onSnapshot(mark.index(), tuning.keptBytes());
           retain(snapshot);
-          maker.marked(mark.index());
+          maker.marked(snapshot);
         });
   }
 
@@ -240,6 +248,8 @@ final class Snapshots implements SnapshotDownload.Owner {
     if (snapshot == null || !snapshot.mark().equals(mark)) {
       throw new IllegalStateException("the snapshot " + mark + " is not on the disk");
     }
+    schedule.beginInterval();
+    schedule.onSnapshot(snapshot.length());
     applier.restore(snapshot);
     // After the state machine: it can still be reading the snapshot before.
     disk.add(MemberStorage::release, () -> applier.execute(() -> retain(snapshot)));

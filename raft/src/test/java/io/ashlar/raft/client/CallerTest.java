@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.RaftClient;
-import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.StatelessMachine;
 import io.ashlar.raft.VirtualGroup;
 import io.ashlar.raft.wire.MessageWriter;
 import io.ashlar.raft.wire.Request;
@@ -26,7 +26,7 @@ class CallerTest {
   private static final long NANOS = 10_000_000_000L;
 
   /** Holds every query until it ends. */
-  private static final class Silent implements StateMachine {
+  private static final class Silent implements StatelessMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
       return new byte[0];

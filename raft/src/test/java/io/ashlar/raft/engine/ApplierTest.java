@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.StatelessMachine;
 import io.ashlar.raft.core.Entry;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,8 @@ class ApplierTest {
   @Test
   void callsFromCallbacksShareAnIteration() {
     List<String> events = new ArrayList<>();
-    Applier applier = applier((index, command) -> command, Runnable::run, events);
+    Applier applier =
+        applier(StatelessMachine.of((index, command) -> command), Runnable::run, events);
     List<Entry> entries = new ArrayList<>();
     List<Proposal> callers = new ArrayList<>();
     for (int index = 1; index <= 3; index++) {
@@ -66,10 +68,10 @@ class ApplierTest {
   void stateMachineThatHasFailedIsNotUsedAgain() {
     List<String> events = new ArrayList<>();
     StateMachine failing =
-        (index, command) -> {
+        StatelessMachine.of((index, command) -> {
           events.add("command " + index);
           throw new IllegalStateException("a bug");
-        };
+        });
     Applier applier = applier(failing, Runnable::run, events);
 
     assertThat(apply(applier, 1)).isCompletedWithValueMatching(ApplierTest::isUnknown);
@@ -87,7 +89,8 @@ class ApplierTest {
   /** The thread was interrupted because it took too long, and its queue was dropped. */
   @Test
   void callersOfAHangingStateMachineGetAResponseWhenTheMemberIsClosed() {
-    Applier applier = applier((index, command) -> command, task -> {}, new ArrayList<>());
+    Applier applier =
+        applier(StatelessMachine.of((index, command) -> command), task -> {}, new ArrayList<>());
     CompletableFuture<ProposalResult> command = apply(applier, 1);
     CompletableFuture<String> rejection = new CompletableFuture<>();
     applier.respond(() -> rejection.complete("rejected"));

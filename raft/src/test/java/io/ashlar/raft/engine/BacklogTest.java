@@ -37,7 +37,7 @@ class BacklogTest {
           new Random(1));
   private final RaftCore follower =
       new RaftCore(CoreOptions.of(2), Cores.voters(2), StoredState.empty(), new Random(2));
-  private final Backlog backlog = new Backlog(MAX_BYTES, 0);
+  private final Backlog backlog = new Backlog(MAX_BYTES, 0, () -> false);
 
   /** The entries that the follower's state machine has not applied yet. */
   private final Queue<Entry> waiting = new ArrayDeque<>();
@@ -105,7 +105,7 @@ class BacklogTest {
 
   @Test
   void limitsOnlyRequestsOfTheLeader() {
-    Backlog restarted = new Backlog(MAX_BYTES, 7);
+    Backlog restarted = new Backlog(MAX_BYTES, 7, () -> false);
     SnapshotRequest offer = new SnapshotRequest(1, 2, 5, 40, 4, Cores.voters(3));
     VoteRequest candidacy = new VoteRequest(1, 2, 6, 40, 4, false, false);
     restarted.add(7, MAX_BYTES + 1); // was in the log at the start

@@ -3,6 +3,7 @@ package io.ashlar.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.StatelessMachine;
 import io.ashlar.raft.wire.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ class PollsTest {
     AtomicInteger encoded = new AtomicInteger();
     byte[] large = new byte[1 << 20];
     StateMachine machine =
-        new StateMachine() {
+        new StatelessMachine() {
           @Override
           public byte[] apply(long index, byte[] command) {
             return command;

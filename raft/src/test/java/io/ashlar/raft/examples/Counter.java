@@ -4,6 +4,7 @@ package io.ashlar.raft.examples;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import java.nio.file.Path;
 
@@ -18,6 +19,11 @@ public class Counter extends TypedStateMachine<Long, Long> {
   @Override
   protected Long execute(long index, Long amount) {
     return sum += amount; // runs on every member, in the same order
+  }
+
+  @Override
+  protected Snapshotter snapshotter() {
+    return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
   }
 
   public static void main(String[] arguments) throws InterruptedException {

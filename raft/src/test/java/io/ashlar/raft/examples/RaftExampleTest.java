@@ -9,6 +9,7 @@ import io.ashlar.raft.QueryableStateMachine;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.RaftNodeBuilder;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.file.Path;
@@ -37,6 +38,11 @@ class RaftExampleTest {
       boolean isCovered = command.cents() <= balance;
       balance -= isCovered ? command.cents() : 0;
       return isCovered;
+    }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return Snapshotter.ofValue(Long.class, () -> balance, saved -> balance = saved);
     }
   }
 
@@ -100,6 +106,11 @@ class RaftExampleTest {
     @Override
     protected Boolean read(Covers query) {
       return query.cents() <= account.balance;
+    }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return account.snapshotter();
     }
   }
 

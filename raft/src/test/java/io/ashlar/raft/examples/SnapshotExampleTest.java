@@ -6,6 +6,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A state machine that saves snapshots, so that a restart does not replay the whole log. */
+/** A state machine that writes its own snapshot files while commands continue. */
 class SnapshotExampleTest {
   private static final CommandTypes<String, Integer> TYPES =
       CommandTypes.of(String.class, Integer.class);
@@ -40,15 +41,20 @@ class SnapshotExampleTest {
 
     // snippet: snapshots
     @Override
-    public SnapshotTask snapshot(Path folder) {
-      List<String> copy = List.copyOf(texts);
-      return () -> Files.write(folder.resolve("texts"), copy);
-    }
+    protected Snapshotter snapshotter() {
+      return new Snapshotter() {
+        @Override
+        public SnapshotTask snapshot(Path folder) {
+          List<String> copy = List.copyOf(texts);
+          return () -> Files.write(folder.resolve("texts"), copy);
+        }
 
-    @Override
-    public void restore(Path folder) throws IOException {
-      texts.clear();
-      texts.addAll(Files.readAllLines(folder.resolve("texts")));
+        @Override
+        public void restore(Path folder) throws IOException {
+          texts.clear();
+          texts.addAll(Files.readAllLines(folder.resolve("texts")));
+        }
+      };
     }
     // end
   }

@@ -86,6 +86,7 @@ final class GeneratedGroup {
             core -> core.withMaxInflightEntries(window),
             1 << 14,
             random.nextInt(2_000),
+            16_000,
             1 << 9,
             Long.MAX_VALUE);
     for (String name : NAMES) {

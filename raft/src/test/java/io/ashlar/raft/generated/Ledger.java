@@ -10,6 +10,7 @@ import io.ashlar.raft.QueryTypes;
 import io.ashlar.raft.QueryableStateMachine;
 import io.ashlar.raft.RaftException;
 import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.TimedStateMachine;
 import java.io.IOException;
@@ -366,13 +367,8 @@ final class Ledger {
     }
 
     @Override
-    public SnapshotTask snapshot(Path folder) {
-      return machine.snapshot(folder);
-    }
-
-    @Override
-    public void restore(Path folder) throws IOException {
-      machine.restore(folder);
+    protected Snapshotter snapshotter() {
+      return machine;
     }
   }
 }

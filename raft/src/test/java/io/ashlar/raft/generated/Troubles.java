@@ -498,11 +498,16 @@ final class Troubles {
 
   private void failSnapshot() {
     Process member = anyMember();
+    member.mayFail = group.options.hasSmallLog();
     member.machine.failsSnapshots = true;
     ended(member.raft.snapshot()); // may have begun earlier
     assertThat(ended(member.raft.snapshot())).isCompletedExceptionally();
+    if (member.mayFail && random.nextBoolean()) {
+      group.await("a full log", PATIENCE_SECONDS, () -> member.raft.failure().isPresent());
+      assertThat(member.raft.failure().orElseThrow()).hasMessageContaining("the log is full");
+    }
     member.machine.failsSnapshots = false;
-    if (random.nextBoolean()) {
+    if (random.nextBoolean() && member.raft.failure().isEmpty()) {
       snapshot(member);
     }
     member.host.crash();

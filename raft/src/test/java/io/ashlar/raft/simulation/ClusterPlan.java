@@ -15,8 +15,7 @@ import java.util.stream.IntStream;
  * @param size the number of founders
  * @param machines creates a state machine for each start of a member
  * @param electionTimeout that of all members
- * @param start the index and the term after which the log begins; above 0 only for state machines
- *     with snapshots
+ * @param start the index and the term after which the log begins
  * @param maxLogBytes after so many bytes of commands a member takes a snapshot
  * @param tuning the sizes of the members' buffers
  * @param diskErrors whether an fsync fails now and then, and an operator changes members and

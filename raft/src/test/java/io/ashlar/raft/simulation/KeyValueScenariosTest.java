@@ -45,7 +45,8 @@ class KeyValueScenariosTest {
 
   private void start(int servers, boolean snapshots) {
     simulation = Simulation.builder(servers).disk(node -> CrashFileSystem.create()).build();
-    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 12, 200, 1 << 10, Long.MAX_VALUE);
+    Tuning tuning =
+        new Tuning(UnaryOperator.identity(), 1 << 12, 200, 1 << 24, 1 << 10, Long.MAX_VALUE);
     cluster =
         new SimulatedCluster(
             simulation,

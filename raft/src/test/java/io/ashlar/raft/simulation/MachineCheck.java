@@ -10,10 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for the common mistakes of a state machine without a cluster, so that they are found in
@@ -41,9 +39,6 @@ final class MachineCheck {
         "the state machines of all members must be equal after the same commands. Does this one use a clock or randomness?";
     require(results.equals(apply(second, 0)), depends);
     Path saved = save(first, () -> {});
-    if (saved == null) {
-      return;
-    }
     long[] expected = digest(saved);
     long[] ofSecond = digest(save(second, () -> {}));
     List<ByteBuffer> next = new ArrayList<>();
@@ -59,7 +54,7 @@ final class MachineCheck {
     require(next.equals(apply(restored, 1)), "a restored snapshot lacks a part of the state");
 
     StateMachine late = machines.get();
-    late.restore(Objects.requireNonNull(delayed));
+    late.restore(delayed);
     require(
         isSame(late, ofRestored, isStable, next),
         "a snapshot contains later commands: copy the state before the task runs");
@@ -94,21 +89,18 @@ final class MachineCheck {
     return results;
   }
 
-  private @Nullable Path save(StateMachine machine, Runnable meanwhile) throws IOException {
+  private Path save(StateMachine machine, Runnable meanwhile) throws IOException {
     Path folder = Files.createDirectory(root.resolve("snapshot" + ++folders));
     SnapshotTask task = machine.snapshot(folder);
-    if (task == null) {
-      return null;
-    }
     meanwhile.run();
     task.write();
     return folder;
   }
 
   /** Counts the byte values, so that the iteration order of a hash table makes no difference. */
-  private static long[] digest(@Nullable Path folder) throws IOException {
+  private static long[] digest(Path folder) throws IOException {
     long[] counts = new long[256];
-    try (Stream<Path> files = Files.walk(Objects.requireNonNull(folder))) {
+    try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         for (byte value : Files.readAllBytes(file)) {
           counts[value & 0xFF]++;

@@ -56,7 +56,7 @@ final class Maintenance {
   }
 
   /** Plans a lost disk, a snapshot, a membership change, and one further mishap. */
-  void start(boolean hasSnapshots) {
+  void start() {
     int mishap = random.nextInt(6);
     if (mishap == 0) {
       planTwin();
@@ -73,9 +73,7 @@ final class Maintenance {
           case 4 -> this::planSwap;
           default -> this::planSlowDisk;
         });
-    if (hasSnapshots) {
-      plans.add(() -> steps.add(this::snapshot));
-    }
+    plans.add(() -> steps.add(this::snapshot));
     while (!plans.isEmpty()) {
       plans.remove(random.nextInt(plans.size())).run();
     }

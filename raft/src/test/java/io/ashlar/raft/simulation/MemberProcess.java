@@ -163,7 +163,7 @@ final class MemberProcess implements NodeProgram {
     try (MemberStorage storage = MemberStorage.open(directory, plan.tuning().segmentBytes())) {
       SnapshotStore snapshots = new SnapshotStore(directory.resolve("snapshots"));
       Path folder = snapshots.begin();
-      Objects.requireNonNull(plan.machines().get().snapshot(folder)).write();
+      plan.machines().get().snapshot(folder).write();
       ReplicatedState.writeEpoch(folder, plan.prepared(), plan.start());
       storage.write(MemberRecord.create("default", name, number));
       SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();

@@ -446,10 +446,10 @@ public class MutantsTest {
         // A follower with a slow connection begins again and again.
         new Mutant(
             "a new snapshot replaces the one that a follower is getting",
-            "engine/SnapshotMaker",
-            "isDue = allowed && ",
-            "isDue = ",
-            "engine.SnapshotMakerTest.waitsWhileAFollowerGetsTheLastSnapshot"),
+            "engine/SnapshotSchedule",
+            "(isUploading ? latest",
+            "(false ? latest",
+            "engine.SnapshotScheduleTest.waitsWhileAFollowerGetsTheLastSnapshot"),
         // The leader fails as soon as it takes a snapshot.
         new Mutant(
             "a former leader forgets entries that it no longer has",
@@ -484,7 +484,7 @@ public class MutantsTest {
             "a snapshot is acknowledged before the log names it",
             "engine/Snapshots",
             "    SnapshotMark mark = snapshot.mark();\n",
-            "    SnapshotMark mark = snapshot.mark();\n    maker.marked(mark.index());\n",
+            "    SnapshotMark mark = snapshot.mark();\n    maker.marked(snapshot);\n",
             "simulation.RaftSimulationTest.snapshotIsNotAcknowledgedBeforeTheLogNamesIt"),
         // A call outlives its deadline.
         new Mutant(

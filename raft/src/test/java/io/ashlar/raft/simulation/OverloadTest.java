@@ -71,7 +71,12 @@ class OverloadTest {
   private void start(int window, long writeMillis) {
     Tuning tuning =
         new Tuning(
-            options -> options.withMaxInflightEntries(window), 1 << 16, 0, 1 << 10, Long.MAX_VALUE);
+            options -> options.withMaxInflightEntries(window),
+            1 << 16,
+            0,
+            1 << 24,
+            1 << 10,
+            Long.MAX_VALUE);
     cluster =
         new SimulatedCluster(
             simulation,

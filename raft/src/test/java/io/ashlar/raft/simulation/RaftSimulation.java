@@ -214,7 +214,7 @@ public final class RaftSimulation {
     operator.start();
     Maintenance maintenance = new Maintenance(simulation, cluster);
     if (!faults.isEmpty()) {
-      maintenance.start(hasSnapshots());
+      maintenance.start();
     }
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
@@ -237,7 +237,7 @@ public final class RaftSimulation {
   private ClusterPlan plan(SeededRandom random) {
     int size = random.nextInt(3) == 0 ? 5 : 3;
     // Some logs begin where an index or a term in an int would overflow.
-    long start = random.nextInt(4) == 0 && hasSnapshots() ? (1L << 31) - 2 - random.nextInt(20) : 0;
+    long start = random.nextInt(4) == 0 ? (1L << 31) - 2 - random.nextInt(20) : 0;
     int window = 4 + random.nextInt(1 << random.nextInt(10));
     int batch = 1 + random.nextInt(1 << random.nextInt(14));
     int logBytes = (1 << 10) + random.nextInt(1 << (10 + random.nextInt(7)));
@@ -252,6 +252,7 @@ public final class RaftSimulation {
                     .withMaxUncommittedBytes(1 << 13),
             maxLogBytes == Long.MAX_VALUE ? 1 << 16 : Math.max(1 << 12, logBytes / 2),
             random.nextInt(logBytes),
+            1L << random.nextInt(10, 20),
             1 << (5 + 2 * random.nextInt(6)),
             Long.MAX_VALUE);
     return new ClusterPlan(
@@ -262,14 +263,6 @@ public final class RaftSimulation {
         maxLogBytes,
         tuning,
         !faults.isEmpty());
-  }
-
-  private boolean hasSnapshots() {
-    try {
-      return machines.get().snapshot(CrashFileSystem.create().getPath("/")) != null;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Draws the faults. Members that crash all the time would do nothing but recover. */

@@ -52,7 +52,8 @@ class RaftSimulationTest {
   @Test
   void snapshotIsNotAcknowledgedBeforeTheLogNamesIt() {
     Duration second = Duration.ofSeconds(1);
-    Tuning tuning = new Tuning(UnaryOperator.identity(), 1 << 16, 0, 1 << 10, Long.MAX_VALUE);
+    Tuning tuning =
+        new Tuning(UnaryOperator.identity(), 1 << 16, 0, 1 << 24, 1 << 10, Long.MAX_VALUE);
     Simulation simulation = Simulation.builder(1).disk(node -> CrashFileSystem.create()).build();
     SimulatedCluster cluster =
         new SimulatedCluster(
@@ -112,6 +113,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x05fea61169bffc04L);
+    assertThat(result.traceHash()).isEqualTo(0xb27b0b4680a200cbL);
   }
 }

@@ -37,7 +37,7 @@ final class ScenarioCluster {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private static final Tuning TUNING =
-      new Tuning(UnaryOperator.identity(), 1 << 16, 200, 1 << 10, Long.MAX_VALUE);
+      new Tuning(UnaryOperator.identity(), 1 << 16, 200, 1 << 24, 1 << 10, Long.MAX_VALUE);
 
   private final Simulation simulation;
   private final SimulatedCluster cluster;

@@ -10,6 +10,8 @@ import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.KvNode;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.StateMachine;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -92,8 +94,7 @@ class DirectoryContractTest {
         yield new Opened(() -> store.update(tx -> tx.tree("t").put(BYTES, BYTES)), store::close);
       }
       case RAFT -> {
-        RaftNode node =
-            RaftNode.builder(alone(directory)).stateMachine((index, command) -> command).build();
+        RaftNode node = RaftNode.builder(alone(directory)).stateMachine(new Echo()).build();
         yield new Opened(() -> node.client().call(BYTES), node::close);
       }
       case KV -> {
@@ -245,5 +246,20 @@ class DirectoryContractTest {
       }
     }
     return hashes;
+  }
+
+  private static final class Echo implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      return command;
+    }
+
+    @Override
+    public SnapshotTask snapshot(Path folder) {
+      return () -> {};
+    }
+
+    @Override
+    public void restore(Path folder) {}
   }
 }

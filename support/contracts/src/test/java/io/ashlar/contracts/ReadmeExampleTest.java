@@ -21,6 +21,7 @@ import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.pipeline.Pipeline;
@@ -189,6 +190,11 @@ class ReadmeExampleTest {
           @Override
           protected Long execute(long index, Long amount) {
             return sum += amount;
+          }
+
+          @Override
+          protected Snapshotter snapshotter() {
+            return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
           }
         };
     RaftNode node = RaftNode.builder(cluster).stateMachine(counter).build();

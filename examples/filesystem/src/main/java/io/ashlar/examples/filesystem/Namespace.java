@@ -2,16 +2,10 @@ package io.ashlar.examples.filesystem;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ashlar.network.codec.CompactCodec;
-import io.ashlar.network.codec.Decoder;
-import io.ashlar.network.codec.Format;
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.QueryTypes;
 import io.ashlar.raft.QueryableStateMachine;
-import io.ashlar.raft.SnapshotTask;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.ashlar.raft.Snapshotter;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,8 +90,6 @@ final class Namespace
       List<String> servers,
       Set<Long> uploads,
       Map<String, List<Chunk>> files) {}
-
-  private static final Format<Image> IMAGE = CompactCodec.ofDefaults().format(Image.class);
 
   /** Chosen by the first upload; 0 before. */
   private long id;
@@ -195,19 +187,11 @@ final class Namespace
   }
 
   @Override
-  public SnapshotTask snapshot(Path folder) {
-    Image image = image();
-    return () -> {
-      // With the description of its type, a later release can read the image.
-      Files.write(folder.resolve("type"), IMAGE.description());
-      Files.write(folder.resolve("image"), IMAGE.encode(image));
-    };
+  protected Snapshotter snapshotter() {
+    return Snapshotter.ofValue(Image.class, this::image, this::replaceState);
   }
 
-  @Override
-  public void restore(Path folder) throws IOException {
-    Decoder<Image> decoder = IMAGE.decoderOf(Files.readAllBytes(folder.resolve("type")));
-    Image image = requireNonNull(decoder.decode(Files.readAllBytes(folder.resolve("image"))));
+  private void replaceState(Image image) {
     id = image.id;
     lastUpload = image.lastUpload;
     servers = image.servers;

@@ -1,0 +1,79 @@
+package io.ashlar.raft;
+
+import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Saves and restores the state of a {@link StateMachine}. A member keeps every command in memory
+ * until a snapshot covers it, so every state machine needs snapshots.
+ *
+ * <p>{@link #ofValue} is enough for a state that is one value. Implement this interface if the
+ * state is on disk, or so large that commands should not wait while it is encoded.
+ *
+ * <p>A snapshot that fails is logged and retried. If snapshots keep failing until the {@linkplain
+ * RaftNodeBuilder#maxLogBytes log is full}, the member stops.
+ */
+public interface Snapshotter {
+  /**
+   * Returns a snapshotter for a state that is one value of the {@link CompactCodec}'s types. Put
+   * collections or several fields into a record.
+   *
+   * <pre>{@code
+   * Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved)
+   * }</pre>
+   *
+   * <p>The value may be mutable, because it is encoded before the next command runs. The encoded
+   * value must be smaller than 2 GiB, and briefly takes up to three times its size on the heap. A
+   * later release can restore it after its type has gained a field with a default.
+   *
+   * <p>Restored collections are mutable and keep their insertion order, so copy a sorted collection
+   * into a new one. An object that the value refers to twice is restored as two objects.
+   *
+   * @param type the class of the value
+   * @param getter returns the whole state
+   * @param setter replaces the whole state
+   * @param <S> the type of the value
+   * @return a snapshotter that calls both functions in the thread of the state machine
+   * @throws IllegalArgumentException if the class cannot be encoded
+   */
+  static <S> Snapshotter ofValue(Class<S> type, Supplier<S> getter, Consumer<S> setter) {
+    return ofValue(CompactCodec.ofDefaults().format(type), getter, setter);
+  }
+
+  /**
+   * {@return a snapshotter for one value in the format of any codec} See {@link #ofValue(Class,
+   * Supplier, Consumer)}.
+   *
+   * @param format the format of the value
+   * @param getter returns the whole state
+   * @param setter replaces the whole state
+   * @param <S> the type of the value
+   */
+  static <S> Snapshotter ofValue(Format<S> format, Supplier<S> getter, Consumer<S> setter) {
+    return new ValueSnapshotter<>(format, getter, setter);
+  }
+
+  /**
+   * Begins a snapshot of the current state. No commands are applied while this method runs, so it
+   * should only capture the state, for example by copying a reference to an immutable map, and
+   * return a task that writes it while commands continue.
+   *
+   * @param folder an empty folder, for any files and folders
+   * @return a task that writes the state to the folder
+   * @throws IOException if that fails, which abandons this snapshot
+   */
+  SnapshotTask snapshot(Path folder) throws IOException;
+
+  /**
+   * Replaces the state with the contents of a snapshot written by this or another member.
+   *
+   * @param folder the files of the snapshot, which must not be changed. They can be deleted after
+   *     this call
+   * @throws IOException if that fails, which stops this member
+   */
+  void restore(Path folder) throws IOException;
+}

@@ -1,0 +1,58 @@
+package io.ashlar.raft;
+
+import io.ashlar.network.codec.Decoder;
+import io.ashlar.network.codec.Format;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Stores one value beside the description of its type, so that other releases can decode it. */
+final class ValueSnapshotter<S> implements Snapshotter {
+  private static final String TYPE_FILE = "type";
+  private static final String VALUE_FILE = "value";
+
+  /** The JDK copies each read through a native buffer of its size, and keeps that. */
+  private static final int CHUNK_BYTES = 1 << 16;
+
+  private final Format<S> format;
+  private final byte[] description;
+  private final Supplier<S> getter;
+  private final Consumer<S> setter;
+
+  ValueSnapshotter(Format<S> format, Supplier<S> getter, Consumer<S> setter) {
+    this.format = format;
+    this.description = format.description();
+    this.getter = Objects.requireNonNull(getter, "getter");
+    this.setter = Objects.requireNonNull(setter, "setter");
+  }
+
+  @Override
+  public SnapshotTask snapshot(Path folder) {
+    byte[] value = format.encode(getter.get());
+    return () -> {
+      Files.write(folder.resolve(TYPE_FILE), description);
+      Files.write(folder.resolve(VALUE_FILE), value);
+    };
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // null only if the application has saved null
+  public void restore(Path folder) throws IOException {
+    Decoder<S> decoder = format.decoderOf(read(folder.resolve(TYPE_FILE)));
+    setter.accept(decoder.decode(read(folder.resolve(VALUE_FILE))));
+  }
+
+  private static byte[] read(Path file) throws IOException {
+    byte[] bytes = new byte[Math.toIntExact(Files.size(file))];
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+      for (int left = bytes.length; left > 0; left -= CHUNK_BYTES) {
+        in.readFully(bytes, bytes.length - left, Math.min(left, CHUNK_BYTES));
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,112 @@
+package io.ashlar.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.network.Cluster;
+import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.Default;
+import io.ashlar.raft.wire.Request;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotterTest {
+  public record Names(List<String> names) {}
+
+  public record CountedNames(@Default int visits, List<String> names) {}
+
+  @TempDir Path folder;
+
+  private <S> S restore(Class<S> type) throws IOException {
+    AtomicReference<S> state = new AtomicReference<>();
+    Snapshotter.ofValue(type, state::get, state::set).restore(folder);
+    return state.get();
+  }
+
+  private SnapshotTask snapshot(List<String> names) throws IOException {
+    return Snapshotter.ofValue(Names.class, () -> new Names(names), saved -> {}).snapshot(folder);
+  }
+
+  @Test
+  void mutableValueIsSavedAsItWasWhenTheSnapshotBegan() throws IOException {
+    List<String> names = new ArrayList<>(List.of("Ada"));
+    SnapshotTask task = snapshot(names);
+
+    names.add("Grace");
+    task.write();
+
+    assertThat(restore(Names.class).names()).containsExactly("Ada");
+  }
+
+  @Test
+  void valueThatIsLargerThanACommandIsRestoredAfterItsTypeHasGainedAField() throws IOException {
+    List<String> names = IntStream.range(0, 1_500_000).mapToObj(i -> "name " + i).toList();
+
+    snapshot(names).write();
+
+    assertThat(Files.size(folder.resolve("value"))).isGreaterThan(Request.MAX_BYTES);
+    assertThat(restore(CountedNames.class).equals(new CountedNames(0, names))).isTrue();
+  }
+
+  @Test
+  void valueThatCouldNotBeRestoredFailsItsSnapshot() {
+    List<String> halfOfAnEmoji = List.of(Character.toString(0x1F600).substring(1));
+
+    assertThatThrownBy(() -> snapshot(halfOfAnEmoji)).isInstanceOf(CodecException.class);
+  }
+
+  @Test
+  void unsupportedTypeOfStateIsRejectedBeforeTheMemberStarts() {
+    StateMachine machine =
+        new TypedStateMachine<>(CommandTypes.of(Long.class, Long.class)) {
+          @Override
+          protected Long execute(long index, Long command) {
+            return command;
+          }
+
+          @Override
+          protected Snapshotter snapshotter() {
+            return Snapshotter.ofValue(Thread.class, Thread::currentThread, saved -> {});
+          }
+        };
+    RaftNodeBuilder builder =
+        RaftNode.builder(Cluster.of("alpha", LocalMembers.members("alpha"))).inMemory();
+
+    assertThatThrownBy(builder.stateMachine(machine)::build)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("Thread");
+  }
+
+  /** A counter without snapshots filled the heap of all members, and none could restart. */
+  @Test
+  void stateMachineWithoutSnapshotsDoesNotCompile() throws IOException {
+    Path source =
+        Files.writeString(
+            folder.resolve("Use.java"),
+            """
+            class Plain implements io.ashlar.raft.StateMachine {
+              public byte[] apply(long index, byte[] command) { return command; }
+            }
+            class Typed extends io.ashlar.raft.TypedStateMachine<Long, Long> {
+              Typed() { super(null); }
+              protected Long execute(long index, Long command) { return command; }
+            }
+            """);
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    ToolProvider.getSystemJavaCompiler().run(null, null, errors, "-proc:none", source.toString());
+
+    assertThat(errors.toString(UTF_8))
+        .contains("Use.java:1:", "Snapshotter", "Use.java:4:", "snapshotter()");
+  }
+}
