@@ -53,7 +53,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void resume() {
-    startRound(Round.ONCE, 0, 0);
+    forwardToProposer();
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
-import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.ShardCounters;
 import io.ashlar.kv.topology.Topology;
@@ -23,10 +22,8 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -37,7 +34,6 @@ public final class Coordinator {
   private static final int SLOT_BITS = 20;
   private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
   private static final int NANOS_PER_MILLI = 1_000_000;
-  private static final long CONNECT_NANOS = 1_000L * NANOS_PER_MILLI;
 
   /** The surroundings of a coordinator. */
   public interface Environment {
@@ -71,6 +67,7 @@ public final class Coordinator {
 
   final String name;
   final Links links;
+  final MemberView members;
   final ShardCounters counters = new ShardCounters();
 
   /** The time at the start of the turn. */
@@ -94,12 +91,7 @@ public final class Coordinator {
 
   private Topology topology = Topology.NONE;
 
-  /** By member id. */
-  private @Nullable Neighbor[] neighbors = {};
-
-  private final BitSet serving = new BitSet();
   private long writer;
-  private long firstTopologyNanos;
 
   /** The only time that the hybrid clock sees, because it would keep one wrong reading for good. */
   private Instant checkedInstant = Instant.EPOCH;
@@ -114,6 +106,7 @@ public final class Coordinator {
     this.settings = settings;
     this.name = settings.name();
     this.links = links;
+    this.members = new MemberView(links);
     this.admission = admission;
     this.environment = environment;
     this.clock = new HybridLogicalClock(() -> checkedInstant, settings.maxClockSkew());
@@ -135,11 +128,6 @@ public final class Coordinator {
   /** Returns whether no quorum has formed yet, and calls still wait for one. For any thread. */
   public boolean isStarting() {
     return isStarting && settings.ticker().getAsLong() - settings.startupEndNanos() < 0;
-  }
-
-  /** Returns whether this process has learned of the members too recently to have dialed them. */
-  boolean isConnecting() {
-    return now - firstTopologyNanos < CONNECT_NANOS;
   }
 
   /**
@@ -261,7 +249,6 @@ public final class Coordinator {
   /** Continues with a newer topology. In a new epoch, each call collects its quorum again. */
   public void adopt(Topology next) {
     boolean hasNewEpoch = next.epoch() != topology.epoch();
-    firstTopologyNanos = topology.exists() ? firstTopologyNanos : now;
     topology = next;
     proposer.adopt(next);
     time = null;
@@ -269,9 +256,7 @@ public final class Coordinator {
     Member self = next.member(name);
     long id = self == null ? 0 : self.id();
     writer = id << Cell.MEMBER_SHIFT | settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
-    serving.clear();
-    next.members().forEach(member -> serving.set(member.id(), member.isServing()));
-    findNeighbors();
+    members.adopt(next, now);
     forEach(operation -> {
       if (hasNewEpoch
           || !operation.hasBegun()
@@ -283,13 +268,8 @@ public final class Coordinator {
     });
   }
 
-  private void findNeighbors() {
-    neighbors = new Neighbor[topology.members().stream().mapToInt(Member::id).max().orElse(0) + 1];
-    topology.members().forEach(member -> neighbors[member.id()] = links.find(member.name()));
-  }
-
   public void connected() {
-    findNeighbors();
+    members.findNeighbors();
   }
 
   public void disconnected(Neighbor neighbor) {
@@ -298,7 +278,7 @@ public final class Coordinator {
         operation.onDisconnected(neighbor);
       }
     });
-    findNeighbors();
+    members.findNeighbors();
     tick();
   }
 
@@ -333,54 +313,12 @@ public final class Coordinator {
   /** Fails all calls. */
   public void failAll(String circumstance, RuntimeException failure) {
     forEach(operation -> {
-      if (operation instanceof QuorumOperation<?> write && write.effects > 0) {
+      if (operation instanceof QuorumOperation<?> write && write.mayHaveWritten()) {
         write.abort(circumstance);
       } else {
         operation.fail(failure);
       }
     });
-  }
-
-  @Nullable Neighbor neighbor(int member) {
-    return member < neighbors.length ? neighbors[member] : null;
-  }
-
-  boolean isServing(int member) {
-    return serving.get(member);
-  }
-
-  private boolean isReachable(int member) {
-    Neighbor neighbor = neighbor(member);
-    return neighbor != null && neighbor.isReachable();
-  }
-
-  int available(ReplicaSet replicas) {
-    return (int) replicas.current().stream().filter(id -> isReachable(id) && isServing(id)).count();
-  }
-
-  /** Returns each replica with its state, for messages. */
-  String describe(ReplicaSet replicas) {
-    StringJoiner text = new StringJoiner(", ");
-    for (int position = 0; position < replicas.size(); position++) {
-      int member = replicas.member(position);
-      text.add(
-          topology.nameOf(member)
-              + (replicas.isAdded(member) ? " (new replica) " : " ")
-              + stateOf(member));
-    }
-    return text.toString();
-  }
-
-  private String stateOf(int member) {
-    Neighbor neighbor = neighbor(member);
-    if (neighbor == null || !neighbor.isReachable()) {
-      return "is not connected";
-    } else if (!isServing(member)) {
-      return "is catching up";
-    } else if (neighbor.isSuspected()) {
-      return "is silent or has a stalled disk";
-    }
-    return links.isCongested(neighbor) ? "reads too slowly" : "is serving";
   }
 
   long writer() {

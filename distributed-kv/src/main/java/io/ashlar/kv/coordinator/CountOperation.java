@@ -1,5 +1,7 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
@@ -38,7 +40,7 @@ public final class CountOperation extends QuorumOperation<OptionalLong> {
   void resume() {
     roots.clear();
     isExact = true;
-    startRound(Round.QUERY, 0, 0);
+    startQuery(MAJORITY);
   }
 
   @Override

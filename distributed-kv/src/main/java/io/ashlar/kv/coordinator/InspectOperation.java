@@ -62,7 +62,7 @@ public final class InspectOperation extends Operation<Explanation> {
     problems.clear();
     coordinator.renumber(this);
     for (int member : next.table().get(partition).current()) {
-      Neighbor replica = coordinator.neighbor(member);
+      Neighbor replica = coordinator.members.neighbor(member);
       if (replica != null) {
         awaited.add(replica.name);
         ByteOutput batch =

@@ -1,5 +1,7 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
@@ -90,7 +92,8 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
 
   /** Returns whether a replica may hold the effect of a call of the batch. */
   boolean mayHaveApplied(int index) {
-    return effects > 0 && attempts.stream().anyMatch(each -> each.verdicts.get(index).isApplied);
+    return mayHaveWritten()
+        && attempts.stream().anyMatch(each -> each.verdicts.get(index).isApplied);
   }
 
   @Override
@@ -109,7 +112,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   }
 
   @Override
-  boolean hasEffect() {
+  public boolean hasEffect() {
     return isAccepting;
   }
 
@@ -117,22 +120,27 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   @Override
   void resume() {
     if (isAccepting) {
-      startRound(Round.UPDATE, 0, 0);
+      startUpdate(MAJORITY);
+    } else if (batch.stream().allMatch(call -> call.swap.next() == null)) {
+      beginBallot();
+      startQuery(MAJORITY);
     } else {
-      collect(
-          batch.stream().allMatch(call -> call.swap.next() == null) ? Round.QUERY : Round.UPDATE);
+      prepare();
     }
   }
 
-  /** Asks for the cells, with a promise unless the round is a query. */
-  private void collect(Round next) {
+  private void prepare() {
+    beginBallot();
+    startUpdate(MAJORITY);
+  }
+
+  private void beginBallot() {
     long counter = coordinator.counters.next(key, Math.max(high, bound.topology().counterBase()));
     ballot = Cell.tombstone().stamp(counter, coordinator.writer(), 0);
     isAccepting = false;
     isPreempted = false;
     merged = null;
     floor = 0;
-    startRound(next, 0, 0);
   }
 
   @Override
@@ -142,7 +150,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
       Cell cell = attempts.get(attempts.size() - 1).cell;
       Priority priority = growth > 0 ? Priority.ADMITTED : Priority.URGENT;
       Message.store(to(replica, cell.length), number, key, priority, cell);
-    } else if (round == Round.QUERY) {
+    } else if (isQuerying()) {
       Message.fetch(to(replica, 0), number, key, true);
     } else {
       Message.write(to(replica, 0), MessageType.PREPARE, number, key, growth, ballot);
@@ -167,10 +175,10 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     Cell newest = merged == null ? Cell.tombstone() : merged;
     if (isAccepting) {
       succeed(null);
-    } else if (round == Round.UPDATE) {
+    } else if (isUpdating()) {
       beginAccepting(newest);
     } else if (newest.hasPromise()) {
-      collect(Round.UPDATE);
+      prepare();
     } else if (newest.counter() <= floor) {
       verdicts = evaluate(newest).verdicts;
       succeed(null); // The key is absent, or all replicas have its cell.
@@ -186,7 +194,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
       admitWaiting();
     } else if (own == null && mayBeOvertaken(attempts.get(0).cell, newest)) {
       rejection = Rejection.PREEMPTED;
-      abort("");
+      giveUp();
       return;
     }
     attempt(own == null ? evaluate(newest) : own, ballot);
@@ -241,7 +249,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     if (!isPreempted) {
       super.tick(now);
     } else if (now - restartNanos >= 0) {
-      collect(Round.UPDATE);
+      prepare();
     }
   }
 }

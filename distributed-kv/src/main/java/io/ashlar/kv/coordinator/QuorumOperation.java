@@ -1,5 +1,12 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.coordinator.Positions.NONE;
+import static io.ashlar.kv.coordinator.Positions.contains;
+import static io.ashlar.kv.coordinator.Positions.count;
+import static io.ashlar.kv.coordinator.Positions.intersection;
+import static io.ashlar.kv.coordinator.Positions.union;
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
@@ -16,40 +23,28 @@ import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.network.bytes.ByteOutput;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that consists of rounds. A round sends one request to replicas of a partition, and ends
- * when a quorum has responded in one epoch. Requests are idempotent, so a round retries them after
- * transient rejections and lost connections.
+ * A call on one partition, as a sequence of {@link Round}s. A subclass supplies the requests and
+ * evaluates the responses, and this class drives each round:
+ *
+ * <ol>
+ *   <li>Nothing is sent until enough replicas are serving, so that a call which cannot succeed
+ *       fails without any effect.
+ *   <li>The round chooses the replicas to ask. Each tick sends the requests that are still missing.
+ *   <li>Once enough replicas have responded, the subclass starts its next round or ends the call.
+ *   <li>After a rejection, the call continues with the other replicas while it can still succeed.
+ *   <li>A new epoch restarts the round, because the responses of a quorum must come from one epoch.
+ *   <li>A call that fails has an unknown outcome if any request may have changed a replica.
+ * </ol>
  *
  * @param <T> the type of its result
  */
-abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> {
-  /** After this time a query also asks the replicas that it has spared. */
-  private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  /** A replica drops requests while its disk is far behind. */
-  private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
+    implements Round.Owner {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
-
-  /** Which replicas a round asks. */
-  enum Round {
-    /** Asks as few replicas as possible. */
-    QUERY,
-
-    /** Asks all replicas. */
-    UPDATE,
-
-    /** Asks one current replica, and sends no write twice without a rejection in between. */
-    ONCE
-  }
 
   @SuppressWarnings("NullAway.Init") // set by begin, as the next fields are
   Binding.Bound bound;
@@ -60,36 +55,24 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   @SuppressWarnings("NullAway.Init")
   byte[] key;
 
-  Round round = Round.QUERY;
-
-  /** Sets of replicas. A request is open if it was sent and has no response yet. */
-  int answered;
-
-  int open;
-  private int paused;
-  private int rejected;
-
-  /** The size of a quorum, or 0 for a majority. */
-  private int quorum;
-
-  /** The replica that was asked last. It may have left the cluster when its response arrives. */
-  private @Nullable Neighbor lastAsked;
+  @SuppressWarnings("NullAway.Init")
+  private Round round;
 
   private boolean hasBegun;
-  private boolean isHedged;
-  private long roundNanos;
-  private long retryNanos;
-  private long pauseNanos;
 
   /** How many requests may have changed a replica. */
-  int effects;
+  private int effects;
 
+  /** The rejection that best explains a failure, and the node that has caused it. */
   @Nullable Rejection rejection;
+
   String rejecter = "";
 
   QuorumOperation(Coordinator coordinator, Binding binding) {
     super(coordinator, binding);
   }
+
+  // What a subclass supplies
 
   /** Returns the stored key, or the prefix of the shard. */
   abstract byte[] keyIn(Binding.Bound definition);
@@ -103,17 +86,47 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
   /** Handles a successful response. */
   abstract void accept(int position, Message response);
 
+  /** Starts the next round, or ends the call. */
   abstract void onQuorum();
+
+  /** Returns the quorum that must be available before the first request is sent. */
+  int precondition() {
+    return round.quorum;
+  }
+
+  /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
+  boolean maySend() {
+    return true;
+  }
+
+  @Override
+  public boolean hasEffect() {
+    return !isQuerying() && kind() == OperationKind.WRITE;
+  }
+
+  /** A replica has rejected a tag as too old, and would accept one above a counter. */
+  void onOutdated(long counter) {}
+
+  /** A replica has no room for the cell on its disk. */
+  void onDiskFull() {}
+
+  /** Returns whether the call will start again, so that a hopeless round does not end it. */
+  boolean canRecover() {
+    return false;
+  }
+
+  // Starting a round
 
   @Override
   final void begin(Binding.Bound next) {
     if (!hasBegun || next.topology().clusterId() != bound.topology().clusterId()) {
       key = keyIn(next);
     }
+    boolean mustAwaitResponse = hasBegun && round.isPinned();
     hasBegun = true;
     bound = next;
-    if (round != Round.ONCE || open == 0) {
-      replicas = next.table().get(KeyLayout.partition(key));
+    if (!mustAwaitResponse) {
+      replicas = latestReplicas();
       resume();
     }
   }
@@ -123,107 +136,100 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     return hasBegun;
   }
 
-  /** Starts a round in the present epoch, in which some replicas may count as answered already. */
-  final void startRound(Round next, int requested, int known) {
-    replicas = bound.table().get(KeyLayout.partition(key));
-    round = next;
-    quorum = requested;
-    answered = known;
-    open = 0;
-    paused = 0;
-    rejected = 0;
-    isHedged = false;
-    roundNanos = coordinator.now;
-    pauseNanos = MIN_PAUSE_NANOS;
-    retryNanos = roundNanos + pauseNanos;
-    coordinator.renumber(this);
-    pump();
+  final void startQuery(int quorum) {
+    startRound(QuorumRound.Query::new, quorum);
   }
 
-  final ByteOutput to(Neighbor replica, int size) {
-    return coordinator.links.to(replica, Lane.of(bound.bucket().storage()), key.length + size);
+  final void startUpdate(int quorum) {
+    startRound(start -> new QuorumRound.Update(start, NONE), quorum);
+  }
+
+  final void forwardToProposer() {
+    startRound(SingleReplicaRound.ToProposer::new, MAJORITY);
+  }
+
+  /** Starts a round in the present epoch. Responses to earlier rounds are ignored from now on. */
+  final void startRound(Function<Round.Start, Round> kind, int quorum) {
+    replicas = latestReplicas();
+    round =
+        kind.apply(new Round.Start(this, coordinator.members, replicas, quorum, coordinator.now));
+    coordinator.renumber(this);
+    sendMissing();
+  }
+
+  private ReplicaSet latestReplicas() {
+    return bound.table().get(KeyLayout.partition(key));
+  }
+
+  final boolean isQuerying() {
+    return round instanceof QuorumRound.Query;
+  }
+
+  final boolean isUpdating() {
+    return round instanceof QuorumRound.Update;
+  }
+
+  final boolean isForwarding() {
+    return round instanceof SingleReplicaRound.ToProposer;
   }
 
   /** Returns a requested quorum, raised to a majority in a linearizable bucket. */
   final int atLeastMajority(int requested) {
-    return bound.bucket().model().isLinearizable() && requested <= replicas.required(0)
-        ? 0
+    return bound.bucket().model().isLinearizable() && requested <= replicas.required(MAJORITY)
+        ? MAJORITY
         : requested;
   }
 
-  /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
-  boolean maySend() {
+  // Sending
+
+  @Override
+  void tick(long now) {
+    round.tick(now);
+    sendMissing();
+  }
+
+  private void sendMissing() {
+    MemberView.Health health = coordinator.members.healthOf(replicas);
+    if (mayHaveWritten() || canSucceedWith(health.serving())) {
+      if (maySend()) {
+        round.askMissing(health, coordinator.now);
+      }
+    } else if (!canSucceedWith(health.reachable()) && !coordinator.isStarting()) {
+      giveUp(); // Otherwise it waits for replicas that are connecting or catching up.
+    }
+  }
+
+  private boolean canSucceedWith(int positions) {
+    int expected = union(positions, round.responded);
+    return kind() == OperationKind.WRITE
+        ? replicas.isQuorum(expected, precondition())
+        : round.isEnough(expected);
+  }
+
+  @Override
+  public final boolean trySend(Neighbor replica, int position) {
+    if (coordinator.links.isCongested(replica)) {
+      return false;
+    } else if (onlyConfirmsEpoch(position)) {
+      Message.probe(to(replica, 0), number, key, 0);
+    } else {
+      send(replica);
+    }
+    effects += hasEffect() ? 1 : 0;
     return true;
   }
 
   /**
-   * Returns whether the call will start again, so that a round without a quorum does not end it.
+   * Returns whether a replica only confirms the epoch, because the partition is still moving to it.
+   * A majority of the former replicas can miss the switch, and would then serve outdated data.
    */
-  boolean canRecover() {
-    return false;
+  private boolean onlyConfirmsEpoch(int position) {
+    return isQuerying() && !contains(replicas.currentMask(), position);
   }
 
-  private boolean isQuorum(int set) {
-    return switch (round) {
-      case QUERY, UPDATE -> replicas.isQuorum(set, quorum);
-      case ONCE -> (set & replicas.currentMask()) != 0;
-    };
-  }
-
-  /** Returns the quorum that must be available before the first request is sent. */
-  int precondition() {
-    return quorum;
-  }
-
-  private boolean isAvailable(int set) {
-    return kind() == OperationKind.WRITE ? replicas.isQuorum(set, precondition()) : isQuorum(set);
-  }
-
-  /** Sends the requests that are missing. */
-  private void pump() {
-    int reachable = 0;
-    int serving = 0;
-    int suspected = 0;
-    int local = 0;
-    int addressed = 0;
-    for (int position = 0; position < replicas.size(); position++) {
-      int member = replicas.member(position);
-      Neighbor replica = coordinator.neighbor(member);
-      if (replica != null && replica.isReachable()) {
-        int bit = 1 << position;
-        reachable |= bit;
-        serving |= coordinator.isServing(member) ? bit : 0;
-        suspected |= replica.isSuspected() ? bit : 0;
-        local |= replica.isSelf ? bit : 0;
-        addressed |= replica.hasBatches() ? bit : 0;
-      }
-    }
-    if (effects == 0 && !isAvailable(serving | answered)) {
-      // Nothing is sent that cannot succeed, so the failure leaves no doubt.
-      if (!isAvailable(reachable | answered) && !coordinator.isStarting()) {
-        abort("");
-      }
-    } else if (!maySend()) {
-      return;
-    } else if (round == Round.UPDATE) {
-      ask(reachable);
-    } else if (isForwarding()) {
-      int live = (coordinator.isConnecting() ? -1 : serving) & replicas.currentMask() & ~rejected;
-      ask(serving & Integer.lowestOneBit((live & ~suspected) == 0 ? live : live & ~suspected));
-    } else {
-      ask(serving & local & ~suspected);
-      ask(serving & addressed & ~suspected);
-      ask(serving & ~suspected);
-      ask(serving);
-    }
-  }
-
-  /**
-   * Returns whether the call is with the {@link Proposer} of its key, which is the first live
-   * replica. A process that is still connecting waits for that one, so as not to start a rival.
-   */
-  private boolean isForwarding() {
-    return round == Round.ONCE && bound.bucket().model() == Model.CONDITIONAL;
+  /** Returns the batch for a request whose body has about the given size. */
+  final ByteOutput to(Neighbor replica, int size) {
+    return coordinator.links.to(replica, Lane.of(bound.bucket().storage()), key.length + size);
   }
 
   /** Sends a call to its proposer. */
@@ -233,185 +239,108 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
     Message.write(batch, MessageType.PROPOSE, number, key, 0, body);
   }
 
-  private void ask(int candidates) {
-    int left =
-        candidates
-            & ~(answered | open | paused | rejected)
-            & (round == Round.ONCE ? replicas.currentMask() : -1);
-    for (;
-        left != 0 && (round == Round.UPDATE || isHedged || !isQuorum(answered | open));
-        left &= left - 1) {
-      int position = Integer.numberOfTrailingZeros(left);
-      Neighbor replica = Objects.requireNonNull(coordinator.neighbor(replicas.member(position)));
-      if (!coordinator.links.isCongested(replica)) {
-        if (onlyConfirmsEpoch(position)) {
-          Message.probe(to(replica, 0), number, key, 0);
-        } else {
-          send(replica);
-        }
-        lastAsked = replica;
-        open |= 1 << position;
-        effects += hasEffect() ? 1 : 0;
-      }
-    }
-  }
-
-  /**
-   * Returns whether a replica only confirms the epoch, because the partition is still moving to it.
-   * A majority of the former replicas can miss the switch, and would then serve outdated data.
-   */
-  private boolean onlyConfirmsEpoch(int position) {
-    return round == Round.QUERY && (replicas.currentMask() & 1 << position) == 0;
-  }
-
-  /** Returns whether the requests of this round can make a write visible. */
-  boolean hasEffect() {
-    return round != Round.QUERY && kind() == OperationKind.WRITE;
-  }
-
-  private int positionOf(Neighbor neighbor) {
-    if (round == Round.ONCE && open != 0 && neighbor.equals(lastAsked)) {
-      return Integer.numberOfTrailingZeros(open);
-    }
-    for (int position = 0; position < replicas.size(); position++) {
-      if (neighbor.equals(coordinator.neighbor(replicas.member(position)))) {
-        return position;
-      }
-    }
-    return -1;
-  }
+  // Receiving
 
   @Override
   final void onResponse(Neighbor from, Message response) {
-    int position = positionOf(from);
-    if (position < 0 || (answered & 1 << position) != 0) {
+    int position = round.positionOf(from);
+    if (position < 0 || contains(round.responded, position)) {
       return;
-    }
-    open &= ~(1 << position);
-    if (response.type == MessageType.REJECTED) {
-      onRejection(from, position, response);
+    } else if (response.type == MessageType.REJECTED) {
+      recordRejection(from, position, response);
+      continueAfterRejection(response);
       return;
     }
     if (!onlyConfirmsEpoch(position)) {
       accept(position, response);
     }
-    answered |= 1 << position;
+    round.onResponse(position);
     if (isDone()) {
       return;
-    } else if (isQuorum(answered)) {
+    } else if (round.isEnough(round.responded)) {
       coordinator.endStartup();
       onQuorum();
-    } else {
-      failIfHopeless();
+    } else if (isHopeless()) {
+      giveUp();
     }
   }
 
-  private void onRejection(Neighbor from, int position, Message response) {
+  /** Returns the {@link Positions} of the replicas that have responded in this round. */
+  final int responders() {
+    return round.responded;
+  }
+
+  private void recordRejection(Neighbor from, int position, Message response) {
     Rejection reason = response.rejection();
+    round.onRejection(position, reason);
     if (rejection == null || rejection.isTransient || !reason.isTransient) {
       rejection = reason;
       boolean isRelayed = isForwarding() && response.culprit() != 0;
       rejecter = isRelayed ? bound.topology().nameOf(response.culprit()) : from.name;
     }
-    if (hasEffect()
-        && reason != Rejection.UNDECIDED
-        && (round == Round.ONCE || reason != Rejection.CATCHING_UP)) {
+    if (hasEffect() && !round.mayHaveStored(reason)) {
       effects--;
     }
+  }
+
+  private void continueAfterRejection(Message response) {
+    Rejection reason = response.rejection();
     if (isForwarding() && !reason.isTransient && reason != Rejection.NO_QUORUM) {
-      abort("");
-      return;
-    }
-    if (reason.isTransient) {
-      paused |= 1 << position;
-    } else {
-      rejected |= 1 << position;
-    }
-    if (reason == Rejection.BELOW_FLOOR || reason == Rejection.PREEMPTED) {
+      giveUp(); // A proposer that reaches a quorum speaks for all replicas.
+    } else if (reason == Rejection.BELOW_FLOOR || reason == Rejection.PREEMPTED) {
       onOutdated(response.counter());
     } else if (reason == Rejection.DISK_FULL) {
       onDiskFull();
     }
     if (isDone()) {
       return;
-    } else if (round == Round.ONCE
-        && open == 0
-        && !replicas.current().equals(bound.table().get(KeyLayout.partition(key)).current())) {
-      resume(); // The partition has moved while the request was open.
-    } else if (!failIfHopeless()) {
-      pump();
+    } else if (!round.isPinned() && !replicas.current().equals(latestReplicas().current())) {
+      resume(); // The partition has moved while the round was pinned.
+    } else if (isHopeless()) {
+      giveUp();
+    } else {
+      sendMissing();
     }
-  }
-
-  /** A replica has rejected a tag as too old, and would accept one above a counter. */
-  void onOutdated(long counter) {}
-
-  /** A replica has no room for the cell on its disk. */
-  void onDiskFull() {}
-
-  private boolean failIfHopeless() {
-    boolean isHopeless =
-        rejected != 0 && open == 0 && !canRecover() && !isQuorum(replicas.allMask() & ~rejected);
-    if (isHopeless) {
-      abort("");
-    }
-    return isHopeless;
   }
 
   @Override
   final void onDisconnected(Neighbor neighbor) {
-    int position = positionOf(neighbor);
-    if (position >= 0 && (open & 1 << position) != 0) {
-      open &= ~(1 << position);
-      if (round == Round.ONCE && hasEffect()) {
-        abort(" before the connection with " + neighbor.name + " ended");
-      }
+    int position = round.positionOf(neighbor);
+    if (position < 0 || !contains(round.open, position)) {
+      return;
+    } else if (round.isPinned() && hasEffect()) {
+      abort(" before the connection with " + neighbor.name + " ended");
+    } else {
+      round.forget(position);
     }
   }
 
-  @Override
-  void tick(long now) {
-    if (now - retryNanos >= 0) {
-      paused = 0;
-      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
-      retryNanos = now + pauseNanos;
-    }
-    if (round != Round.ONCE) {
-      isHedged |= now - roundNanos > HEDGE_NANOS;
-      if (now - roundNanos > RESEND_NANOS) {
-        roundNanos = now;
-        open = 0;
-      }
-    } else if (!hasEffect() && lastAsked != null && lastAsked.isSuspected()) {
-      open = 0; // A read can turn to the next proposer.
-    }
-    pump();
+  // Failing
+
+  private boolean isHopeless() {
+    return round.isHopeless() && !canRecover();
+  }
+
+  final boolean mayHaveWritten() {
+    return effects > 0;
+  }
+
+  /** Fails the call for a reason that the state of the replicas or their rejection explains. */
+  final void giveUp() {
+    abort("");
   }
 
   @Override
   final void abort(String circumstance) {
-    int required =
-        round == Round.ONCE ? replicas.required(precondition()) : replicas.required(quorum);
-    int count = Integer.bitCount(answered & replicas.currentMask());
     String subject =
         (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
     String reason = rejection == null ? "" : "; " + rejecter + " " + rejection.text;
     if (replicas.isMoving()) {
       reason += "; the partition is moving, so it also needs a quorum of its future replicas";
     }
-    if (effects > 0) {
-      fail(
-          new UnknownOutcomeException(
-              count,
-              required,
-              "%s: %d of %d required replicas have acknowledged it%s: %s%s. It may exist and spread: read the key, or write it again"
-                  .formatted(
-                      subject,
-                      count,
-                      required,
-                      circumstance,
-                      coordinator.describe(replicas),
-                      reason)));
+    String details = circumstance + ": " + coordinator.members.describe(replicas) + reason;
+    if (mayHaveWritten()) {
+      fail(unknownOutcome(subject, details));
     } else if (rejection == Rejection.FULL
         || rejection == Rejection.DISK_FULL
         || rejection == Rejection.BUSY) {
@@ -424,27 +353,33 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T> 
         && bound.bucket().model() == Model.LAST_WRITE_WINS) {
       fail(
           new ClockSkewException(
-              subject
-                  + " had no effect, because its timestamp is too old"
-                  + reason
-                  + ". Check the clocks, and write again"));
+              "%s had no effect, because its timestamp is too old%s. Check the clocks, and write again"
+                  .formatted(subject, reason)));
     } else {
-      boolean hasAsked = (answered | open | paused | rejected) != 0;
-      int needed = hasAsked ? required : replicas.required(precondition());
-      int available = hasAsked ? count : coordinator.available(replicas);
-      fail(
-          new NotEnoughReplicasException(
-              needed,
-              available,
-              "%s needs %d replicas, and %d %s%s: %s%s. It had no effect: retry later"
-                  .formatted(
-                      subject,
-                      needed,
-                      available,
-                      hasAsked ? "have responded" : "are available",
-                      circumstance,
-                      coordinator.describe(replicas),
-                      reason)));
+      fail(notEnoughReplicas(subject, details));
     }
+  }
+
+  private UnknownOutcomeException unknownOutcome(String subject, String details) {
+    int required = replicas.required(round.quorum);
+    String message =
+        "%s: %d of %d required replicas have acknowledged it%s. It may exist and spread: read the key, or write it again"
+            .formatted(subject, countResponses(), required, details);
+    return new UnknownOutcomeException(countResponses(), required, message);
+  }
+
+  private NotEnoughReplicasException notEnoughReplicas(String subject, String details) {
+    boolean hasAsked = round.asked() != NONE;
+    int required = replicas.required(hasAsked ? round.quorum : precondition());
+    int available = hasAsked ? countResponses() : coordinator.members.available(replicas);
+    String state = hasAsked ? "have responded" : "are available";
+    String message =
+        "%s needs %d replicas, and %d %s%s. It had no effect: retry later"
+            .formatted(subject, required, available, state, details);
+    return new NotEnoughReplicasException(required, available, message);
+  }
+
+  private int countResponses() {
+    return count(intersection(round.responded, replicas.currentMask()));
   }
 }

@@ -1,5 +1,14 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.coordinator.Positions.NONE;
+import static io.ashlar.kv.coordinator.Positions.contains;
+import static io.ashlar.kv.coordinator.Positions.first;
+import static io.ashlar.kv.coordinator.Positions.intersection;
+import static io.ashlar.kv.coordinator.Positions.only;
+import static io.ashlar.kv.coordinator.Positions.union;
+import static io.ashlar.kv.coordinator.Positions.without;
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
@@ -83,9 +92,9 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     mergedDigest = 0;
     floor = 0;
     digests = new long[replicas.size()];
-    digestOnly = 0;
+    digestOnly = NONE;
     hasRequestedCell = false;
-    startRound(Round.QUERY, atLeastMajority(readQuorum), 0);
+    startQuery(atLeastMajority(readQuorum));
   }
 
   /**
@@ -104,9 +113,9 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   @Override
   void send(Neighbor replica) {
-    if (round == Round.UPDATE) {
+    if (isUpdating()) {
       store(replica, number);
-    } else if (round == Round.ONCE) {
+    } else if (isForwarding()) {
       propose(replica, Swap.READ);
     } else {
       Message.fetch(to(replica, 0), number, key, wantsAllCells || !hasRequestedCell);
@@ -116,21 +125,21 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   private void store(Neighbor replica, long call) {
     Cell cell = Objects.requireNonNull(merged).withValue(value);
-    Priority priority = isUrgent && round == Round.UPDATE ? Priority.URGENT : Priority.ADMITTED;
+    Priority priority = isUrgent && isUpdating() ? Priority.URGENT : Priority.ADMITTED;
     Message.store(to(replica, cell.length), call, key, priority, cell);
   }
 
   @Override
   void accept(int position, Message response) {
-    if (round == Round.UPDATE) {
+    if (isUpdating()) {
       return;
     } else if (response.type == MessageType.DIGEST) {
       digests[position] = response.body().readLong();
-      digestOnly |= 1 << position;
+      digestOnly = union(digestOnly, only(position));
       return;
     }
     Cell cell = response.hasBody() ? response.cell() : null;
-    if (round == Round.ONCE) {
+    if (isForwarding()) {
       keep(reserveUpTo(response.cell().length) ? cell : null);
       return;
     }
@@ -167,34 +176,41 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   @Override
   void onQuorum() {
     Cell cell = merged;
-    if (round != Round.QUERY) {
+    if (!isQuerying()) {
       finish(cell);
       return;
     } else if (cell != null && cell.hasPromise()) {
-      startRound(Round.ONCE, 0, 0);
+      forwardToProposer();
       return;
     }
-    int holders = 0;
+    int holders = NONE;
     for (int position = 0; position < digests.length; position++) {
-      holders |= digests[position] == mergedDigest ? answered & 1 << position : 0;
+      if (contains(responders(), position) && digests[position] == mergedDigest) {
+        holders = union(holders, only(position));
+      }
     }
-    if ((digestOnly & ~holders) != 0) {
+    if (without(digestOnly, holders) != NONE) {
       wantsAllCells = true;
       resume();
     } else if (cell == null || cell.counter() <= floor) {
       finish(cell); // All replicas have everything up to the purge floor.
-    } else if (bound.bucket().model().isLinearizable() && !replicas.isQuorum(holders, 0)) {
+    } else if (bound.bucket().model().isLinearizable() && !replicas.isQuorum(holders, MAJORITY)) {
       if (canSend(cell)) {
         coordinator.stats.addRepair();
-        startRound(Round.UPDATE, 0, holders);
+        writeBack(holders);
       } else {
         isStale = true; // The read is repeated until anti-entropy has spread the cell.
       }
     } else {
-      repair(canSend(cell) ? answered & replicas.currentMask() & ~holders : 0);
+      int behind = without(intersection(responders(), replicas.currentMask()), holders);
+      repair(canSend(cell) ? behind : NONE);
       coordinator.observe(bound, cell);
       finish(cell);
     }
+  }
+
+  private void writeBack(int holders) {
+    startRound(start -> new QuorumRound.Update(start, holders), MAJORITY);
   }
 
   private boolean canSend(Cell cell) {
@@ -207,8 +223,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   }
 
   private void repair(int behind) {
-    for (int left = behind; left != 0; left &= left - 1) {
-      Neighbor replica = coordinator.neighbor(replicas.member(Integer.numberOfTrailingZeros(left)));
+    for (int left = behind; left != NONE; left = without(left, only(first(left)))) {
+      Neighbor replica = coordinator.members.neighbor(replicas.member(first(left)));
       if (replica != null && !coordinator.links.isCongested(replica)) {
         coordinator.stats.addRepair();
         store(replica, 0);
@@ -219,9 +235,9 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   /** The replica takes this cell from anti-entropy only, or the key has changed meanwhile. */
   @Override
   void onOutdated(long counter) {
-    if (round == Round.UPDATE && bound.bucket().model() == Model.CONDITIONAL) {
+    if (isUpdating() && bound.bucket().model() == Model.CONDITIONAL) {
       isStale = false;
-      startRound(Round.ONCE, 0, 0);
+      forwardToProposer();
     } else {
       isStale = true;
     }

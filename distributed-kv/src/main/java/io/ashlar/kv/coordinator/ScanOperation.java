@@ -91,7 +91,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   @Override
   void resume() {
     parts.clear();
-    startRound(Round.QUERY, atLeastMajority(readQuorum), 0);
+    startQuery(atLeastMajority(readQuorum));
   }
 
   @Override

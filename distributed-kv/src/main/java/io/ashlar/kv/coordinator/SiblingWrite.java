@@ -41,13 +41,12 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
   }
 
   @Override
-  int precondition() {
-    return writeQuorum;
-  }
-
-  @Override
   void resume() {
-    startRound(cell == null ? Round.ONCE : Round.UPDATE, writeQuorum, 0);
+    if (cell == null) {
+      startRound(SingleReplicaRound::new, writeQuorum);
+    } else {
+      startUpdate(writeQuorum);
+    }
   }
 
   /** A message above the limit of a client's connection would fail the other calls of its batch. */
@@ -87,14 +86,14 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void accept(int position, Message response) {
-    if (round == Round.ONCE) {
+    if (!isUpdating()) {
       cell = response.cell().copy();
     }
   }
 
   @Override
   void onQuorum() {
-    if (round == Round.ONCE) {
+    if (!isUpdating()) {
       resume();
     } else {
       succeed(null);

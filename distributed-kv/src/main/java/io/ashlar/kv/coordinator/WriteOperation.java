@@ -1,5 +1,7 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.ClockSkewException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -55,9 +57,9 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   @Override
   void resume() {
     if (isLinearizable() && !isStamped) {
-      startRound(Round.QUERY, 0, 0);
+      startQuery(MAJORITY);
     } else {
-      startRound(Round.UPDATE, precondition(), 0);
+      startUpdate(precondition());
     }
   }
 
@@ -87,7 +89,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
 
   @Override
   void send(Neighbor replica) {
-    if (round == Round.QUERY) {
+    if (isQuerying()) {
       long growth = cell.isTombstone() ? 0 : cell.length;
       Message.probe(to(replica, 0), number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
     } else {
@@ -103,7 +105,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
 
   @Override
   void onQuorum() {
-    if (round == Round.UPDATE) {
+    if (isUpdating()) {
       succeed(null);
     } else {
       stamp(coordinator.counters.next(key, high));

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  * replicas come first.
  */
 public final class ReplicaSet {
+  /** In place of the size of a quorum, requests a majority. */
+  public static final int MAJORITY = 0;
+
   private final List<Integer> current;
   private final List<Integer> target;
   private final int[] members;
@@ -83,14 +86,14 @@ public final class ReplicaSet {
   /**
    * Returns how many current replicas a quorum needs.
    *
-   * @param requested 0 for a majority
+   * @param requested a size, or {@link #MAJORITY}
    */
   public int required(int requested) {
-    return requested == 0 ? current.size() / 2 + 1 : requested;
+    return requested == MAJORITY ? current.size() / 2 + 1 : requested;
   }
 
   public boolean isQuorum(int replicas, int requested) {
-    int requiredTargets = requested == 0 ? target.size() / 2 + 1 : requested;
+    int requiredTargets = requested == MAJORITY ? target.size() / 2 + 1 : requested;
     return Integer.bitCount(replicas & currentMask()) >= required(requested)
         && Integer.bitCount(replicas & targetMask) >= requiredTargets;
   }

@@ -21,7 +21,7 @@ enum Mutant {
       "coordinator/WriteOperation",
       "      succeed(null);\n    } else {",
       // After its quorum, the write overtakes any newer one.
-      "      if (high == -1 || !isLinearizable()) succeed(null); else startRound(Round.QUERY, 0, 0);\n"
+      "      if (high == -1 || !isLinearizable()) succeed(null); else startQuery(MAJORITY);\n"
           + "    } else if (isStamped) {\n"
           + "      if (high <= cell.counter()) succeed(null);\n"
           + "      else { stamp(coordinator.counters.next(key, high)); high = -1; resume(); }\n"
@@ -65,9 +65,9 @@ enum Mutant {
       "true"),
   READS_WITHOUT_THE_TARGETS_OF_A_MOVE(
       episodic(Episode.MISSED_SWITCH, "a read through"),
-      "coordinator/QuorumOperation",
-      "case QUERY, UPDATE ->",
-      "case QUERY -> Integer.bitCount(set & replicas.currentMask()) >= replicas.required(quorum); case UPDATE ->"),
+      "coordinator/QuorumRound",
+      "return replicas.isQuorum(",
+      "return this instanceof Query ? Integer.bitCount(positions & replicas.currentMask()) >= replicas.required(quorum) : replicas.isQuorum("),
   NEW_REPLICA_ANSWERS_TOO_EARLY(
       scripted(BucketStorage.MEMORY, Scripts::newReplicaServesOnlyAfterItsCopy, "at the switch"),
       "replica/CatchUp",
@@ -81,12 +81,12 @@ enum Mutant {
   READS_WITHOUT_A_WRITE_BACK(
       episodic(Episode.PARTIAL_WRITE, "replicas lacks"),
       "coordinator/ReadOperation",
-      "!replicas.isQuorum(holders, 0)",
+      "!replicas.isQuorum(holders, MAJORITY)",
       "false"),
   SKIPS_THE_WRITE_BACK_TO_FUTURE_REPLICAS(
       episodic(Episode.PARTIAL_WRITE, "after the move"),
       "coordinator/ReadOperation",
-      "!replicas.isQuorum(holders, 0)",
+      "!replicas.isQuorum(holders, MAJORITY)",
       "Integer.bitCount(holders) < replicas.required(0)"),
   COUNTS_ITSELF_AS_COMPLETE_AFTER_A_LOSS(
       episodic(Episode.LOSS_BESIDE_A_LAGGING_REPLICA, "after its catch-up"),
@@ -149,13 +149,13 @@ enum Mutant {
       "java.util.List.<byte[]>of()"),
   STARTS_A_RIVAL_WHILE_CONNECTING(
       episodic(Episode.CONTENTION, "only the first replica"),
-      "coordinator/QuorumOperation",
-      "coordinator.isConnecting()",
+      "coordinator/SingleReplicaRound",
+      "members.isConnecting(now)",
       "false"),
   RESENDS_A_WRITE_AFTER_A_LOST_CONNECTION(
       episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
       "coordinator/QuorumOperation",
-      "round == Round.ONCE && hasEffect()",
+      "round.isPinned() && hasEffect()",
       "false"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
