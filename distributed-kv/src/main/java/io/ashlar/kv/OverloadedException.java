@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * This process has reached its limit of concurrent calls, or it or a replica has reached its memory
- * budget, or a replica's disk is full. The call had no effect.
+ * budget, or a replica's disk is full. A read also fails in this way if this process's event loop
+ * is blocked. The call had no effect.
  */
 public final class OverloadedException extends CallRejectedException {
   private static final long serialVersionUID = 1L;

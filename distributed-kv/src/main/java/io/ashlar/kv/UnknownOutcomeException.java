@@ -33,6 +33,15 @@ public final class UnknownOutcomeException extends KvException {
   }
 
   /**
+   * Creates an exception for a call that lacks a single acknowledgement rather than a quorum.
+   *
+   * @param message says what happened and what to do
+   */
+  public UnknownOutcomeException(String message) {
+    this(0, 1, message);
+  }
+
+  /**
    * Returns how many replicas have acknowledged the write.
    *
    * @return less than {@link #required}; 0 if this is not known

@@ -56,7 +56,9 @@ class ClosingTest {
       Throwable failure = catchThrowable(() -> ada.plan(ClusterChange.leave("ada")));
       loopMayRun.complete(null);
 
-      assertThat(failure).hasMessageContaining("the event loop of ada is blocked");
+      assertThat(failure)
+          .isInstanceOf(OverloadedException.class)
+          .hasMessageContaining("the event loop of ada is blocked");
     }
   }
 

@@ -5,6 +5,7 @@ import io.ashlar.kv.Explanation;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.Page;
+import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Binding;
 import io.ashlar.kv.coordinator.InspectOperation;
 import io.ashlar.kv.coordinator.Operation;
@@ -78,7 +79,7 @@ public final class BucketAccess<K, V> {
       try {
         runtime.request(binding.request);
         Binding.Bound unused = binding.resolve(runtime.topology());
-      } catch (NotEnoughReplicasException e) {
+      } catch (NotEnoughReplicasException | UnknownOutcomeException e) {
         // The first call tries again, and reports the cause.
       }
     }

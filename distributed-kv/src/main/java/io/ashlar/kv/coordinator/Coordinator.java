@@ -227,7 +227,7 @@ public final class Coordinator {
       return;
     }
     stats.add(operation.kind(), failure);
-    if (!operation.isTimedByCaller) {
+    if (operation.delivery() != Operation.Delivery.AWAITED_AND_TIMED) {
       stats.time(operation.kind(), now - operation.startNanos);
     }
     environment.deliver(operation);

@@ -15,16 +15,20 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** About the memory of a call apart from its key and value. */
   static final int OVERHEAD = 400;
 
+  /** How the caller receives the result. */
+  public enum Delivery {
+    /** The future completes in a thread that may run the application's callbacks. */
+    CALLBACK,
+
+    /** A thread waits for the future, so the event loop can complete it. */
+    AWAITED,
+
+    /** The waiting thread also records the duration, so that its span can become an exemplar. */
+    AWAITED_AND_TIMED
+  }
+
   public final CompletableFuture<T> future = new CompletableFuture<>();
   public final Binding binding;
-
-  /**
-   * Whether a thread waits for the future, so that completing it runs no code of the application.
-   */
-  public boolean isAwaited;
-
-  /** Whether the caller records the duration, so that its span can become an exemplar. */
-  public boolean isTimedByCaller;
 
   final Coordinator coordinator;
 
@@ -35,6 +39,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   long number;
 
   long reservedBytes;
+  private Delivery delivery = Delivery.CALLBACK;
   private boolean isDone;
   private @Nullable T result;
   private @Nullable Throwable failure;
@@ -66,11 +71,16 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   abstract void abort(String circumstance);
 
   /** Acquires the call's share of the limits, or returns why it cannot. */
-  public final @Nullable OverloadedException admit(long start, long deadline) {
+  public final @Nullable OverloadedException admit(long start, long deadline, Delivery delivery) {
+    this.delivery = delivery;
     startNanos = start;
     deadlineNanos = deadline;
     reservedBytes = (long) OVERHEAD + size();
     return coordinator.admission.tryAcquire(reservedBytes);
+  }
+
+  public final Delivery delivery() {
+    return delivery;
   }
 
   /** Reserves memory for a response, or fails the call. */

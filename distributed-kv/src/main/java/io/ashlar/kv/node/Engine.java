@@ -6,6 +6,7 @@ import io.ashlar.kv.control.MetadataRequests;
 import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.coordinator.Operation.Delivery;
 import io.ashlar.kv.link.Links;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.memory.MemoryBudget;
@@ -254,7 +255,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     submitted.add(operation);
     if (isEnded) {
       rejectSubmitted();
-    } else if (operation.isAwaited || !callbacks.isInCallback()) {
+    } else if (operation.delivery() != Delivery.CALLBACK || !callbacks.isInCallback()) {
       wake();
     }
   }
@@ -294,7 +295,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   @Override
   public void deliver(Operation<?> operation) {
-    if (operation.isAwaited) {
+    if (operation.delivery() != Delivery.CALLBACK) {
       operation.run();
     } else {
       callbacks.add(operation);

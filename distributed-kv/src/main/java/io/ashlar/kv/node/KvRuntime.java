@@ -10,7 +10,9 @@ import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.coordinator.Coordinator;
+import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.Operation;
+import io.ashlar.kv.coordinator.Operation.Delivery;
 import io.ashlar.kv.coordinator.OperationKind;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.ClusterTime;
@@ -24,6 +26,7 @@ import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,13 +40,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and closes a node or a client, and carries the calls of other threads to it. Thread-safe.
+ * Starts and closes a node or a client, and carries the calls of other threads to its event loop.
+ * Thread-safe.
+ *
+ * <p>A call on a bucket takes three steps:
+ *
+ * <ol>
+ *   <li>The caller's thread fixes the deadline, and acquires the call's share of the limits.
+ *   <li>The {@link Engine} carries the call out, and completes its future by that deadline.
+ *   <li>A blocking caller waits a little longer. If that wait ends, the event loop itself is
+ *       blocked.
+ * </ol>
+ *
+ * <p>Metadata requests and status reports also run in the event loop, but count against no limit.
  */
 public final class KvRuntime {
   /** A caller waits this much longer than its call may take, in case the event loop is stuck. */
   private static final long SLACK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** A process that has heard one member has dialed the others after this time. */
+  private static final long DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The nodes that are running have connected to a new node after this time. */
+  private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   public final KvSettings settings;
   public final MemoryBudget budget;
@@ -122,6 +143,8 @@ public final class KvRuntime {
     return engine.links.status().stream().filter(PeerStatus::isConnected).count();
   }
 
+  // Calls on buckets
+
   /** Returns how long a call that begins now may take. */
   private long timeLeftNanos(long now, long usual) {
     long limit = engine.coordinator.isStarting() ? Math.max(usual, startupEndNanos - now) : usual;
@@ -131,42 +154,22 @@ public final class KvRuntime {
 
   /** Begins a call, whose future completes in a thread for callbacks. Never throws. */
   public <T extends @Nullable Object> CompletableFuture<T> begin(Operation<T> operation) {
-    long unused = submit(operation);
+    submitOrFail(operation, Delivery.CALLBACK);
     return operation.future;
-  }
-
-  private long submit(Operation<?> operation) {
-    long now = settings.nanos();
-    long left = timeLeftNanos(now, timeoutNanos);
-    RuntimeException rejection =
-        isClosed.get()
-            ? engine.closedException()
-            : left <= 0
-                ? new DeadlineExceededException(settings.name())
-                : operation.admit(now, now + left);
-    if (rejection == null) {
-      engine.submit(operation);
-    } else {
-      if (rejection instanceof OverloadedException) {
-        engine.coordinator.stats.addRejected(operation.kind());
-      }
-      operation.isTimedByCaller = false; // A rejection has no duration.
-      operation.future.completeExceptionally(rejection);
-    }
-    return left;
   }
 
   /** Carries out a call and waits for it. */
   public <T extends @Nullable Object> T call(Operation<T> operation) {
     requireMayBlock();
-    operation.isAwaited = true;
-    operation.isTimedByCaller = engine.coordinator.stats.hasTimers();
-    long start = operation.isTimedByCaller ? settings.nanos() : 0;
+    KvStats stats = engine.coordinator.stats;
+    boolean isTimed = stats.hasTimers();
+    long start = settings.nanos();
+    submit(operation, start, isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED);
     try {
-      return await(operation.future, submit(operation), operation.kind() == OperationKind.WRITE);
+      return await(operation.future, timeLeftNanos(start, timeoutNanos), operation.kind());
     } finally {
-      if (operation.isTimedByCaller) {
-        engine.coordinator.stats.time(operation.kind(), settings.nanos() - start);
+      if (isTimed) {
+        stats.time(operation.kind(), settings.nanos() - start);
       }
     }
   }
@@ -174,15 +177,39 @@ public final class KvRuntime {
   /** Begins a call for which the caller will {@link #await(Operation)}, without callbacks. */
   public <T extends Operation<?>> T beginAwaited(T operation) {
     requireMayBlock();
-    operation.isAwaited = true;
-    long unused = submit(operation);
+    submitOrFail(operation, Delivery.AWAITED);
     return operation;
   }
+
+  private void submitOrFail(Operation<?> operation, Delivery delivery) {
+    try {
+      submit(operation, settings.nanos(), delivery);
+    } catch (RuntimeException rejection) {
+      operation.future.completeExceptionally(rejection);
+    }
+  }
+
+  /** Hands a call to the event loop, or throws the reason why it cannot begin. */
+  private void submit(Operation<?> operation, long now, Delivery delivery) {
+    requireOpen();
+    long left = timeLeftNanos(now, timeoutNanos);
+    if (left <= 0) {
+      throw new DeadlineExceededException(settings.name());
+    }
+    OverloadedException overload = operation.admit(now, now + left, delivery);
+    if (overload != null) {
+      engine.coordinator.stats.addRejected(operation.kind());
+      throw overload;
+    }
+    engine.submit(operation);
+  }
+
+  // Waiting
 
   /** Waits for a call that has begun. */
   public <T extends @Nullable Object> T await(Operation<T> operation) {
     long limit = Math.max(timeoutNanos, startupEndNanos - settings.nanos());
-    return await(operation.future, limit, operation.kind() == OperationKind.WRITE);
+    return await(operation.future, limit, operation.kind());
   }
 
   public boolean mayBlock() {
@@ -200,7 +227,7 @@ public final class KvRuntime {
 
   /** The exception gets the stack of the caller, which is the one that helps. */
   private <T extends @Nullable Object> T await(
-      CompletableFuture<T> future, long nanos, boolean writes) {
+      CompletableFuture<T> future, long nanos, OperationKind kind) {
     try {
       settings.machine().blocking().await(future, Math.max(nanos, 0) + SLACK_NANOS);
       return future.get();
@@ -217,12 +244,16 @@ public final class KvRuntime {
           "the caller of " + settings.name() + " was interrupted; the call continues", e);
     } catch (TimeoutException e) {
       requireOpen();
-      String message =
-          "the event loop of " + settings.name() + " is blocked; the log has its stack";
-      throw writes
-          ? new UnknownOutcomeException(0, 1, message)
-          : new NotEnoughReplicasException(1, 0, message);
+      throw blockedEventLoop(kind);
     }
+  }
+
+  /** No replica is at fault here. A write may have been sent before the event loop was blocked. */
+  private RuntimeException blockedEventLoop(OperationKind kind) {
+    String message = "the event loop of " + settings.name() + " is blocked; the log has its stack";
+    return kind == OperationKind.WRITE
+        ? new UnknownOutcomeException(message)
+        : new OverloadedException(settings.name(), Duration.ofNanos(SLACK_NANOS), message);
   }
 
   /** Returns a future of a task in the event loop, which completes there. */
@@ -233,8 +264,10 @@ public final class KvRuntime {
 
   private <T> T query(Supplier<T> task) {
     requireMayBlock();
-    return await(inLoop(task), 0, false);
+    return await(inLoop(task), 0, OperationKind.READ);
   }
+
+  // Metadata
 
   /** Asks the cluster for a change of its metadata. The future completes in the event loop. */
   public CompletableFuture<@Nullable Void> requestAsync(Request request) {
@@ -248,8 +281,10 @@ public final class KvRuntime {
   /** Asks the cluster for a change of its metadata, and waits until this process has it. */
   public void request(Request request) {
     requireMayBlock();
+    OperationKind kind =
+        request instanceof Request.Refresh ? OperationKind.READ : OperationKind.WRITE;
     Object unused =
-        await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), false);
+        await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), kind);
   }
 
   /**
@@ -277,8 +312,6 @@ public final class KvRuntime {
         return;
       } else if (settings.nanos() - start > timeoutNanos) {
         throw new UnknownOutcomeException(
-            0,
-            1,
             "the bucket %s was dropped, but %s have not confirmed that. If they are running, they may acknowledge writes to it until they reconnect, and then discard them"
                 .formatted(bucket.name(), unaware));
       }
@@ -312,8 +345,7 @@ public final class KvRuntime {
     if (heard > 0 && firstHeardNanos == 0) {
       firstHeardNanos = settings.nanos();
     }
-    return heard == nodes.size()
-        || (heard > 0 && settings.nanos() - firstHeardNanos > TimeUnit.SECONDS.toNanos(1));
+    return heard == nodes.size() || (heard > 0 && settings.nanos() - firstHeardNanos > DIAL_NANOS);
   }
 
   /** Waits for a moment, between two looks at a slow process. */
@@ -333,6 +365,8 @@ public final class KvRuntime {
       // The pause is over, and this is still open.
     }
   }
+
+  // Status
 
   /** Returns whether a connected node leads the metadata group. */
   public boolean hasLeader() {
@@ -354,8 +388,7 @@ public final class KvRuntime {
   /** Implements {@link KvNode#isReady}. */
   public boolean isReady() {
     NodeState state = state();
-    // Other nodes that run have connected by then.
-    boolean hasListened = settings.nanos() - startNanos > TimeUnit.SECONDS.toNanos(3);
+    boolean hasListened = settings.nanos() - startNanos > LISTEN_NANOS;
     return state == NodeState.SERVING
         || (state == NodeState.STARTING
             && hasListened
@@ -376,6 +409,8 @@ public final class KvRuntime {
         ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join()
         : peers.describe();
   }
+
+  // Closing
 
   /** Runs an action when this is closed, or now if it is. */
   public void onClose(Runnable action) {
