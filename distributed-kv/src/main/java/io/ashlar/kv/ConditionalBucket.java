@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
  * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a
- * partition can: the write may then have taken effect, or take effect later.
+ * partition can: the write may then have taken effect, or take effect later, but never over a write
+ * that began after its deadline. See that exception for the details.
  *
- * <p>Two values match if their encoded bytes are the same, or if they are equal after decoding.
- * Conditional writes use the bucket's {@linkplain BucketOptions#withTimeToLive time to live}, and
- * an expired value counts as absent. Processes can disagree near the moment of expiry, so a value
- * with a time to live is not a lock. Thread-safe.
+ * <p>Two values match if they are equal, or if this release encodes them to the same bytes.
+ *
+ * <p>{@link #update} keeps an existing expiry. All other writes replace it, with their own time to
+ * live or else with {@linkplain BucketOptions#withTimeToLive the bucket's}. An expired value counts
+ * as absent. Processes can disagree near the moment of expiry, so a value with a time to live is
+ * not a lock. Thread-safe.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -45,7 +49,17 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   boolean putIfAbsent(K key, V value);
 
   /**
-   * {@return a future of {@link #putIfAbsent}}
+   * Sets the value of a key that has none, with a time to live of its own.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive at least a millisecond
+   * @return whether the value was written
+   */
+  boolean putIfAbsent(K key, V value, Duration timeToLive);
+
+  /**
+   * {@return a future of {@link #putIfAbsent(Object, Object)}}
    *
    * @param key the key
    * @param value the value
@@ -53,7 +67,17 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   CompletableFuture<Boolean> putIfAbsentAsync(K key, V value);
 
   /**
-   * Replaces the value of a key if it is the expected one.
+   * {@return a future of {@link #putIfAbsent(Object, Object, Duration)}}
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive at least a millisecond
+   */
+  CompletableFuture<Boolean> putIfAbsentAsync(K key, V value, Duration timeToLive);
+
+  /**
+   * Replaces the value of a key if it is the expected one. Like {@code put}, this replaces the
+   * expiry too, so the new value never expires unless the bucket has a time to live.
    *
    * @param key the key
    * @param expected the value that the key must have; use {@link #putIfAbsent} for none
@@ -63,13 +87,34 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   boolean compareAndSet(K key, V expected, V value);
 
   /**
-   * {@return a future of {@link #compareAndSet}}
+   * Replaces the value of a key if it is the expected one, and starts a new time to live.
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none
+   * @param value the new value
+   * @param timeToLive at least a millisecond
+   * @return whether the value was replaced
+   */
+  boolean compareAndSet(K key, V expected, V value, Duration timeToLive);
+
+  /**
+   * {@return a future of {@link #compareAndSet(Object, Object, Object)}}
    *
    * @param key the key
    * @param expected the value that the key must have; use {@link #putIfAbsent} for none
    * @param value the new value
    */
   CompletableFuture<Boolean> compareAndSetAsync(K key, V expected, V value);
+
+  /**
+   * {@return a future of {@link #compareAndSet(Object, Object, Object, Duration)}}
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none
+   * @param value the new value
+   * @param timeToLive at least a millisecond
+   */
+  CompletableFuture<Boolean> compareAndSetAsync(K key, V expected, V value, Duration timeToLive);
 
   /**
    * Deletes a key if it has the expected value.
@@ -89,7 +134,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected);
 
   /**
-   * Replaces the value of a key atomically with the result of a function.
+   * Replaces the value of a key atomically with the result of a function. If the present value has
+   * an expiry, the new one keeps it. Otherwise the bucket's time to live applies.
    *
    * <p>The function runs in this process, and again whenever another write came first, so it should
    * have no side effects. At most one of its results is written. If it throws, nothing is written.

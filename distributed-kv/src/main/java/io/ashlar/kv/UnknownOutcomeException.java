@@ -6,9 +6,22 @@ import io.ashlar.resilience.Outcome;
  * Too few replicas have acknowledged a write in time. The write may exist on some of them, and if
  * so it spreads to the others.
  *
- * <p>Read the key to find out whether the write took effect, or retry it. Retrying is safe if the
- * new value does not depend on the previous one. In a sibling bucket, a retry may create a
- * duplicate sibling.
+ * <p>A retry is a second write, so retry only if the write may be applied twice: a put or a
+ * deletion, but not an increment. The first write can still take effect late, within these limits:
+ *
+ * <ul>
+ *   <li>In a conditional bucket, it never overwrites a write that begins after this exception. That
+ *       does not depend on the time of day. It assumes that the processes' monotonic clocks keep
+ *       running, at rates within 0.1 % of each other.
+ *   <li>In a linearizable or last-write-wins bucket, it never overwrites a later write through the
+ *       same node or client. It can overwrite a later write through another one.
+ *   <li>In a sibling bucket, it replaces only the versions of its context, so a retry may create a
+ *       duplicate sibling.
+ * </ul>
+ *
+ * <p>A write continues if its caller is interrupted, stops waiting for the future, or closes the
+ * store. These limits then protect only the writes that begin after its deadline, which is the
+ * store's timeout or the caller's shorter {@code Deadline}.
  */
 public final class UnknownOutcomeException extends KvException {
   private static final long serialVersionUID = 1L;

@@ -5,18 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.generated.Scripts;
 import io.ashlar.network.Cluster;
+import io.ashlar.network.codec.Default;
 import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** The rules of single calls. {@code ConditionalEpisodes} has those under contention and faults. */
 class ConditionalBucketTest {
   record Tags(Set<String> names) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // so that it has no equals by content
+  record Login(byte[] hash) {}
+
+  @SuppressWarnings("ArrayRecordComponent")
+  record LockableLogin(byte[] hash, @Default boolean isLocked) {}
 
   private static final KvNode NODE =
       KvNode.builder(Cluster.of("ada", "ada=localhost:" + FreePorts.next()))
@@ -125,6 +134,69 @@ class ConditionalBucketTest {
           assertThat(script.<Boolean>call("n0", at -> codes.compareAndDeleteAsync("eve", "1")))
               .isFalse();
           assertThat(script.<Boolean>call("n0", at -> codes.putIfAbsentAsync("eve", "3"))).isTrue();
+        });
+  }
+
+  /** The usual retry loop never ended after an upgrade. */
+  @Test
+  void valueThatWasJustReadMatchesAfterItsTypeHasChanged() {
+    ConditionalBucket<String, Login> before =
+        NODE.conditionalBucket("logins", String.class, Login.class);
+    before.put("ann", new Login(new byte[] {1}));
+    ConditionalBucket<String, LockableLogin> after =
+        NODE.conditionalBucket("logins", String.class, LockableLogin.class);
+    LockableLogin locked = new LockableLogin(new byte[] {1}, true);
+
+    assertThat(after.compareAndDelete("ann", locked)).isFalse();
+    assertThat(after.compareAndSet("ann", after.get("ann"), locked)).isTrue();
+    assertThat(before.compareAndDelete("ann", before.get("ann"))).isTrue();
+  }
+
+  /** Counting attempts made a login code permanent. */
+  @Test
+  void updateKeepsAnExpiryAndOtherWritesReplaceIt() {
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          ConditionalBucket<String, String> codes = script.nodes.incarnation("n0").conditional();
+          Supplier<List<String>> keys =
+              () ->
+                  script.nodes.callBlocking(
+                      "n0", store -> codes.scan().map(Map.Entry::getKey).toList());
+          Duration brief = Duration.ofSeconds(2);
+          Duration longer = Duration.ofSeconds(5);
+          BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(longer);
+          script.call("n0", at -> codes.putIfAbsentAsync("async", "0", brief));
+          script.call("n0", at -> codes.compareAndSetAsync("async", "0", "1", longer));
+          script.nodes.callBlocking(
+              "n0",
+              store -> {
+                ConditionalBucket<String, String> expiring =
+                    store.conditionalBucket("conditional", String.class, String.class, options);
+                List.of("updated", "replaced", "renewed", "raced")
+                    .forEach(key -> codes.putIfAbsent(key, "0", brief));
+                codes.update("updated", old -> "1");
+                expiring.update("updated", old -> "2");
+                codes.compareAndSet("replaced", "0", "1");
+                codes.compareAndSet("renewed", "0", "1", longer);
+                codes.update(
+                    "raced",
+                    old -> {
+                      codes.put(
+                          "raced", old, longer); // The value stays, so the update has no conflict.
+                      return "1";
+                    });
+                codes.put("was permanent", "0");
+                expiring.update("was permanent", old -> "1");
+                return expiring.update("new", old -> "1");
+              });
+          assertThat(script.<String>call("n0", at -> codes.getAsync("updated"))).isEqualTo("2");
+
+          script.runFor(3_000);
+          assertThat(keys.get())
+              .containsOnly("async", "replaced", "renewed", "raced", "was permanent", "new");
+          script.runFor(3_000);
+          assertThat(keys.get()).containsOnly("replaced");
         });
   }
 }

@@ -47,7 +47,7 @@ public final class BucketAccess<K, V> {
   final Scanner scanner;
 
   private final Encoding<K> keys;
-  private final Encoding<V> values;
+  final Encoding<V> values;
 
   /**
    * Opens a bucket. If the cluster has formed, this waits for a new bucket's definition, so that a

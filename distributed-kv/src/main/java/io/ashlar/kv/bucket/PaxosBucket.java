@@ -7,6 +7,7 @@ import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,37 +36,58 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
 
   @Override
   public boolean putIfAbsent(K key, V value) {
-    return inserting(key, value).run();
+    return inserting(key, value, timeToLive).run();
   }
 
   @Override
   public CompletableFuture<Boolean> putIfAbsentAsync(K key, V value) {
-    return begin(() -> inserting(key, value).runAsync());
+    return begin(() -> inserting(key, value, timeToLive).runAsync());
+  }
+
+  @Override
+  public boolean putIfAbsent(K key, V value, Duration duration) {
+    return inserting(key, value, checked(duration)).run();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> putIfAbsentAsync(K key, V value, Duration duration) {
+    return begin(() -> inserting(key, value, checked(duration)).runAsync());
   }
 
   @Override
   public boolean compareAndSet(K key, V expected, V value) {
-    return replacing(key, expected, Objects.requireNonNull(value, "value")).run();
+    return replacing(key, expected, present(value), timeToLive).run();
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndSetAsync(K key, V expected, V value) {
-    return begin(() -> replacing(key, expected, Objects.requireNonNull(value, "value")).runAsync());
+    return begin(() -> replacing(key, expected, present(value), timeToLive).runAsync());
+  }
+
+  @Override
+  public boolean compareAndSet(K key, V expected, V value, Duration duration) {
+    return replacing(key, expected, present(value), checked(duration)).run();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> compareAndSetAsync(
+      K key, V expected, V value, Duration duration) {
+    return begin(() -> replacing(key, expected, present(value), checked(duration)).runAsync());
   }
 
   @Override
   public boolean compareAndDelete(K key, V expected) {
-    return replacing(key, expected, null).run();
+    return replacing(key, expected, null, null).run();
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected) {
-    return begin(() -> replacing(key, expected, null).runAsync());
+    return begin(() -> replacing(key, expected, null, null).runAsync());
   }
 
   @Override
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
-    Change change = new Change(key, found -> true, function);
+    Change change = new Change(key, function);
     boolean unused = change.after(access.runtime.call(change.reading()).whole()).run();
     return change.value;
   }
@@ -74,7 +96,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   public CompletableFuture<@Nullable V> updateAsync(
       K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     return this.<@Nullable V>begin(() -> {
-      Change change = new Change(key, found -> true, function);
+      Change change = new Change(key, function);
       return access
           .runtime
           .begin(change.reading())
@@ -89,16 +111,24 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     return CompletableFuture.completedFuture(call).thenCompose(Supplier::get);
   }
 
-  private Change inserting(K key, V value) {
-    Objects.requireNonNull(value, "value");
-    return new Change(key, Objects::isNull, found -> value).writing(Cell.tombstone(), value);
+  private V present(V value) {
+    return Objects.requireNonNull(value, "value");
   }
 
-  /** Equal values can differ in their bytes, so a conflict is compared again after decoding. */
-  private Change replacing(K key, V expected, @Nullable V value) {
+  private Change inserting(K key, V value, @Nullable Duration duration) {
+    return new Change(key, Objects::isNull, found -> value, duration)
+        .writing(Cell.tombstone(), present(value));
+  }
+
+  private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
     Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), 0);
-    return new Change(key, found -> Objects.deepEquals(found, expected), found -> value)
-        .writing(guess, value);
+    // Matching values can differ in their stored bytes, so a conflict is compared again. A value of
+    // an older type matches after it is encoded anew, even if its class has no equals by content.
+    Predicate<@Nullable V> matches =
+        found ->
+            Objects.deepEquals(found, expected)
+                || (found != null && Arrays.equals(access.values.encode(found), guess.copyValue()));
+    return new Change(key, matches, found -> value, duration).writing(guess, value);
   }
 
   /**
@@ -111,19 +141,29 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     private final Function<? super @Nullable V, ? extends @Nullable V> function;
     private final @Nullable Deadline deadline = Deadline.current();
     private final long startNanos = access.runtime.settings.ticker().getAsLong();
+    private final long timeToLiveMillis;
+    private boolean keepsExpiry;
     private int attempts;
     private @Nullable V value;
 
     /** The next write, or null if the condition has failed. */
     private @Nullable ConditionalWrite write;
 
+    /** Creates an update, which accepts any value and keeps its expiry. */
+    Change(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
+      this(key, found -> true, function, timeToLive);
+      keepsExpiry = true;
+    }
+
     Change(
         K key,
         Predicate<@Nullable V> condition,
-        Function<? super @Nullable V, ? extends @Nullable V> function) {
+        Function<? super @Nullable V, ? extends @Nullable V> function,
+        @Nullable Duration duration) {
       this.key = access.key(key);
       this.condition = condition;
       this.function = Objects.requireNonNull(function, "function");
+      this.timeToLiveMillis = millisOf(duration);
     }
 
     ReadOperation reading() {
@@ -131,10 +171,11 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     }
 
     Change writing(Cell expected, @Nullable V next) {
-      long millis = next == null ? 0 : millisOf(timeToLive);
+      long millis = next == null ? 0 : timeToLiveMillis;
       Cell cell = next == null ? Cell.tombstone() : cellOf(next, millis);
       value = next;
-      write = PaxosBucket.this.writing(key, cell, millis).expecting(expected, attempts++);
+      write =
+          PaxosBucket.this.writing(key, cell, millis).expecting(expected, attempts++, keepsExpiry);
       return this;
     }
 

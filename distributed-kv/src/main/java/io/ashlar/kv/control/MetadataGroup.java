@@ -139,6 +139,7 @@ public final class MetadataGroup {
   /** Returns this node's heartbeat. */
   public Heartbeat heartbeat(
       long millis,
+      long nanos,
       long run,
       Topology topology,
       Heartbeat.Health health,
@@ -151,6 +152,7 @@ public final class MetadataGroup {
     Cluster cluster = peers.cluster();
     return new Heartbeat(
         millis,
+        nanos,
         run,
         Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
         topology.version(),

@@ -15,6 +15,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private final long timeToLiveMillis;
   private @Nullable Cell expected;
   private int retries;
+  private boolean keepsExpiry;
   private @Nullable Cell conflict;
 
   /** Creates the write of a cell without a tag. A time to live of 0 leaves its expiry as it is. */
@@ -34,10 +35,12 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
    *
    * @param value a cell that was read, a new one without a tag, or a tombstone for an absent key
    * @param lost as {@link Swap#retries}
+   * @param keepsExpiry as {@link Swap#keepsExpiry}
    */
-  public ConditionalWrite expecting(Cell value, int lost) {
+  public ConditionalWrite expecting(Cell value, int lost, boolean keepsExpiry) {
     expected = value;
     retries = lost;
+    this.keepsExpiry = keepsExpiry;
     return this;
   }
 
@@ -65,8 +68,9 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
     if (expected != null && expected.counter() == 0) {
       expected.stamp(0, 0, bound.type());
     }
-    propose(
-        proposer, new Swap(retries, expected == null ? null : Swap.fingerprint(expected), cell));
+    byte[] fingerprint = expected == null ? null : Swap.fingerprint(expected);
+    long deadline = proposer.earliestTickerAt(deadlineNanos);
+    propose(proposer, new Swap(retries, fingerprint, cell, keepsExpiry, deadline));
   }
 
   @Override

@@ -117,8 +117,13 @@ public final class Coordinator {
 
   /** Reads the clocks. */
   public void beginTurn() {
-    now = settings.ticker().getAsLong();
+    now = readTicker();
     time = null;
+  }
+
+  /** Unlike {@link #now}, this includes a pause of the process since the turn began. */
+  long readTicker() {
+    return settings.ticker().getAsLong();
   }
 
   public boolean isBusy() {
@@ -285,8 +290,8 @@ public final class Coordinator {
   /** Retries and times out calls. */
   public void tick() {
     forEach(operation -> {
-      if (now - operation.deadlineNanos >= 0) {
-        expire(operation);
+      if (expireIfOverdue(operation)) {
+        return;
       } else if (operation.hasBegun()) {
         operation.tick(now);
       } else {
@@ -295,7 +300,11 @@ public final class Coordinator {
     });
   }
 
-  private void expire(Operation<?> operation) {
+  /** Fails a call whose deadline has passed, and returns whether it has. */
+  boolean expireIfOverdue(Operation<?> operation) {
+    if (now - operation.deadlineNanos < 0) {
+      return false;
+    }
     String elapsed =
         String.format(Locale.ROOT, " within %.1f s", (now - operation.startNanos) / 1e9);
     if (operation.hasBegun()) {
@@ -308,6 +317,7 @@ public final class Coordinator {
               "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
                   .formatted(operation.binding.request.name(), elapsed, environment.situation())));
     }
+    return true;
   }
 
   /** Fails all calls. */

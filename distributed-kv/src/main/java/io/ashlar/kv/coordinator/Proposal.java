@@ -13,7 +13,6 @@ import io.ashlar.kv.version.Merge;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  * has taken effect. A newer cell of the rival may or may not build on an attempt, so the outcome is
  * unknown.
  *
+ * <p><b>No write after its deadline.</b> A caller that has given up may write the key again through
+ * another proposer, and a fresh ballot would put its old write on top. So a write is applied only
+ * if its deadline has not passed <i>after</i> the prepare round. A write that begins after the
+ * deadline then needs a greater ballot than this one, however long the accept round is delayed.
+ *
  * <p>A batch of reads prepares only if it finds a promise. Otherwise it writes the newest cell back
  * with its tag, because a promise of its own would send further reads here, and a key that is only
  * read would be rewritten indefinitely.
@@ -42,8 +46,8 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   /** A forwarded call, and the memory that it holds. */
   record Call(Neighbor sender, long number, Swap swap, int bytes) {}
 
-  /** The cell that a call of the batch has found, and whether the call has replaced it. */
-  record Verdict(Cell found, boolean isApplied) {}
+  /** The cell that a call has found, and whether the call has replaced it or came too late. */
+  record Verdict(Cell found, boolean isApplied, boolean isOverdue) {}
 
   /** A cell that was sent for acceptance, with a verdict for each call. */
   private record Attempt(Cell cell, List<Verdict> verdicts) {}
@@ -218,11 +222,13 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     Cell found = coordinator.isLive(newest) ? newest : Cell.tombstone();
     byte[] fingerprint = Swap.fingerprint(found);
     List<Verdict> results = new ArrayList<>();
+    long nanos = coordinator.readTicker();
     for (Call call : batch) {
-      boolean isApplied = call.swap.appliesTo(fingerprint);
-      results.add(new Verdict(found, isApplied));
+      boolean isOverdue = call.swap.isOverdue(nanos);
+      boolean isApplied = !isOverdue && call.swap.appliesTo(fingerprint);
+      results.add(new Verdict(found, isApplied, isOverdue));
       if (isApplied) {
-        cell = Objects.requireNonNull(call.swap.next()).acceptedAt(ballot);
+        cell = call.swap.replacementOf(found).acceptedAt(ballot);
         found = cell;
         fingerprint = Swap.fingerprint(found);
       }

@@ -72,6 +72,9 @@ final class Proposer {
     int bytes = Operation.OVERHEAD + key.length + swap.growthBytes();
     if (binding == null) {
       reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
+    } else if (swap.isOverdue(coordinator.now)) {
+      // Its prepare round would only disturb the proposer to which the caller has turned.
+      reject(sender, request.call, Rejection.OVERDUE, 0);
     } else if (coordinator.admission.tryGrow(0, bytes) != null) {
       reject(sender, request.call, Rejection.BUSY, 0);
     } else {
@@ -113,7 +116,9 @@ final class Proposer {
     List<Proposal.Call> again = new ArrayList<>();
     for (int i = 0; i < proposal.batch.size(); i++) {
       Proposal.Call call = proposal.batch.get(i);
-      if (failure == null) {
+      if (failure == null && proposal.verdicts.get(i).isOverdue()) {
+        reject(call, Rejection.OVERDUE, 0);
+      } else if (failure == null) {
         respond(call, proposal.verdicts.get(i));
       } else if (proposal.mayHaveApplied(i)) {
         reject(call, Rejection.UNDECIDED, 0);

@@ -303,15 +303,19 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     }
   }
 
+  /**
+   * A lost request is sent again if that is harmless. A write that is with its proposer stays open
+   * until its deadline, because until then it could still overwrite the caller's next write.
+   */
   @Override
   final void onDisconnected(Neighbor neighbor) {
     int position = round.positionOf(neighbor);
     if (position < 0 || !contains(round.open, position)) {
       return;
-    } else if (round.isPinned() && hasEffect()) {
-      abort(" before the connection with " + neighbor.name + " ended");
-    } else {
+    } else if (!round.isPinned() || !hasEffect()) {
       round.forget(position);
+    } else if (!isForwarding()) {
+      abort(" before the connection with " + neighbor.name + " ended");
     }
   }
 
@@ -363,7 +367,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   private UnknownOutcomeException unknownOutcome(String subject, String details) {
     int required = replicas.required(round.quorum);
     String message =
-        "%s: %d of %d required replicas have acknowledged it%s. It may exist and spread: read the key, or write it again"
+        "%s: %d of %d required replicas have acknowledged it%s. It may still take effect: retry it through this node or client, unless it must not be applied twice"
             .formatted(subject, countResponses(), required, details);
     return new UnknownOutcomeException(countResponses(), required, message);
   }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>In a linearizable bucket, a first round asks a majority for the greatest counter of the key's
  * shard. Each completed write is known to one of them, so the new tag is greater, regardless of
  * clock skew. In a last-write-wins bucket, a hybrid timestamp takes the place of that round.
+ *
+ * <p>The tags of one coordinator increase, and a write gets none after its deadline. So a write
+ * that was given up cannot overwrite a later one of the same coordinator.
  */
 public final class WriteOperation extends KeyOperation<@Nullable Void> {
   private final Cell cell;
@@ -66,7 +69,9 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   @Override
   boolean maySend() {
     if (!isLinearizable() && !isStamped) {
-      if (!coordinator.readClock()) {
+      if (coordinator.expireIfOverdue(this)) {
+        return false;
+      } else if (!coordinator.readClock()) {
         fail(
             new ClockSkewException(
                 "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"
@@ -107,7 +112,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   void onQuorum() {
     if (isUpdating()) {
       succeed(null);
-    } else {
+    } else if (!coordinator.expireIfOverdue(this)) {
       stamp(coordinator.counters.next(key, high));
       resume();
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * behind its true value. The highest reading of the last few seconds is therefore the most
  * accurate. It is stored relative to the monotonic ticker, so a jump of this node's own wall clock
  * is detected immediately.
+ *
+ * <p>The neighbor's ticker is estimated in the same way, for deadlines. That estimate is a lower
+ * bound, so a delay can only make a deadline pass earlier there than here.
  */
 public final class Neighbor {
   /** At this suspicion, one silence in a hundred million is innocent. */
@@ -21,6 +24,12 @@ public final class Neighbor {
 
   private static final Duration GRACE = Duration.ofMillis(500);
   private static final int HEARTBEATS_PER_WINDOW = 20;
+
+  /** Two tickers drift apart by at most one part in this many. NTP slews each by half of that. */
+  private static final int DRIFT_DIVISOR = 1_000;
+
+  /** An older reading is replaced even by a lower one, because a ticker may have stood still. */
+  private static final long MAX_READING_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   public final String name;
   public final boolean isSelf;
@@ -45,6 +54,11 @@ public final class Neighbor {
 
   private long earlierLead = Long.MIN_VALUE;
 
+  /** The least delayed recent reading of its ticker, and the local ticker when that arrived. */
+  private long tickerNanos;
+
+  private long tickerArrivalNanos;
+
   Neighbor(String name, boolean isSelf) {
     this.name = name;
     this.isSelf = isSelf;
@@ -68,6 +82,12 @@ public final class Neighbor {
         detector.heartbeat(nanos);
       }
       detectedNanos = nanos;
+    }
+    if (heartbeat == null
+        || next.nanos() - earliestTickerAt(nanos) > 0
+        || nanos - tickerArrivalNanos > MAX_READING_AGE_NANOS) {
+      tickerNanos = next.nanos();
+      tickerArrivalNanos = nanos;
     }
     heartbeat = next;
     isSuspected = next.health() == Heartbeat.Health.STALLED;
@@ -109,5 +129,14 @@ public final class Neighbor {
   /** Returns its time of day at a reading of the local ticker. Requires a heartbeat. */
   long estimateMillis(long nanos) {
     return Math.max(lead, earlierLead) + TimeUnit.NANOSECONDS.toMillis(nanos);
+  }
+
+  /**
+   * Returns a time that its ticker has reached when the local one shows {@code nanos}. Requires a
+   * heartbeat.
+   */
+  public long earliestTickerAt(long nanos) {
+    long elapsed = nanos - tickerArrivalNanos;
+    return isSelf ? nanos : tickerNanos + elapsed - Math.abs(elapsed) / DRIFT_DIVISOR;
   }
 }

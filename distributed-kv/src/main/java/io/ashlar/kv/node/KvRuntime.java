@@ -241,7 +241,7 @@ public final class KvRuntime {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CallAbandonedException(
-          "the caller of " + settings.name() + " was interrupted; the call continues", e);
+          "a call to " + settings.name() + " was interrupted, and continues until its deadline", e);
     } catch (TimeoutException e) {
       requireOpen();
       throw blockedEventLoop(kind);

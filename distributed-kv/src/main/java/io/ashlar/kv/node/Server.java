@@ -313,6 +313,7 @@ public final class Server implements Controller.Environment {
   private Heartbeat heartbeat() {
     return group.heartbeat(
         settings.clock().millis(),
+        settings.nanos(),
         run,
         topology(),
         health(),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param placement the configured partitions and hosts, on which founders must agree
  */
 public record Handshake(long clusterId, boolean hasDirectory, String placement) {
-  private static final int VERSION = 5;
+  private static final int VERSION = 6;
 
   public byte[] encode() {
     return Fields.encode(out -> {

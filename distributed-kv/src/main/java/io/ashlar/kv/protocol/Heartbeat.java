@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a node, which it sends to all peers at intervals and after each change.
  *
  * @param millis its time of day
+ * @param nanos its monotonic ticker
  * @param run a random number that identifies this start of its process
  * @param address its configured address
  * @param version of its topology; 0 if it has none
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Heartbeat(
     long millis,
+    long nanos,
     long run,
     String address,
     long version,
@@ -56,6 +58,7 @@ public record Heartbeat(
 
   public void write(ByteOutput out) {
     out.writeSigned(millis);
+    out.writeLong(nanos);
     out.writeLong(run);
     out.writeText(address);
     out.writeVarint(version);
@@ -78,6 +81,7 @@ public record Heartbeat(
   public static Heartbeat read(ByteInput in) {
     return new Heartbeat(
         in.readSigned(),
+        in.readLong(),
         in.readLong(),
         Fields.readText(in),
         in.readVarint(),

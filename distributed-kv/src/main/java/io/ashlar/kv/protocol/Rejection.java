@@ -27,7 +27,9 @@ public enum Rejection {
   PREEMPTED(true, "has seen a competing write of this key"),
   NO_QUORUM(false, "reaches too few replicas"),
   /** A proposer has sent the write to the replicas, and it may take effect. */
-  UNDECIDED(false, "was interrupted while it proposed the write");
+  UNDECIDED(false, "was interrupted while it proposed the write"),
+  /** The caller may still have time, because it underestimates the ticker of the proposer. */
+  OVERDUE(true, "could not propose the write before its deadline");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

@@ -13,10 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param retries how often the caller has lost to other writes, which gives it precedence
  * @param expected the {@link #fingerprint} that the key must have, or null for any value
  * @param next the cell to write, without a tag; null for a read
+ * @param keepsExpiry whether the expiry of the present value, if it has one, replaces that of the
+ *     new cell
+ * @param deadlineNanos when the caller of a write gives up, by the proposer's ticker
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record Swap(int retries, byte @Nullable [] expected, @Nullable Cell next) {
-  public static final Swap READ = new Swap(0, null, null);
+public record Swap(
+    int retries,
+    byte @Nullable [] expected,
+    @Nullable Cell next,
+    boolean keepsExpiry,
+    long deadlineNanos) {
+  public static final Swap READ = new Swap(0, null, null, false, 0);
 
   /**
    * Identifies a value and the version of its type, or the lack of a value. The hash is a
@@ -35,6 +43,19 @@ public record Swap(int retries, byte @Nullable [] expected, @Nullable Cell next)
     return next != null && (expected == null || Arrays.equals(expected, fingerprint));
   }
 
+  /** Returns the cell that this write puts in place of a live value or a tombstone. */
+  public Cell replacementOf(Cell found) {
+    Cell cell = Fields.present(next);
+    return keepsExpiry && !cell.isTombstone() && found.expiresAt() != Cell.NEVER
+        ? Cell.value(cell.copyValue(), found.expiresAt()).stamp(0, 0, cell.payload().readByte())
+        : cell;
+  }
+
+  /** Returns whether this is a write whose caller may have given up. */
+  public boolean isOverdue(long nanos) {
+    return next != null && nanos - deadlineNanos >= 0;
+  }
+
   /** Returns the size of the new value, or 0 for a read or a deletion. */
   public int growthBytes() {
     return next == null || next.isTombstone() ? 0 : next.length;
@@ -45,6 +66,8 @@ public record Swap(int retries, byte @Nullable [] expected, @Nullable Cell next)
       out.writeVarint(retries);
       out.writeArray(expected);
       out.writeArray(next == null ? null : next.toByteArray());
+      Fields.writeBoolean(out, keepsExpiry);
+      out.writeLong(deadlineNanos);
     });
   }
 
@@ -52,6 +75,7 @@ public record Swap(int retries, byte @Nullable [] expected, @Nullable Cell next)
     int retries = Fields.readInt(in);
     byte[] expected = in.readArray();
     byte[] next = in.readArray();
-    return new Swap(retries, expected, next == null ? null : Cell.checked(next, 0, next.length));
+    Cell cell = next == null ? null : Cell.checked(next, 0, next.length);
+    return new Swap(retries, expected, cell, Fields.readBoolean(in), in.readLong());
   }
 }

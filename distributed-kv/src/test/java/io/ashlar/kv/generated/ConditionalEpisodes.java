@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -213,6 +214,68 @@ final class ConditionalEpisodes {
       stage.ledger.observe("a scan", key, values);
     }
     stage.ledger.forgetUndecided(key);
+  }
+
+  /**
+   * Callers retry "pending" until it succeeds, and then write "paid". Their first proposer, whose
+   * time of day may be wrong, is paused or loses them. It once wrote "pending" again afterward.
+   */
+  static void abandonedWrites(Stage stage) {
+    stage.partitions = 1;
+    stage.form();
+    stage.run(1_000);
+    String proposer = replicasOf(stage, "").get(0);
+    List<String> others = Stage.without(stage.nodes.members(), List.of(proposer));
+    Duration clockError = Duration.ofHours(stage.random.nextInt(-1, 2));
+    stage.simulation.node(proposer).clock().jump(clockError);
+    stage.run(500);
+    boolean isPaused = stage.inTurn(List.of(true, false));
+    int delayMillis = isPaused ? stage.random.nextInt(5, 20) : 150;
+    others.forEach(other -> stage.delay(proposer, other, delayMillis));
+    Duration limit = Duration.ofMillis(isPaused ? stage.random.nextInt(200, 500) : 2_000);
+
+    List<CompletableFuture<?>> orders = new ArrayList<>();
+    Runnable endFault = () -> {};
+    for (int order = 0; order < 20; order++) {
+      if (order == 10 && isPaused) {
+        endFault = stage.begin(Stage.Outage.SUSPENDED, proposer);
+      } else if (order == 10) {
+        stage.simulation.network().resetConnections(CLIENT, proposer);
+        stage.delay(CLIENT, proposer, 500); // so that the client does not return to it at once
+      }
+      String key = "order " + order;
+      String payer = isPaused ? stage.any(others) : CLIENT;
+      orders.add(
+          putUntilAcknowledged(stage, CLIENT, key, "pending", limit)
+              .thenCompose(done -> putUntilAcknowledged(stage, payer, key, "paid", limit)));
+      stage.run(stage.random.nextInt(1, 5));
+    }
+    stage.run(stage.random.nextInt(1_700, 2_500));
+    endFault.run();
+    stage.drawDelays(List.of(1));
+    orders.forEach(stage::await);
+    stage.run(3_000);
+    stage.reconnect();
+
+    for (int order = 0; order < orders.size(); order++) {
+      String key = "order " + order;
+      assertThat(
+              stage.<Boolean>blocking(CLIENT, at -> at.conditional().compareAndDelete(key, "paid")))
+          .as("whether %s is still paid", key)
+          .isTrue();
+    }
+    stage.simulation.node(proposer).clock().jump(clockError.negated());
+  }
+
+  private static CompletableFuture<Void> putUntilAcknowledged(
+      Stage stage, String process, String key, String value, Duration limit) {
+    Deadline deadline = Deadline.after(limit, stage.simulation.node(process).clock().ticker());
+    return stage
+        .nodes
+        .begin(process, at -> deadline.callAsync(() -> at.conditional().putAsync(key, value)))
+        .exceptionallyComposeAsync(
+            failure -> putUntilAcknowledged(stage, process, key, value, limit),
+            retry -> stage.simulation.executor().schedule(retry, 1, TimeUnit.MILLISECONDS));
   }
 
   /** Cuts a proposer off at the moment when only its own replica has accepted its write. */

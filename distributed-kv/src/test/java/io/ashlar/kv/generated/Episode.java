@@ -56,7 +56,8 @@ enum Episode {
   CLOSE(DurabilityEpisodes::close),
   CONTENTION(ConditionalEpisodes::contention),
   RIVAL_PROPOSERS(ConditionalEpisodes::rivalProposers, MOVE),
-  UNDECIDED_WRITES(ConditionalEpisodes::undecidedWrites, MOVE);
+  UNDECIDED_WRITES(ConditionalEpisodes::undecidedWrites, MOVE),
+  ABANDONED_WRITES(ConditionalEpisodes::abandonedWrites);
 
   /** A power loss keeps nothing that was not synced, so that one attempt finds a missing fsync. */
   private static final NodeDisk STRICT_DISK =

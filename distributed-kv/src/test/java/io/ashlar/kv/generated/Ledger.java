@@ -85,6 +85,12 @@ final class Ledger {
     /** What writes in progress, or with an unknown outcome, may have left instead or besides. */
     final List<String> possible = new ArrayList<>();
 
+    /**
+     * The possible values of a conditional key whose writes have failed, which a later write rules
+     * out.
+     */
+    final List<String> abandoned = new ArrayList<>();
+
     long acknowledgedNanos;
     long expiryNanos = Long.MAX_VALUE;
   }
@@ -191,8 +197,10 @@ final class Ledger {
             : now() + duration.minus(CLOCK_ERROR).toNanos();
     entry.possible.add(name);
     entry.expiryNanos = Math.min(entry.expiryNanos, expiry);
+    List<String> abandoned = List.copyOf(entry.abandoned);
+    boolean isUpdate = key.model == Model.CONDITIONAL && duration == null && random.nextBoolean();
     CompletableFuture<Void> call =
-        key.model == Model.CONDITIONAL && duration == null && random.nextBoolean()
+        isUpdate
             ? update((ConditionalBucket<String, String>) bucket, key, value)
             : value == null
                 ? bucket.deleteAsync(key.name)
@@ -201,11 +209,16 @@ final class Ledger {
                     : bucket.putAsync(key.name, value, duration);
     return call.whenComplete((done, failure) -> {
       if (failure == null) {
-        entry.expiryNanos = entry.possible.size() > 1 ? entry.expiryNanos : expiry;
+        abandoned.stream().filter(entry.abandoned::remove).forEach(entry.possible::remove);
+        entry.expiryNanos = isUpdate || entry.possible.size() > 1 ? entry.expiryNanos : expiry;
         settle(key, name);
       } else if (hadNoEffect(failure) && !entry.possible.remove(name)) {
         dueChecks.add(
             () -> assertThat(failure).as("the outcome of a write that was read").isNull());
+      } else if (key.model == Model.CONDITIONAL
+          && !hadNoEffect(failure)
+          && !failure.getMessage().contains("was closed")) {
+        entry.abandoned.add(name);
       }
     });
   }

@@ -19,13 +19,13 @@ enum Mutant {
   STAMPS_A_WRITE_TWICE(
       episodic(Episode.CONCURRENT_CALLS, "one tag of its own"),
       "coordinator/WriteOperation",
-      "      succeed(null);\n    } else {",
+      "      succeed(null);\n    } else",
       // After its quorum, the write overtakes any newer one.
       "      if (high == -1 || !isLinearizable()) succeed(null); else startQuery(MAJORITY);\n"
           + "    } else if (isStamped) {\n"
           + "      if (high <= cell.counter()) succeed(null);\n"
           + "      else { stamp(coordinator.counters.next(key, high)); high = -1; resume(); }\n"
-          + "    } else {"),
+          + "    } else"),
   REMOVES_A_TOMBSTONE_TOO_EARLY(
       scripted(
           BucketStorage.SYNC,
@@ -155,8 +155,18 @@ enum Mutant {
   RESENDS_A_WRITE_AFTER_A_LOST_CONNECTION(
       episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
       "coordinator/QuorumOperation",
-      "round.isPinned() && hasEffect()",
+      "!round.isPinned() || !hasEffect()",
+      "true"),
+  APPLIES_A_WRITE_AFTER_ITS_DEADLINE(
+      episodic(Episode.ABANDONED_WRITES, "still paid"),
+      "coordinator/Proposal",
+      "call.swap.isOverdue(nanos)",
       "false"),
+  GIVES_UP_A_WRITE_BEFORE_ITS_DEADLINE(
+      episodic(Episode.ABANDONED_WRITES, "still paid"),
+      "coordinator/QuorumOperation",
+      "!isForwarding()",
+      "true"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",

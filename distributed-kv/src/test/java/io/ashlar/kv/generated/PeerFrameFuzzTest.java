@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -203,7 +204,14 @@ public class PeerFrameFuzzTest {
         samples.add(batch(Lane.MEMORY, topology, MessageType.STORE, key, cell.toByteArray()));
       }
       for (Cell next : List.of(Cell.value(new byte[1], Cell.NEVER), Cell.tombstone())) {
-        byte[] swap = new Swap(0, Swap.fingerprint(Cell.tombstone()), next).encode();
+        byte[] swap =
+            new Swap(
+                    0,
+                    Swap.fingerprint(Cell.tombstone()),
+                    next,
+                    true,
+                    System.nanoTime() + TimeUnit.MINUTES.toNanos(1))
+                .encode();
         samples.add(batch(Lane.COORDINATOR, topology, MessageType.PROPOSE, key, swap));
       }
       Request define =

@@ -186,6 +186,7 @@ class FormatSamplesTest {
     Heartbeat heartbeat =
         new Heartbeat(
             MILLIS,
+            -13,
             1,
             "ada:7000",
             2,
@@ -216,7 +217,7 @@ class FormatSamplesTest {
             .token());
     Cell value = Cell.value(new byte[] {7}, 1_000).stamp(5, 1, 0);
     add("promise", Cell.promising(value, Cell.tombstone().stamp(6, 2, 0)).toByteArray());
-    add("swap", new Swap(1, Swap.fingerprint(value), value).encode());
+    add("swap", new Swap(1, Swap.fingerprint(value), value, true, -14).encode());
     Stream.of(
             MessageType.values(),
             Rejection.values(),
