@@ -35,9 +35,8 @@ final class Recovery {
 
   private void begin(RecordFormat.Base next) {
     base = next;
-    if (next.isWholeLog()) {
-      entries.clear();
-    }
+    // A segment can hold many snapshots' worth of entries, which would not fit the heap together.
+    entries.removeIf(entry -> next.isWholeLog() || entry.index() <= next.index());
   }
 
   /** Entries replace those at their indexes and all after them. */
