@@ -28,6 +28,7 @@ tests:
       - {series: 'ashlar_kv_calls_total{outcome="other"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_kv_calls_total{outcome="success"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_kv_readable', values: 1x59 0x119 1x480}
+      - {series: 'ashlar_kv_tombstones', values: 0x59 2000+100x119 0x480}
       - {series: 'ashlar_coordination_outages', values: 0x59 1x119 0x480}
       - {series: 'ashlar_coordination_locks_lost_total', values: 0x59 1x600}
       - {series: 'ashlar_messaging_inbox_dead_messages', values: 0x59 1x119 0x480}
@@ -71,6 +72,7 @@ tests:
           - {labels: '{alertname="RaftMemberFailed"}', value: 1}
           - {labels: '{alertname="KvErrors"}', value: 1}
           - {labels: '{alertname="KvNodeNotServing"}', value: 1}
+          - {labels: '{alertname="KvTombstonesNotPurged"}', value: 1}
           - {labels: '{alertname="CoordinationOutage"}', value: 1}
           - {labels: '{alertname="LockLost"}', value: 1}
           - {labels: '{alertname="MessagingDeadLetters"}', value: 1}

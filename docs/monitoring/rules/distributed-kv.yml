@@ -23,3 +23,15 @@ groups:
         annotations:
           summary: "{{ $labels.name }} of {{ $labels.cluster }} does not serve"
           runbook_url: docs/monitoring/runbooks.md#kvnodenotserving
+
+      # In a healthy cluster, the count rises and falls every few seconds. Here even its lows keep rising, or it never falls.
+      - alert: KvTombstonesNotPurged
+        expr: |
+          max by (job, cluster, name) (
+            min_over_time(ashlar_kv_tombstones[1m]) > 1000
+            and min_over_time(ashlar_kv_tombstones[1m]) >= max_over_time(ashlar_kv_tombstones[1m] offset 2m))
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.name }} of {{ $labels.cluster }} cannot purge its tombstones"
+          runbook_url: docs/monitoring/runbooks.md#kvtombstonesnotpurged

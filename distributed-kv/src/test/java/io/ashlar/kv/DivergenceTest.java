@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.generated.Scripts;
-import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.replica.Replica;
-import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -27,9 +25,7 @@ class DivergenceTest {
     int id = script.nodes.topology().bucket(bucket).id();
     for (Shard shard : script.nodes.server(node).shards()) {
       List<byte[]> keys = new ArrayList<>();
-      for (int leaf = 0; leaf < MerkleTree.LEAVES && KeyLayout.bucket(shard.prefix) == id; leaf++) {
-        shard.scan(leaf, shard.prefix, (key, cell) -> keys.add(key));
-      }
+      shard.scan(shard.prefix, (key, cell) -> keys.add(key));
       keys.forEach(key -> shard.replace(key, shard.get(key), change.apply(shard.get(key).copy())));
     }
   }

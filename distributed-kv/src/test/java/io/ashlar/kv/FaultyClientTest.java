@@ -10,7 +10,6 @@ import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
-import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
@@ -240,10 +239,7 @@ class FaultyClientTest {
     List<Stored> entries = new ArrayList<>();
     for (Shard shard : nodes.server(node).shards()) {
       if (KeyLayout.bucket(shard.prefix) == nodes.topology().bucket(bucket).id()) {
-        for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-          shard.scan(
-              leaf, shard.prefix, (key, cell) -> entries.add(new Stored(shard, key, cell.copy())));
-        }
+        shard.scan(shard.prefix, (key, cell) -> entries.add(new Stored(shard, key, cell.copy())));
       }
     }
     assertThat(entries).as("the entries of %s on %s", bucket, node).hasSize(1);

@@ -348,7 +348,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     } else if (rejection == Rejection.FULL
         || rejection == Rejection.DISK_FULL
         || rejection == Rejection.BUSY) {
-      fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + reason));
+      fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + details));
     } else if (rejection == Rejection.TOO_LARGE
         || rejection == Rejection.INVALID_CONTEXT
         || rejection == Rejection.UNREADABLE) {

@@ -13,6 +13,7 @@ import io.ashlar.kv.replica.Replica;
 import io.ashlar.kv.replica.ReplicaSettings;
 import io.ashlar.kv.storage.DiskSpace;
 import io.ashlar.kv.storage.DiskStore;
+import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -59,6 +60,7 @@ final class DiskLane implements Outbox {
   private static final int MIN_MEMTABLE_BYTES = 1 << 16;
   private static final int MAX_MEMTABLE_BYTES = 1 << 26;
   private static final long CLOSE_SECONDS = 10;
+  private static final int MIN_SWEPT_LEAVES = 4;
 
   /** The disk counts as stalled once a tick has been queued for this many heartbeat intervals. */
   private static final int STALL_TICKS = 2;
@@ -282,7 +284,9 @@ final class DiskLane implements Outbox {
     }
     if (isSweeping) {
       isSweeping = false;
-      guarded(() -> isSweeping = replica.sweep());
+      // Calls wait for the sweep, so it is short. It grows with their writes, to keep up with them.
+      int leaves = Math.min(MIN_SWEPT_LEAVES + store.uncommittedCells(), Shard.MAX_SWEPT_LEAVES);
+      guarded(() -> isSweeping = replica.sweep(leaves));
     }
     commit();
     if (isSweeping || !events.isEmpty()) {

@@ -20,6 +20,7 @@ import io.ashlar.kv.replica.ReplicaSettings;
 import io.ashlar.kv.replica.ReplicaStats;
 import io.ashlar.kv.storage.MemoryStore;
 import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.topology.TopologyBuilder;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Server implements Controller.Environment {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
+  private static final long MIN_REPORTED_TOMBSTONES = 1_000;
 
   /** The engine around a server. */
   interface Loop {
@@ -74,6 +76,7 @@ public final class Server implements Controller.Environment {
   private @Nullable Heartbeat sent;
   private @Nullable String mismatch;
   private boolean isSweeping;
+  private long reportedTombstones;
 
   // The following are read by any thread.
   private volatile ClusterTime time = ClusterTime.UNKNOWN;
@@ -270,6 +273,7 @@ public final class Server implements Controller.Environment {
     divergedShards = progress().unrepairable();
     memory.tick();
     tombstones = memory.tombstones() + (disk == null ? 0 : disk.state().tombstones());
+    warnOfTombstones();
     if (disk != null) {
       disk.tick();
     }
@@ -280,8 +284,29 @@ public final class Server implements Controller.Environment {
     controller.tick(settings.nanos());
   }
 
+  /** Warns whenever the tombstones have doubled while an absent member blocks their purge. */
+  private void warnOfTombstones() {
+    List<String> absent =
+        topology().members().stream()
+            .map(Member::name)
+            .filter(name ->
+                StatusReports.stateOf(topology(), name, links.heartbeatOf(name))
+                    != NodeState.SERVING)
+            .toList();
+    if (absent.isEmpty() || state != NodeState.SERVING) {
+      reportedTombstones = 0;
+    } else if (tombstones >= Math.max(MIN_REPORTED_TOMBSTONES, 2 * reportedTombstones)) {
+      reportedTombstones = tombstones;
+      LOG.warn(
+          "{} keeps {} tombstones of deleted and expired keys until these nodes serve again: {}. Start or replace them before the tombstones fill the store",
+          settings.name(),
+          tombstones,
+          absent);
+    }
+  }
+
   private void sweep() {
-    isSweeping = memory.sweep();
+    isSweeping = memory.sweep(Shard.MAX_SWEPT_LEAVES);
     if (isSweeping) {
       loop.executeLater(this::sweep);
     }
@@ -369,10 +394,13 @@ public final class Server implements Controller.Environment {
               : "is starting, and knows no cluster yet: a new one forms when all of %s run, and an existing one must join this node"
                   .formatted(settings.cluster().members().keySet());
       case CATCHING_UP ->
-          progress.toCatchUp() == 0
-              ? "has caught up, and waits for the metadata group to confirm that"
-              : "is catching up on %d shards, and counts for no quorum. It needs most replicas of each to be complete, or all to be connected"
-                  .formatted(progress.toCatchUp());
+          // The count of shards means nothing until the disk thread has adopted this incarnation.
+          progress.incarnation() == 0
+              ? "begins to catch up, and counts for no quorum"
+              : progress.toCatchUp() == 0
+                  ? "has caught up, and waits for the metadata group to confirm that"
+                  : "is catching up on %d shards, and counts for no quorum. It needs most replicas of each to be complete, or all to be connected"
+                      .formatted(progress.toCatchUp());
       case FAILED -> String.valueOf(failure());
       case NOT_A_MEMBER -> "is not a member of the cluster, and holds no data: join it, or stop it";
       default ->

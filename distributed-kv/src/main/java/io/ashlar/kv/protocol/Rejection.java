@@ -9,7 +9,9 @@ public enum Rejection {
 
   BUSY(true, "has too many unsent responses, or no memory left for calls"),
   BELOW_FLOOR(false, "has purged the tombstones of later writes"),
-  FULL(false, "has reached its memory budget: delete values, add nodes or raise memoryBytes"),
+  FULL(
+      false,
+      "has reached its memory budget. If a node is down, start or replace it, because the tombstones of deleted and expired keys stay until then. Otherwise delete values, add nodes or raise memoryBytes"),
   TOO_LARGE(
       false,
       "has a value or siblings above the size limit, which is 1 MB for a client: merge the siblings, or write through a node"),
@@ -23,7 +25,7 @@ public enum Rejection {
   SEALED_SIBLING(true, "has yet to copy an older sibling of this key from the other replicas"),
   DISK_FULL(
       false,
-      "has a full disk: delete values, drop a bucket, free or add disk space, or add nodes. Writes then resume without a restart"),
+      "has a full disk. If a node is down, start or replace it, because the tombstones of deleted and expired keys stay until then. Otherwise delete values, drop a bucket, free or add disk space, or add nodes. Writes then resume without a restart"),
   PREEMPTED(true, "has seen a competing write of this key"),
   NO_QUORUM(false, "reaches too few replicas"),
   /** A proposer has sent the write to the replicas, and it may take effect. */

@@ -10,7 +10,6 @@ import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.protocol.Outbox;
 import io.ashlar.kv.protocol.Rejection;
-import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
@@ -340,20 +339,16 @@ final class CallServer {
       return;
     }
     Entries page = new Entries();
-    boolean isLast = true;
-    for (int leaf = KeyLayout.leaf(after); isLast && leaf < MerkleTree.LEAVES; leaf++) {
-      isLast =
-          shard.scan(
-              leaf,
-              after,
-              (key, cell) -> {
-                boolean fits = page.fits(cell);
-                if (fits) {
-                  page.add(key, cell);
-                }
-                return fits;
-              });
-    }
+    boolean isLast =
+        shard.scan(
+            after,
+            (key, cell) -> {
+              boolean fits = page.fits(cell);
+              if (fits) {
+                page.add(key, cell);
+              }
+              return fits;
+            });
     ByteOutput body = new ByteOutput(1 << 10);
     Fields.writeBoolean(body, isLast);
     page.writeTo(body);

@@ -91,7 +91,7 @@ final class RepairServer {
    * gets only the tags, and asks for the cells that it wants.
    */
   private static void diff(Shard shard, byte[] after, ByteInput in, ByteOutput out) {
-    BitSet leaves = BitSet.valueOf(Fields.readArray(in));
+    BitSet leaves = BitSet.valueOf(Fields.readArray(in)).get(0, MerkleTree.LEAVES);
     BitSet tagsOnly = BitSet.valueOf(Fields.readArray(in));
     Map<Long, Integer> listed = new HashMap<>();
     for (int position = 0; in.remaining() > 0; position++) {
@@ -99,29 +99,24 @@ final class RepairServer {
     }
     Entries page = new Entries();
     BitSet matched = new BitSet();
-    boolean isLast = true;
-    for (int leaf = leaves.nextSetBit(0);
-        isLast && leaf >= 0 && leaf < MerkleTree.LEAVES;
-        leaf = leaves.nextSetBit(leaf + 1)) {
-      boolean sendsCells = !tagsOnly.get(leaf);
-      isLast =
-          shard.scan(
-              leaf,
-              after,
-              (key, cell) -> {
-                Integer position = listed.isEmpty() ? null : listed.get(MerkleTree.hash(key, cell));
-                if (position != null) {
-                  matched.set(position);
-                } else if (!page.fits(sendsCells ? cell : null)) {
-                  return false;
-                } else if (sendsCells) {
-                  page.add(key, cell);
-                } else {
-                  page.addTag(key, cell);
-                }
-                return true;
-              });
-    }
+    boolean isLast =
+        shard.scan(
+            leaves,
+            after,
+            (key, cell) -> {
+              boolean sendsCells = !tagsOnly.get(KeyLayout.leaf(key));
+              Integer position = listed.isEmpty() ? null : listed.get(MerkleTree.hash(key, cell));
+              if (position != null) {
+                matched.set(position);
+              } else if (!page.fits(sendsCells ? cell : null)) {
+                return false;
+              } else if (sendsCells) {
+                page.add(key, cell);
+              } else {
+                page.addTag(key, cell);
+              }
+              return true;
+            });
     Fields.writeBoolean(out, isLast);
     out.writeArray(matched.toByteArray());
     page.writeTo(out);

@@ -164,9 +164,9 @@ public final class Replica {
     }
   }
 
-  /** Frees some space, and returns whether more can be freed immediately. */
-  public boolean sweep() {
-    return canWrite && guarded(purge::sweep) && purge.isSweeping();
+  /** Frees the space in about so many leaves, and returns whether more can be freed immediately. */
+  public boolean sweep(int maxLeaves) {
+    return canWrite && guarded(() -> purge.sweep(maxLeaves)) && purge.isSweeping();
   }
 
   private boolean guarded(Runnable work) {

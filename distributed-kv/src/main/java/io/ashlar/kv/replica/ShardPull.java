@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The traffic is therefore proportional to the differences, and values flow only to the replica
- * that is behind.
+ * that is behind. Both sides read each differing leaf in full, and a leaf grows with its bucket.
  */
 final class ShardPull {
   /** Bounds the entries that one request lists, and so the time for which it occupies a replica. */
-  private static final int MAX_LISTED = 2_048;
+  private static final int MAX_LISTED_BYTES = 1 << 17;
 
   private static final int MAX_WANTED_BYTES = 1 << 15;
 
@@ -132,21 +132,24 @@ final class ShardPull {
     listed.clear();
     BitSet tagsOnly = new BitSet();
     ByteOutput hashes = new ByteOutput(256);
+    long left = shard.leavesOf(MAX_LISTED_BYTES);
     for (int leaf = leaves.nextSetBit(0);
-        leaf >= 0 && listed.size() < MAX_LISTED;
+        leaf >= 0 && left > 0;
         leaf = leaves.nextSetBit(leaf + 1)) {
-      int before = listed.size();
-      shard.scan(
-          leaf,
-          after,
-          (key, cell) -> {
-            hashes.writeLong(MerkleTree.hash(key, cell));
-            return listed.add(key);
-          });
       requested.set(leaf);
-      // A new replica has only the latest writes, so offering tags first would save it nothing.
-      tagsOnly.set(leaf, isStoreFull || (held.isCurrent && listed.size() > before));
+      tagsOnly.set(leaf, isStoreFull);
+      // The leaf in which the last page has ended may have nothing more to list.
+      left -= shard.tree.leaf(leaf) == 0 || leaf == KeyLayout.leaf(after) ? 0 : 1;
     }
+    shard.scan(
+        requested,
+        after,
+        (key, cell) -> {
+          hashes.writeLong(MerkleTree.hash(key, cell));
+          // A new replica has only the latest writes, so offering tags first would save it nothing.
+          tagsOnly.set(KeyLayout.leaf(key), isStoreFull || held.isCurrent);
+          return listed.add(key);
+        });
     return new Step(
         MessageType.DIFF,
         after,

@@ -4,6 +4,7 @@ import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Merge;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -28,8 +29,6 @@ import java.util.Set;
 final class TombstonePurger {
   /** Bounds the entries that one tick reads without freeing them. */
   private static final int MAX_KEPT_PER_TICK = 50_000;
-
-  private static final int LEAVES_PER_SLICE = 64;
 
   private final LocalShards local;
 
@@ -110,19 +109,19 @@ final class TombstonePurger {
    * Sweeps a few leaves. Expiry spreads to all replicas, so it uses only a time that a majority has
    * confirmed.
    */
-  void sweep() {
+  void sweep(int maxLeaves) {
     long now = local.settings.time().get().confirmedMillis();
-    for (int swept = 0; swept < LEAVES_PER_SLICE && isSweeping(); ) {
+    for (int swept = 0; swept < maxLeaves && isSweeping(); ) {
       position %= local.all.size();
       Shard shard = local.all.get(position).shard;
-      int next = shard.nextToSweep(leaf, now);
-      leaf = next + 1;
-      if (next < 0) {
+      BitSet next = shard.nextToSweep(leaf, now);
+      leaf = next.length();
+      if (next.isEmpty()) {
         position++;
         shardsLeft--;
       } else {
         allowance -= shard.sweep(next, now);
-        swept++;
+        swept += next.cardinality();
       }
     }
   }

@@ -234,6 +234,11 @@ public final class DiskStore implements ShardStore {
     return batch.sizeBytes();
   }
 
+  /** Returns the number of cells that have changed since the last commit. */
+  public int uncommittedCells() {
+    return uncommitted.size();
+  }
+
   /** Writes all changes. After an exception they remain, and the next commit tries again. */
   @SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array
   public void commit() {
@@ -437,27 +442,34 @@ public final class DiskStore implements ShardStore {
       }
     }
 
+    /** All leaves share one iterator, because a new one reads a block of every sorted run. */
     @Override
-    public boolean scan(int leaf, byte[] after, Visitor visitor) {
-      if (tree.leaf(leaf) == 0) {
+    public boolean scan(BitSet leaves, byte[] after, Visitor visitor) {
+      if (leaves.stream().allMatch(leaf -> tree.leaf(leaf) == 0)) {
         return true;
-      } else if (hasDeletedShards || changedLeaves.get(leaf) || changed.isEmpty()) {
+      } else if (hasDeletedShards || changedLeaves.intersects(leaves) || changed.isEmpty()) {
         commit(); // Without changes this is free, unless an earlier commit has failed.
       }
-      byte[] start = concat(prefix, new byte[] {(byte) leaf});
-      ReadOptions range = ReadOptions.ofDefaults().prefix(start).fillCache(false);
-      try (LsmIterator cells = store.iterator(range)) {
-        cells.seek(
-            Arrays.compareUnsigned(after, start) < 0
-                ? start
-                : Arrays.copyOf(after, after.length + 1));
-        for (; cells.isValid(); cells.next()) {
-          if (!visitor.visit(cells.key(), Cell.of(cells.value()))) {
+      ReadOptions range =
+          ReadOptions.ofDefaults().from(startOf(leaves.nextSetBit(0))).to(startOf(leaves.length()));
+      try (LsmIterator cells = store.iterator(range.fillCache(false))) {
+        cells.seek(Arrays.copyOf(after, after.length + 1));
+        while (cells.isValid()) {
+          byte[] key = cells.key();
+          if (!leaves.get(KeyLayout.leaf(key))) {
+            cells.seek(startOf(leaves.nextSetBit(KeyLayout.leaf(key))));
+          } else if (visitor.visit(key, Cell.of(cells.value()))) {
+            cells.next();
+          } else {
             return false;
           }
         }
       }
       return true;
+    }
+
+    private byte[] startOf(int leaf) {
+      return leaf == MerkleTree.LEAVES ? endOf(this) : concat(prefix, new byte[] {(byte) leaf});
     }
   }
 }

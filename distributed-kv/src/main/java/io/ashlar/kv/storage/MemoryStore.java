@@ -6,6 +6,7 @@ import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +109,9 @@ public final class MemoryStore implements ShardStore {
     }
 
     @Override
-    public boolean scan(int leaf, byte[] after, Visitor visitor) {
-      return tree.leaf(leaf) == 0 || tableOf(leaf).scan(leaf, after, visitor);
+    public boolean scan(BitSet leaves, byte[] after, Visitor visitor) {
+      return leaves.stream()
+          .allMatch(leaf -> tree.leaf(leaf) == 0 || tableOf(leaf).scan(leaf, after, visitor));
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * purged <= sealed <= high}. Confined to the thread of its replica.
  */
 public abstract class Shard {
+  /** Bounds one sweep, because calls wait while it runs. */
+  private static final int MAX_SWEPT_BYTES = 1 << 16;
+
+  /** Bounds a sweep of small leaves. */
+  public static final int MAX_SWEPT_LEAVES = 64;
+
   /** Receives the entries of a scan, and must not change the shard. */
   @FunctionalInterface
   public interface Visitor {
@@ -52,9 +59,22 @@ public abstract class Shard {
   public abstract @Nullable Cell get(byte[] key);
 
   /**
-   * Visits the entries of a leaf after a key, in order. Returns false if the visitor has ended it.
+   * Visits the entries of some leaves after a key, in order. Returns false if the visitor has ended
+   * it.
    */
-  public abstract boolean scan(int leaf, byte[] after, Visitor visitor);
+  public abstract boolean scan(BitSet leaves, byte[] after, Visitor visitor);
+
+  /** Visits all entries after a key, in order. Returns false if the visitor has ended the scan. */
+  public final boolean scan(byte[] after, Visitor visitor) {
+    BitSet leaves = new BitSet();
+    leaves.set(KeyLayout.leaf(after), MerkleTree.LEAVES);
+    return scan(leaves, after, visitor);
+  }
+
+  /** Returns how many leaves of average size have about so many bytes; at least one. */
+  public final long leavesOf(long size) {
+    return 1 + size * MerkleTree.LEAVES / (bytes + 1);
+  }
 
   /** Returns the table in which {@link #get} looks first. */
   public abstract CellTable tableOf(byte[] key);
@@ -179,56 +199,65 @@ public abstract class Shard {
         && Arrays.stream(firstExpiry).anyMatch(first -> first <= nowMillis);
   }
 
-  /** Returns the first leaf that may have expired values or purgeable tombstones, or -1. */
-  public final int nextToSweep(int fromLeaf, long nowMillis) {
+  /**
+   * Returns the next few leaves that may have expired values or purgeable tombstones. No other
+   * entries lie between them, so they can be read in one pass.
+   */
+  public final BitSet nextToSweep(int fromLeaf, long nowMillis) {
     firstExpiry = expiring == 0 ? null : firstExpiry;
     firstTombstone = tombstones == 0 ? null : firstTombstone;
-    if (firstExpiry != null || firstTombstone != null) {
-      for (int leaf = fromLeaf; leaf < MerkleTree.LEAVES; leaf++) {
-        if ((firstExpiry != null && firstExpiry[leaf] <= nowMillis)
-            || (firstTombstone != null && firstTombstone[leaf] <= purged)) {
-          return leaf;
-        }
+    BitSet leaves = new BitSet();
+    long left =
+        expiring + tombstones == 0 ? 0 : Math.min(MAX_SWEPT_LEAVES, leavesOf(MAX_SWEPT_BYTES));
+    for (int leaf = fromLeaf; leaf < MerkleTree.LEAVES && left > 0; leaf++) {
+      if ((firstExpiry != null && firstExpiry[leaf] <= nowMillis)
+          || (firstTombstone != null && firstTombstone[leaf] <= purged)) {
+        leaves.set(leaf);
+        left--;
+      } else if (!leaves.isEmpty() && tree.leaf(leaf) != 0) {
+        break;
       }
     }
-    return -1;
+    return leaves;
   }
 
   /**
-   * Turns the expired values of a leaf into tombstones, and removes the tombstones up to the purge
-   * floor. A tombstone with a promise stays until the floor has passed the promise too.
+   * Turns the expired values of some leaves into tombstones, and removes the tombstones up to the
+   * purge floor. A tombstone with a promise stays until the floor has passed the promise too.
    *
    * @return how many entries were read and left as they were
    */
-  public final int sweep(int leaf, long nowMillis) {
+  public final int sweep(BitSet leaves, long nowMillis) {
     List<byte[]> due = new ArrayList<>();
-    long[] first = {Long.MAX_VALUE, Long.MAX_VALUE};
     int[] kept = {0};
-    scan(
-        leaf,
-        prefix,
-        (key, cell) -> {
-          long counter = cell.ballot().counter();
-          if (cell.isTombstone() ? counter <= purged : !cell.isLive(nowMillis)) {
-            due.add(key);
-          } else {
+    setBounds(leaves, Long.MAX_VALUE);
+    try {
+      scan(
+          leaves,
+          prefix,
+          (key, cell) -> {
+            if (cell.isTombstone() ? cell.ballot().counter() <= purged : !cell.isLive(nowMillis)) {
+              return due.add(key);
+            }
             kept[0]++;
-            first[0] = Math.min(first[0], cell.expiresAt());
-            first[1] = Math.min(first[1], cell.isTombstone() ? counter : Long.MAX_VALUE);
-          }
-          return true;
-        });
-    if (firstExpiry != null) {
-      firstExpiry[leaf] = first[0];
-    }
-    if (firstTombstone != null) {
-      firstTombstone[leaf] = first[1];
-    }
-    for (byte[] key : due) {
-      Cell cell = Objects.requireNonNull(get(key));
-      replace(key, cell, cell.ballot().counter() <= purged ? null : cell.expired());
+            noteWork(KeyLayout.leaf(key), cell);
+            return true;
+          });
+      for (byte[] key : due) {
+        Cell cell = Objects.requireNonNull(get(key));
+        replace(key, cell, cell.ballot().counter() <= purged ? null : cell.expired());
+      }
+    } catch (RuntimeException e) {
+      setBounds(leaves, 0); // The next sweep tries again.
+      throw e;
     }
     return kept[0];
+  }
+
+  private void setBounds(BitSet leaves, long value) {
+    Stream.of(firstExpiry, firstTombstone)
+        .filter(Objects::nonNull)
+        .forEach(bounds -> leaves.stream().forEach(leaf -> bounds[leaf] = value));
   }
 
   /** Appends the counters and some leaves. */

@@ -3,7 +3,6 @@ package io.ashlar.kv.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.kv.BucketStorage;
-import io.ashlar.kv.storage.MerkleTree;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.testkit.simulation.CrashKind;
 import java.util.HashSet;
@@ -65,16 +64,13 @@ final class FuzzedCluster {
   /** Reads the cells themselves, because equal trees would not reveal a fault of the trees. */
   private static void addCells(Shard shard, Map<String, Set<String>> copies) {
     HexFormat hex = HexFormat.of();
-    for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-      shard.scan(
-          leaf,
-          shard.prefix,
-          (key, cell) -> {
-            copies
-                .computeIfAbsent(hex.formatHex(key), unused -> new HashSet<>())
-                .add(hex.formatHex(cell.toByteArray()));
-            return true;
-          });
-    }
+    shard.scan(
+        shard.prefix,
+        (key, cell) -> {
+          copies
+              .computeIfAbsent(hex.formatHex(key), unused -> new HashSet<>())
+              .add(hex.formatHex(cell.toByteArray()));
+          return true;
+        });
   }
 }

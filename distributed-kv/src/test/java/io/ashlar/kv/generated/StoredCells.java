@@ -96,20 +96,17 @@ final class StoredCells {
     List<Integer> values = new ArrayList<>();
     long[] root = {0};
     long[] tombstones = {0};
-    for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-      shard.scan(
-          leaf,
-          shard.prefix,
-          (key, cell) -> {
-            root[0] += MerkleTree.hash(key, cell);
-            tombstones[0] += cell.isTombstone() ? 1 : 0;
-            assertThat(cell.counter()).as("a counter of a shard").isLessThanOrEqualTo(shard.high());
-            assertThat(Arrays.equals(cell.toByteArray(), shard.get(key).toByteArray()))
-                .as("whether a lookup and a scan agree")
-                .isTrue();
-            return values.add(Arrays.hashCode(key) + Arrays.hashCode(cell.toByteArray()));
-          });
-    }
+    shard.scan(
+        shard.prefix,
+        (key, cell) -> {
+          root[0] += MerkleTree.hash(key, cell);
+          tombstones[0] += cell.isTombstone() ? 1 : 0;
+          assertThat(cell.counter()).as("a counter of a shard").isLessThanOrEqualTo(shard.high());
+          assertThat(Arrays.equals(cell.toByteArray(), shard.get(key).toByteArray()))
+              .as("whether a lookup and a scan agree")
+              .isTrue();
+          return values.add(Arrays.hashCode(key) + Arrays.hashCode(cell.toByteArray()));
+        });
     assertThat(List.of(shard.tree.root(), shard.tombstones(), shard.values()))
         .as("the root, the tombstones and the values of a shard")
         .containsExactly(root[0], tombstones[0], values.size() - tombstones[0]);

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -40,16 +41,34 @@ class ShardTest {
             : Cell.value(new byte[random.nextInt(60)], Cell.NEVER).stamp(shard.high() + 1, 1, 0);
     shard.replace(key, shard.get(key), next);
     model.compute(key, (unused, last) -> next);
+    if (random.nextInt(100) == 0) {
+      assertSameInSomeLeaves(shard, model, random);
+    }
+  }
+
+  private static void assertSameInSomeLeaves(
+      Shard shard, SortedMap<byte[], Cell> model, SeededRandom random) {
+    BitSet leaves = new BitSet();
+    random.ints(1L << random.nextInt(10), 0, MerkleTree.LEAVES).forEach(leaves::set);
+    byte[] after = random.nextBoolean() ? shard.prefix : key(random.nextInt(500));
+    List<String> found = new ArrayList<>();
+
+    shard.scan(leaves, after, (key, cell) -> found.add(Arrays.toString(key)));
+
+    assertThat(found)
+        .isEqualTo(
+            model.keySet().stream()
+                .filter(key ->
+                    leaves.get(KeyLayout.leaf(key)) && Arrays.compareUnsigned(key, after) > 0)
+                .map(Arrays::toString)
+                .toList());
   }
 
   private static void assertSame(Shard shard, SortedMap<byte[], Cell> model) {
     List<String> found = new ArrayList<>();
-    for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-      shard.scan(
-          leaf,
-          shard.prefix,
-          (key, cell) -> found.add(Arrays.toString(key) + Arrays.toString(cell.toByteArray())));
-    }
+    shard.scan(
+        shard.prefix,
+        (key, cell) -> found.add(Arrays.toString(key) + Arrays.toString(cell.toByteArray())));
     assertThat(found)
         .isEqualTo(
             model.entrySet().stream()
