@@ -14,14 +14,15 @@ import io.ashlar.resilience.Outcome;
  *       does not depend on the time of day. It assumes that the processes' monotonic clocks keep
  *       running, at rates within 0.1 % of each other.
  *   <li>In a linearizable or last-write-wins bucket, it never overwrites a later write through the
- *       same node or client. It can overwrite a later write through another one.
+ *       same {@link KvStore} instance. It can overwrite a later write through another one.
  *   <li>In a sibling bucket, it replaces only the versions of its context, so a retry may create a
  *       duplicate sibling.
  * </ul>
  *
  * <p>A write continues if its caller is interrupted, stops waiting for the future, or closes the
- * store. These limits then protect only the writes that begin after its deadline, which is the
- * store's timeout or the caller's shorter {@code Deadline}.
+ * store. These limits then protect only the writes that begin after the caller's {@code Deadline},
+ * so set one if you may abandon a write. The store's timeout is not such a bound: it counts for
+ * each attempt of a conditional write, and {@link KvStoreBuilder#startupWait} extends it.
  */
 public final class UnknownOutcomeException extends KvException {
   private static final long serialVersionUID = 1L;

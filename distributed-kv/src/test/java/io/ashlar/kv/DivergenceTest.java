@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.generated.Scripts;
+import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.replica.Replica;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.version.Cell;
@@ -25,7 +26,9 @@ class DivergenceTest {
     int id = script.nodes.topology().bucket(bucket).id();
     for (Shard shard : script.nodes.server(node).shards()) {
       List<byte[]> keys = new ArrayList<>();
-      shard.scan(shard.prefix, (key, cell) -> keys.add(key));
+      if (KeyLayout.bucket(shard.prefix) == id) {
+        shard.scan(shard.prefix, (key, cell) -> keys.add(key));
+      }
       keys.forEach(key -> shard.replace(key, shard.get(key), change.apply(shard.get(key).copy())));
     }
   }

@@ -79,7 +79,7 @@ class SteadyStateTest {
       }
 
       List<CompletableFuture<Void>> closing = new ArrayList<>();
-      SteadyState.ofProcess(SCALE * (12L << 20))
+      SteadyState.ofProcess(SCALE * (8L << 20))
           .gauge(
               "disk bytes",
               () -> ResourceUsage.diskBytes(directory.resolve("ada")),

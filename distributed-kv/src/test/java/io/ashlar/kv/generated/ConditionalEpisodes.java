@@ -230,10 +230,18 @@ final class ConditionalEpisodes {
     stage.simulation.node(proposer).clock().jump(clockError);
     stage.run(500);
     boolean isPaused = stage.inTurn(List.of(true, false));
-    int delayMillis = isPaused ? stage.random.nextInt(5, 20) : 150;
+    int delayMillis = isPaused ? stage.random.nextInt(40, 60) : 150;
     others.forEach(other -> stage.delay(proposer, other, delayMillis));
-    Duration limit = Duration.ofMillis(isPaused ? stage.random.nextInt(200, 500) : 2_000);
+    Duration limit = Duration.ofMillis(isPaused ? stage.random.nextInt(300, 500) : 2_000);
 
+    if (isPaused) {
+      // The next write of these keys waits at the proposer, and has no ballot yet when that pauses.
+      for (int order = 0; order < 10; order += 2) {
+        String key = "order " + order;
+        stage.nodes.begin(CLIENT, at -> at.conditional().putIfAbsentAsync(key, "new"));
+      }
+      stage.run(delayMillis);
+    }
     List<CompletableFuture<?>> orders = new ArrayList<>();
     Runnable endFault = () -> {};
     for (int order = 0; order < 20; order++) {
@@ -272,10 +280,17 @@ final class ConditionalEpisodes {
     Deadline deadline = Deadline.after(limit, stage.simulation.node(process).clock().ticker());
     return stage
         .nodes
-        .begin(process, at -> deadline.callAsync(() -> at.conditional().putAsync(key, value)))
+        .begin(process, at -> deadline.callAsync(() -> putOrUpdate(stage, at, key, value)))
         .exceptionallyComposeAsync(
             failure -> putUntilAcknowledged(stage, process, key, value, limit),
             retry -> stage.simulation.executor().schedule(retry, 1, TimeUnit.MILLISECONDS));
+  }
+
+  private static CompletableFuture<Void> putOrUpdate(
+      Stage stage, Incarnation at, String key, String value) {
+    return stage.random.nextInt(3) > 0
+        ? at.conditional().putAsync(key, value)
+        : at.conditional().updateAsync(key, old -> value).thenAccept(result -> {});
   }
 
   /** Cuts a proposer off at the moment when only its own replica has accepted its write. */
