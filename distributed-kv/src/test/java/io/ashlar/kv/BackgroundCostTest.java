@@ -80,6 +80,7 @@ class BackgroundCostTest {
     assertThat(measure("idle", () -> idle(Duration.ofSeconds(20)))).isLessThan(MEGABYTE);
     measure(
         "plain puts", () -> putSteadily(20 * PUTS_PER_SECOND, ChronoUnit.FOREVER.getDuration()));
+    bytesPerExpiry(20 * PUTS_PER_SECOND); // The JIT compiles the sweeps during this first window.
     long expiry = bytesPerExpiry(20 * PUTS_PER_SECOND);
 
     nodes.remove("cyd").close();

@@ -60,7 +60,7 @@ final class DiskLane implements Outbox {
   private static final int MIN_MEMTABLE_BYTES = 1 << 16;
   private static final int MAX_MEMTABLE_BYTES = 1 << 26;
   private static final long CLOSE_SECONDS = 10;
-  private static final int MIN_SWEPT_LEAVES = 4;
+  private static final int MIN_SWEPT_LEAVES = 2;
 
   /** The disk counts as stalled once a tick has been queued for this many heartbeat intervals. */
   private static final int STALL_TICKS = 2;

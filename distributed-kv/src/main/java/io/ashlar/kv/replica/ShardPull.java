@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardPull {
   /** Bounds the entries that one request lists, and so the time for which it occupies a replica. */
-  private static final int MAX_LISTED_BYTES = 1 << 17;
+  private static final int MAX_LISTED_BYTES = 1 << 15;
 
   private static final int MAX_WANTED_BYTES = 1 << 15;
 
