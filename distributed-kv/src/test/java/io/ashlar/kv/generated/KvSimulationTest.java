@@ -126,7 +126,7 @@ class KvSimulationTest {
             "all disks hung",
             "all disks full",
             "all nodes suspended"));
-    SweepPlan plan = SweepPlan.ofProperties(FIRST + 4_003, Tier.select(1, 3, 5_000));
+    SweepPlan plan = SweepPlan.ofProperties(FIRST + 4_001, Tier.select(1, 4, 5_000));
 
     Map<String, Integer> reached = sweep(SimulatedCluster.checkWithAdministrator(), plan);
 
