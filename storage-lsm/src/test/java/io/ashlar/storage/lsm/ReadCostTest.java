@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.files.OperationKind;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,6 +58,21 @@ class ReadCostTest extends InMemoryStoreFixture {
       assertThat(disk.operationCount(OperationKind.READ) - before)
           .as("reads for 400 blocks")
           .isLessThan(40);
+    }
+  }
+
+  @Test
+  void theFirstAbsentKeyAfterManyHitsBringsTheFiltersBack() {
+    try (LsmStore store = filledStore()) {
+      for (int i = 0; i < 100; i++) {
+        assertThat(store.get(key(i << 16))).isNotNull();
+      }
+
+      for (int i = 0; i < 1000; i++) {
+        assertThat(store.get(key((i << 16) + 1))).isNull();
+      }
+
+      assertThat(store.stats().filterFalsePositives()).isBetween(1L, 30L);
     }
   }
 }

@@ -344,19 +344,14 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     double leastCost = Double.MAX_VALUE;
     for (FileMetadata file : version.level(level)) {
       List<FileMetadata> below = version.overlapping(level + 1, file.keys());
-      double cost = cost(file, below);
+      // The bytes that are rewritten for each byte that moves down.
+      double cost = (double) SortedRun.of(level + 1, below).bytes() / file.sizeBytes();
       if (cost < leastCost && !busy.test(file) && below.stream().noneMatch(busy)) {
         best = file;
         leastCost = cost;
       }
     }
     return best == null ? null : compactFile(version, level, best, busy);
-  }
-
-  /** Returns the number of bytes rewritten for each byte moved down. */
-  private static double cost(FileMetadata file, List<FileMetadata> below) {
-    long rewritten = below.stream().mapToLong(FileMetadata::sizeBytes).sum();
-    return (double) rewritten / file.sizeBytes();
   }
 
   /**

@@ -29,6 +29,12 @@ public final class Lookup {
   /** The minimum number of keys for which a {@link BatchSearch} is worth its memory. */
   private static final int MIN_TOGETHER = 4;
 
+  /**
+   * After so many hits in a row, lookups skip the filters of the oldest sorted run until one
+   * misses. For existing keys, those filters only cost time and reads.
+   */
+  private static final int HITS_TO_SKIP_FILTERS = 64;
+
   /** The state being read. The lookup is registered as one of its readers until it leaves. */
   public final ReadState state;
 
@@ -59,6 +65,9 @@ public final class Lookup {
 
   /** The number of tables searched that did not contain the key. */
   private long readInVain;
+
+  /** The number of consecutive searches of the oldest sorted run that have found their key. */
+  private long oldestRunHits;
 
   /** Creates a lookup for a state that the caller has entered. The lookup leaves it. */
   public Lookup(
@@ -200,16 +209,18 @@ public final class Lookup {
       }
     }
     TableSet tables = state.tables;
+    int olderRuns = tables.level(0).length + tables.sortedRuns.length;
     for (OpenTable table : tables.level(0)) {
       noteDeletions(table.rangeTombstones);
-      if (search(table)) {
+      if (search(table, --olderRuns)) {
         return true;
       }
     }
     for (int level : tables.sortedRuns) {
       noteDeletions(tables.rangeTombstones(level));
       int index = tables.version.find(level, key, 0, key.length, head);
-      if (index >= 0 && search(tables.level(level)[index])) {
+      olderRuns--;
+      if (index >= 0 && search(tables.level(level)[index], olderRuns)) {
         return true;
       }
     }
@@ -231,11 +242,18 @@ public final class Lookup {
     return false;
   }
 
-  private boolean search(OpenTable table) {
-    if (!table.reader.mayContain(key, head, hash)) {
-      spared++;
-      return false;
+  private boolean search(OpenTable table, int olderRuns) {
+    boolean expectsHit = olderRuns == 0 && oldestRunHits >= HITS_TO_SKIP_FILTERS;
+    boolean mayContain = expectsHit || table.reader.mayContain(key, head, hash);
+    spared += mayContain ? 0 : 1;
+    boolean isDecided = mayContain && searchBlocks(table);
+    if (olderRuns == 0) {
+      oldestRunHits = isDecided ? oldestRunHits + 1 : 0;
     }
+    return isDecided;
+  }
+
+  private boolean searchBlocks(OpenTable table) {
     long newest = Trailer.seek(snapshot);
     long seek = newest;
     while (table.reader.get(key, 0, key.length, head, seek, found)) {

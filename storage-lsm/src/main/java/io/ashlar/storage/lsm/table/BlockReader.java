@@ -26,10 +26,8 @@ final class BlockReader {
   private long pieceStart;
   private long pieceEnd;
 
-  /** The block after the piece, and the size of all pieces since the cursor last jumped. */
+  /** The block after the piece, which may be in the next partition. */
   private int blockAfterPiece;
-
-  private long sequentialBytes;
 
   /** The index of the partition used last, which may not be in the cache. */
   private @Nullable FenceIndex currentFences;
@@ -82,10 +80,12 @@ final class BlockReader {
     int inPartition = number - index.firstBlockOf(partition);
     long position = fences.position(inPartition);
     if (position < pieceStart || fences.position(inPartition + 1) > pieceEnd) {
-      if (number != blockAfterPiece) {
-        sequentialBytes = 0;
-      }
-      blockAfterPiece = number + readPiece(fences, inPartition);
+      long wanted =
+          number == blockAfterPiece
+              ? Math.min(purpose.largestReadBytes, 2 * (pieceEnd - pieceStart))
+              : 0;
+      blockAfterPiece =
+          number + readPiece(fences, inPartition, Math.max(wanted, purpose.firstReadBytes));
     }
     Block block = own != null ? own : new Block(order);
     int at = (int) (position - pieceStart);
@@ -97,11 +97,9 @@ final class BlockReader {
   }
 
   /** Reads adjacent blocks of a partition, and returns their number. */
-  private int readPiece(FenceIndex fences, int first) {
+  private int readPiece(FenceIndex fences, int first, long wanted) {
     long from = fences.position(first);
-    long wanted =
-        Math.max(
-            purpose.firstReadBytes, Math.min(purpose.largestReadBytes, sequentialBytes * 3 / 2));
+
     int next = first + 1;
     while (next < fences.blocks() && fences.position(next + 1) - from <= wanted) {
       next++;
@@ -117,7 +115,7 @@ final class BlockReader {
     file.read(from, buffer.bytes(), length);
     pieceStart = from;
     pieceEnd = from + length;
-    sequentialBytes += length;
+
     return next - first;
   }
 }

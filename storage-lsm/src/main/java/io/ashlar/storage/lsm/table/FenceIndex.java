@@ -112,23 +112,18 @@ final class FenceIndex extends CacheEntry {
       }
       head = order.head(key, offset + prefixLength, length - prefixLength);
     }
-    int low = 1;
-    int high = heads.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      long own = heads[middle];
-      boolean after =
-          own == head
-              ? compare(middle, key, offset, length) > 0
-              : Long.compareUnsigned(own, head) > 0;
-      if (after) {
-        high = middle;
-      } else {
-        low = middle + 1;
+    // The sign of a difference replaces a branch that would be mispredicted half of the time.
+    int block = 0;
+    for (int left = heads.length; left > 1; left -= left >>> 1) {
+      int half = left >>> 1;
+      long own = heads[block + half];
+      if (own >>> 1 != head >>> 1) {
+        block += half & (int) (((own >>> 1) - (head >>> 1)) >> 63);
+      } else if (compare(block + half, key, offset, length) <= 0) {
+        block += half;
       }
     }
-    int block = low - 1;
-    while (continues(block, key, offset, length)) {
+    while (heads[block] == head && continues(block, key, offset, length)) {
       block--;
     }
     return block;

@@ -2,7 +2,6 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.lsm.entry.BatchFormat;
-import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
@@ -65,22 +64,6 @@ public final class TableWriter implements AutoCloseable {
     index = new IndexWriter(out, options, buffers);
     sampler = new EntrySampler(options.uniqueId());
     tally = new TablePropertiesCollector(order);
-  }
-
-  /**
-   * Adds the current entry of a cursor.
-   *
-   * @param entry a valid cursor
-   */
-  public void add(Cursor entry) {
-    add(
-        entry.key(),
-        entry.keyOffset(),
-        entry.keyLength(),
-        entry.trailer(),
-        entry.value(),
-        entry.valueOffset(),
-        entry.valueLength());
   }
 
   /**

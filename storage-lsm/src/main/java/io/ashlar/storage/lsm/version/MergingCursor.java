@@ -83,9 +83,13 @@ public final class MergingCursor extends Cursor {
       long snapshotSequence) {
     this.order = order;
     this.sources = sources.toArray(new Cursor[0]);
-    this.tombstones =
-        tombstones.stream().map(all -> all.asOf(snapshotSequence)).toArray(RangeTombstones[]::new);
-    hasTombstones = !Arrays.stream(this.tombstones).allMatch(RangeTombstones::isEmpty);
+    this.tombstones = new RangeTombstones[tombstones.size()];
+    boolean hasAny = false;
+    for (int i = 0; i < tombstones.size(); i++) { // Streams would slow short scans down.
+      this.tombstones[i] = tombstones.get(i).asOf(snapshotSequence);
+      hasAny |= !this.tombstones[i].isEmpty();
+    }
+    hasTombstones = hasAny;
     tree = new int[Math.max(1, this.sources.length)];
   }
 
