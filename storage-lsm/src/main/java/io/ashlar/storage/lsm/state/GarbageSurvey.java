@@ -51,6 +51,7 @@ final class GarbageSurvey {
   private static final int FEW_RANGE_TOMBSTONES = 16;
 
   /** A sorted run, with its range tombstones as of each snapshot that has been needed so far. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Run(
       SortedRun sorted,
       OpenTable[] tables,
