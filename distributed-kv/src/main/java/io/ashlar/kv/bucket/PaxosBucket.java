@@ -123,7 +123,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
     Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), 0);
     // Matching values can differ in their stored bytes, so a conflict is compared again. A value of
-    // an older type matches after it is encoded anew, even if its class has no equals by content.
+    // an older type matches after it is encoded again, even if its class has no equals by content.
     Predicate<@Nullable V> matches =
         found ->
             Objects.deepEquals(found, expected)

@@ -34,7 +34,7 @@ abstract class Round {
     boolean hasEffect();
   }
 
-  /** What every round begins with. The quorum is a size, or {@link ReplicaSet#MAJORITY}. */
+  /** The parameters of a round. The quorum is a size, or {@link ReplicaSet#MAJORITY}. */
   record Start(Owner owner, MemberView members, ReplicaSet replicas, int quorum, long nanos) {}
 
   final Owner owner;
