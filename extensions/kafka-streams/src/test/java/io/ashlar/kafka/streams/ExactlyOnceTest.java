@@ -59,7 +59,7 @@ class ExactlyOnceTest {
     broker.close();
   }
 
-  @Seeds(value = 6, ci = 1)
+  @Seeds(value = 6, ci = 1, quick = 1)
   void everyResultIsExactAfterKillsAtAnyMoment(SeededRandom random) throws Exception {
     id = "counter" + Long.toHexString(random.nextLong());
     format = random.nextBoolean() ? "default" : "headers";

@@ -30,7 +30,7 @@ class CancelledWritersTest {
 
   @TempDir Path directory;
 
-  @Seeds(value = 10, ci = 2)
+  @Seeds(value = 10, ci = 2, quick = 1)
   void interruptedWritersLeaveOtherVirtualThreadsRunning(SeededRandom random) throws Exception {
     ThreadFactory threads = VirtualThreads.factoryIfAvailable();
     // Not closed after a failure, because closing would wait for the frozen writers.

@@ -45,12 +45,12 @@ class DiskSpaceTest {
     EMPTY_VALUE
   }
 
-  @Seeds(value = 20, ci = 1)
+  @Seeds(value = 20, ci = 1, quick = 1)
   void aSeriesStaysInProportionToWhatItRetains(SeededRandom random) {
     forEachKind(random, Run::retainASeries);
   }
 
-  @Seeds(value = 20, ci = 1)
+  @Seeds(value = 20, ci = 1, quick = 1)
   void aMassDeletionFreesItsSpaceOnceNoSnapshotNeedsIt(SeededRandom random) {
     forEachKind(random, Run::deleteMostKeys);
   }
