@@ -67,19 +67,17 @@
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true</ashlar.test.argLine>
-    <!-- The tier of tests, see docs/testing.md: quick, ci (CI=true) or soak (-Psoak). -->
+    <!-- The tier of tests, see docs/testing.md: quick, ci (-Plong-tests) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
-    <ashlar.excludedGroups>lint,ci,soak</ashlar.excludedGroups>
+    <ashlar.excludedGroups>lint,server,ci,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- Short tests spend much of their time loading classes. The longer tiers verify the bytecode. -->
     <ashlar.startup.argLine>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</ashlar.startup.argLine>
     <!-- The test JVMs of a module for which most others wait. With only one, a core would be idle. -->
     <ashlar.criticalPathForks>2</ashlar.criticalPathForks>
-    <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. -->
+    <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. Only scripts narrow it. -->
     <ashlar.tests>**/*Test.java</ashlar.tests>
-    <!-- The quick tier runs only the worked examples of the applications, the previews and the test tools. -->
-    <ashlar.examplesOrAllTests>**/*ExampleTest.java</ashlar.examplesOrAllTests>
     <ashlar.totalsOnly>${maven.test.redirectTestOutputToFile}</ashlar.totalsOnly>
     <!-- What tests print goes to target/surefire-reports, unless -Dtest selects some. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -813,13 +811,6 @@
     <profile>
       <!-- Format, bug patterns and null contracts. These tools need JDK 21. -->
       <id>linters</id>
-      <activation>
-        <jdk>[21,)</jdk>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-      </activation>
       <build>
         <pluginManagement>
           <plugins>
@@ -867,17 +858,10 @@
     </profile>
 
     <profile>
-      <!-- Architecture rules and Javadoc. Warnings are errors here only, because a newer JDK must not break a user's build. -->
+      <!-- Javadoc, and the tests tagged lint or server. Warnings are errors here only, because a newer JDK must not break a user's build. -->
       <id>ci</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
         <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
-        <ashlar.examplesOrAllTests>**/*ExampleTest.java,**/ArchitectureTest.java,**/DocumentsTest.java</ashlar.examplesOrAllTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
       </properties>
       <build>
@@ -927,41 +911,15 @@
     </profile>
 
     <profile>
-      <!-- Adapters, tools and extensions run their worked examples every day, and their other tests in CI or with ./test-module. -->
-      <id>previews</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>!true</value>
-        </property>
-        <file>
-          <exists>${basedir}/../.short-tests</exists>
-        </file>
-      </activation>
-      <properties>
-        <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
-      </properties>
-    </profile>
-
-    <profile>
-      <!-- The second tier: longer tests and coverage gates. Below a folder that has a file .short-tests, it must be requested. -->
+      <!-- The second tier: longer tests and coverage gates. -->
       <id>long-tests</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-        <file>
-          <missing>${basedir}/../.short-tests</missing>
-        </file>
-      </activation>
       <properties>
         <ashlar.tier>ci</ashlar.tier>
-        <ashlar.examplesOrAllTests>**/*Test.java</ashlar.examplesOrAllTests>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <!-- With its default thresholds, the optimizing compiler takes 40 % of the tests' CPU time. Hot code still reaches it. -->
         <ashlar.tier.argLine>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000</ashlar.tier.argLine>
         <ashlar.startup.argLine/>
+        <ashlar.totalsOnly>false</ashlar.totalsOnly>
       </properties>
       <build>
         <plugins>
@@ -1027,12 +985,6 @@
     <profile>
       <!-- The example applications, except for the microblog, which is always built. Their scripts activate this profile. -->
       <id>examples</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-      </activation>
       <modules>
         <module>examples/shop</module>
         <module>examples/course</module>
@@ -1119,7 +1071,6 @@
       <properties>
         <ashlar.tier>soak</ashlar.tier>
         <ashlar.criticalPathForks>1</ashlar.criticalPathForks>
-        <ashlar.examplesOrAllTests>**/*Test.java</ashlar.examplesOrAllTests>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>

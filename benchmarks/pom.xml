@@ -21,7 +21,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <!-- RPC arguments are matched by their parameter names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->

@@ -22,7 +22,6 @@
     <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <ashlar.skipCoverage>true</ashlar.skipCoverage>

@@ -21,7 +21,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: CI=false ./mvnw -B verify -Paudit -DskipTests
+      - run: ./mvnw -B verify -Paudit -DskipTests
 
   dependency-scan:
     runs-on: ubuntu-24.04

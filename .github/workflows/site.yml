@@ -19,7 +19,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: CI=false docs/site/build
+      - run: docs/site/build
       - uses: actions/upload-pages-artifact@v4
         with:
           path: target/site

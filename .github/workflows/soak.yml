@@ -53,7 +53,7 @@ jobs:
           java-version: 25
           cache: maven
       - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
-      - run: CI=false ./test-module "$MODULE" -B -Psoak -Dashlar.seed=fresh
+      - run: ./test-module "$MODULE" -B -Psoak -Dashlar.seed=fresh
         env:
           MODULE: ${{ matrix.module }}
       - uses: actions/upload-artifact@v4

@@ -51,8 +51,7 @@ jobs:
         if: runner.os == 'Linux'
       - run: brew install valkey
         if: runner.os == 'macOS'
-      # GitHub sets CI=true, which would select the longer tier. -P-previews runs all short tests of the previews.
-      - run: CI=false ./mvnw -B verify -P-previews
+      - run: ./mvnw -B verify
 
   windows:
     name: The libraries on Windows
@@ -68,4 +67,4 @@ jobs:
       - name: Test the modules that the BOM lists
         run: |
           libraries=$(sed -n 's|^        <artifactId>\(.*\)</artifactId>|:\1|p' support/bom/pom.xml | paste -sd, -)
-          CI=false ./mvnw -B --fail-at-end verify -P-previews -pl "$libraries" -am
+          ./mvnw -B --fail-at-end verify -pl "$libraries" -am

@@ -14,11 +14,6 @@
   <name>Ashlar example: clusters under faults</name>
   <description>A Raft group and a key-value cluster on real processes, which are disturbed under load.</description>
 
-  <properties>
-    <!-- It has no example test. Its tests without a tag start it once. -->
-    <ashlar.tests>**/*Test.java</ashlar.tests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

@@ -21,7 +21,6 @@
     <!-- No library for others. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <!-- In all tiers: these tests have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <maven.compiler.parameters>true</maven.compiler.parameters>

@@ -14,11 +14,6 @@
   <name>Ashlar example: simulators</name>
   <description>Eviction policies, load balancing and overload in virtual time.</description>
 
-  <properties>
-    <!-- It has no example test. Its tests without a tag start it once. -->
-    <ashlar.tests>**/*Test.java</ashlar.tests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

@@ -14,11 +14,6 @@
   <name>Ashlar example: the tuning lab</name>
   <description>A slow service, made fast in six measured steps.</description>
 
-  <properties>
-    <!-- It has no example test. Its tests without a tag start it once. -->
-    <ashlar.tests>**/*Test.java</ashlar.tests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

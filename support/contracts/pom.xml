@@ -20,7 +20,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <jacoco.skip>true</jacoco.skip>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <!-- RPC arguments are matched by their parameter names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->

@@ -16,7 +16,6 @@
   <description>Instruments that make "it never loses data" something one can check.</description>
 
   <properties>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <forkCount>${ashlar.criticalPathForks}</forkCount>
     <jacoco.append>true</jacoco.append>
     <ashlar.coverage.server>io.ashlar.testkit.redis</ashlar.coverage.server>

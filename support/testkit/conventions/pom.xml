@@ -17,7 +17,6 @@
   <description>Checks that every module of Ashlar runs on itself. Not published.</description>
 
   <properties>
-    <ashlar.tests>${ashlar.examplesOrAllTests}</ashlar.tests>
     <ashlar.skipJavadoc>true</ashlar.skipJavadoc>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

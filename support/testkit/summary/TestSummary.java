@@ -13,8 +13,9 @@ import org.w3c.dom.NodeList;
  * Prints the skipped tests of a build with their reasons, and then the totals. It exits with 1 if a
  * test has failed, or if the build has selected no test at all.
  *
- * <p>Run it in the project's root. Its argument is the instant at which the build began, such as
- * {@code 2026-01-31T12:00:00Z}, so that it ignores the Surefire reports of earlier builds.
+ * <p>Run it in the project's root. Its first argument is the instant at which the build began, such as
+ * {@code 2026-01-31T12:00:00Z}, so that it ignores the Surefire reports of earlier builds. An
+ * optional second argument lists the tags that the build has excluded.
  */
 public final class TestSummary {
   private static final int MAX_MODULE_DEPTH = 3;
@@ -34,6 +35,10 @@ public final class TestSummary {
       if (report.lastModified() >= startMillis) {
         summary.add(parser.parse(report));
       }
+    }
+    if (arguments.length > 1 && !arguments[1].isEmpty()) {
+      System.out.println("Tests with these tags belong to longer tiers: " + arguments[1]);
+      System.out.println("Run them with .ci/run --all or -Psoak; see docs/testing.md.");
     }
     summary.print();
     System.exit(summary.total == 0 || summary.failed > 0 ? 1 : 0);

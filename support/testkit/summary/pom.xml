@@ -130,6 +130,7 @@
                 <exec executable="${java.home}/bin/java" dir="${project.basedir}/../../.." failonerror="true" taskname="tests">
                   <arg value="support/testkit/summary/TestSummary.java"/>
                   <arg value="${maven.build.timestamp}"/>
+                  <arg value="${ashlar.excludedGroups}"/>
                 </exec>
               </target>
             </configuration>
@@ -142,12 +143,6 @@
   <profiles>
     <profile>
       <id>examples</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-      </activation>
       <dependencies>
         <dependency>
           <groupId>io.ashlar</groupId>

@@ -3,9 +3,11 @@ package example;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.ashlar.sharding.Databases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the complete program of the README. */
+@Tag("server")
 class ShopTest {
   @Test
   void runs() {

@@ -15,12 +15,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The listeners, validators and parsers of a configuration. */
 @Timeout(180)
+@Tag("server")
 class ConfigStoreTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs on a real {@code consul agent -dev}, and is skipped where none is installed. */
+@Tag("server")
 class ConsulBackendTest {
   private static String put(String path, String body) {
     return Backend.request(Backend.CONSUL.port(), "PUT", path, body.getBytes(UTF_8));

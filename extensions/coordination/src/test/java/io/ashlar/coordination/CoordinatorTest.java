@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * closing.
  */
 @Timeout(180)
+@Tag("server")
 class CoordinatorTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
 

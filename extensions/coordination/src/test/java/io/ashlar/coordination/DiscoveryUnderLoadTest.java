@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real clients that follow a registry. */
 @Timeout(300)
+@Tag("server")
 class DiscoveryUnderLoadTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
 

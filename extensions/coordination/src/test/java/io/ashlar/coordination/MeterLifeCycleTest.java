@@ -2,8 +2,10 @@ package io.ashlar.coordination;
 
 import io.ashlar.conventions.MeterBinderContract;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("server")
 class MeterLifeCycleTest extends MeterBinderContract {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
 

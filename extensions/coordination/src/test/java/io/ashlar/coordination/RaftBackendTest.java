@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class RaftBackendTest {
   @Nested
   class RegistryTest extends ServiceRegistryContract {

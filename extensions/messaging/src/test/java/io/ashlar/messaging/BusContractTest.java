@@ -22,10 +22,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What every {@link Bus} promises. */
+@Tag("server")
 public abstract class BusContractTest {
   @RegisterExtension protected final Fixture test = new Fixture();
   protected final String topic = Fixture.unique("topic");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>The classes that ship run on a real PostgreSQL. Only their connections and their bus are
  * wrapped: from the fatal step on, nothing that the service does reaches either.
  */
+@Tag("server")
 class DeathAtEveryStepTest {
   @RegisterExtension final Fixture test = new Fixture();
 

@@ -10,10 +10,12 @@ import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.messaging.outbox.OutboxBuilder;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Instances of one service share their tables, and nothing else does so unnoticed. */
+@Tag("server")
 class SharedTablesTest {
   @RegisterExtension final Fixture test = new Fixture();
 

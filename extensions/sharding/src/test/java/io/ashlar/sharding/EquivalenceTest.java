@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Compares random statements with one PostgreSQL database: their rows, labels, types and errors.
  */
 @Timeout(600)
+@Tag("server")
 class EquivalenceTest {
   private static final long SEED = SeedRange.selectOne(1);
 

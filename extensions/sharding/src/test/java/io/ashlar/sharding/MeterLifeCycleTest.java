@@ -5,7 +5,9 @@ import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 
+@Tag("server")
 class MeterLifeCycleTest extends MeterBinderContract {
   @AutoClose private final Databases databases = new Databases();
   private final DataSource shard = databases.create();

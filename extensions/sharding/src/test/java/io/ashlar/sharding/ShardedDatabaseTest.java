@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Two shards with four accounts before each test. Account {@code n} is on shard {@code n % 2}. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("server")
 class ShardedDatabaseTest {
   @AutoClose private final Databases databases = new Databases();
   private final List<HikariDataSource> pools = databases.create(2);

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** In this site, an author with three followers is pulled. */
 @ExtendWith(RunningSite.Shared.class)
+@Tag("ci")
 class FeedTest {
   private static List<String> countdown(int from) {
     return IntStream.iterate(from, n -> n > 0, n -> n - 1).mapToObj(Integer::toString).toList();

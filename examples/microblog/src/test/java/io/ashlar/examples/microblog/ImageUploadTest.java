@@ -18,11 +18,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Images, as a browser uploads and fetches them. */
 @ExtendWith(RunningSite.Shared.class)
+@Tag("ci")
 class ImageUploadTest {
 
   @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The settings, probes and meters of an instance, and its recovery from a broker's data loss. */
 @ExtendWith(RunningSite.Shared.class)
+@Tag("ci")
 class InstanceTest {
 
   @Test

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Sessions, forms and invalid or hostile requests, as a browser or a script sends them. */
 @ExtendWith(RunningSite.Shared.class)
+@Tag("ci")
 class WebRequestTest {
   @Test
   void sessionGetsANewSecretAtTheLoginAndEndsAtTheLogout(RunningSite site) {

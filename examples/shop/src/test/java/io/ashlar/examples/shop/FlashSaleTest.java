@@ -25,6 +25,7 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 @ExtendWith(RunningShop.Shared.class)
+@Tag("ci")
 class FlashSaleTest {
   private final String id = UUID.randomUUID().toString();
   private final String path = "/api/v1/sales/" + id;

@@ -27,6 +27,7 @@ import org.springframework.security.oauth2.server.authorization.OAuth2Authorizat
 import org.springframework.security.oauth2.server.authorization.OAuth2AuthorizationService;
 
 @ExtendWith(RunningShop.Shared.class)
+@Tag("ci")
 class LoginTest {
   private final RunningShop shop;
   private final Visitor browser;

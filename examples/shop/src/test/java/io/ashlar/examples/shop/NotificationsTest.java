@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @ExtendWith(RunningShop.Shared.class)
+@Tag("ci")
 class NotificationsTest {
   private final RunningShop shop;
   private final Visitor customer;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(RunningShop.Shared.class)
+@Tag("ci")
 class ProductsTest {
   private static final String PRODUCTS = "/api/v1/products";
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Which records are duplicates of each other, and which are not. */
+@Tag("server")
 class MessageIdentityTest {
   @RegisterExtension final Fixture test = new Fixture();
 

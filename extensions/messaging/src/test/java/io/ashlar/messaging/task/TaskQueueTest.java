@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.scheduling.support.CronExpression;
 
+@Tag("server")
 class TaskQueueTest {
   private static final TaskOptions NOW = TaskOptions.ofDefaults();
   private static final TaskBacklog EMPTY = new TaskBacklog(0, 0, 0, 0, Duration.ZERO);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
+@Tag("server")
 class ReplicatedDatabaseTest {
   private final Databases databases = new Databases();
   private final List<PostgresServer> servers = new ArrayList<>();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("server")
 class RedisLimiterTest {
   /** Nothing comes back while a test runs. */
   private static final Duration DAY = Duration.ofDays(1);

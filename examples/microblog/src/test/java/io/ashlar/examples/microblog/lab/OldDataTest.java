@@ -10,11 +10,13 @@ import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.kv.SiblingBucket;
 import java.sql.SQLException;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A checker counts only once it has found a planted loss of each kind. */
 @ExtendWith(RunningSite.Shared.class)
+@Tag("ci")
 class OldDataTest {
   private static final String AUTHOR = "bot-old-author-1";
   private static final String READER = "bot-old-reader-1";

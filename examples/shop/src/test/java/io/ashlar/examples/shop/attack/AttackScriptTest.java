@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class AttackScriptTest {
   /** The buckets of production, but without a refill, so that a slow machine can exhaust them. */
   static final Map<String, String> LIMITS =

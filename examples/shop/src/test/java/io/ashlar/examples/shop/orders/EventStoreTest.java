@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -19,6 +20,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Event sourcing on a real PostgreSQL: optimistic appends, and a projection that misses nothing.
  */
+@Tag("ci")
 class EventStoreTest {
   private static final OrderEvent PAID = new OrderEvent.Paid();
   private static final OrderEvent CONFIRMED = new OrderEvent.Confirmed();
