@@ -1,6 +1,6 @@
 package io.ashlar.raft.examples;
 
-import io.ashlar.conventions.TestedTraps;
+import io.ashlar.conventions.MarkdownTestNames;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -9,6 +9,6 @@ class DocumentationTest {
   @ParameterizedTest
   @ValueSource(strings = {"docs/design.md", "docs/operations.md"})
   void namesTestsThatExist(String page) {
-    TestedTraps.assertTested(page, "src/test/java");
+    MarkdownTestNames.assertExist(page, "src/test/java");
   }
 }

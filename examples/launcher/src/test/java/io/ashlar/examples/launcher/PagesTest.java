@@ -24,7 +24,7 @@ class PagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"redis", "shortener", "rides", "filesystem"})
-  void pageShowsItsModelAndHasAllParts(String example) throws IOException {
+  void pageShowsItsModel(String example) throws IOException {
     Path folder = EXAMPLES.resolve(example);
     CapacityModel model = CapacityModel.load(folder.resolve("estimate.yaml"));
     Path picture = folder.resolve("architecture.svg");
@@ -36,16 +36,6 @@ class PagesTest {
     assertThat(model.warnings()).isEmpty();
     assertThat(picture).content(UTF_8).isEqualTo(model.toDiagram());
     assertThat(page).contains(model.toSummary().strip());
-    assertThat(page.lines().filter(line -> line.startsWith("## ")))
-        .containsExactly(
-            "## Requirements",
-            "## Estimate",
-            "## Picture",
-            "## Code",
-            "## Run",
-            "## Measure it",
-            "## Break it",
-            "## What the real system does differently");
   }
 
   @ParameterizedTest

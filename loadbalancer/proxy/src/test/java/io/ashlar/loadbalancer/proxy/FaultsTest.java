@@ -3,15 +3,12 @@ package io.ashlar.loadbalancer.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.conventions.MarkdownSnippets;
+import io.ashlar.conventions.MarkdownTestNames;
 import io.ashlar.conventions.NettyLeaks;
-import io.ashlar.conventions.TestedTraps;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Servers fail while clients send idempotent requests, and no client sees an error. The numbers of
@@ -158,11 +154,7 @@ class FaultsTest {
   }
 
   @Test
-  void pageNamesTestsThatExist(@TempDir Path folder) throws IOException {
-    String page = Files.readString(MarkdownSnippets.moduleDirectory().resolve("docs/design.md"));
-    String section = page.split("## Faults", -1)[1].split("\n## ", -1)[0];
-
-    TestedTraps.assertTested(
-        Files.writeString(folder.resolve("faults.md"), section).toString(), "src/test/java");
+  void pageNamesTestsThatExist() {
+    MarkdownTestNames.assertExist("docs/design.md", "src/test/java");
   }
 }

@@ -34,6 +34,11 @@ import javax.tools.ToolProvider;
  * @param replacement the faulty code that replaces {@code original}
  */
 public record SourcePatch(String root, String file, String original, String replacement) {
+  private static final String HOW_TO_UPDATE =
+      "\nThis test plants a bug by replacing text, so a harmless edit of that file can break it."
+          + " Search the module's tests for the quoted text, and change it and its replacement"
+          + " so that they plant the same bug in the new code.";
+
   /**
    * Loads a class of the module or its tests, with this patch applied.
    *
@@ -59,7 +64,7 @@ public record SourcePatch(String root, String file, String original, String repl
     }
     int place = source.indexOf(original);
     if (place < 0 || source.indexOf(original, place + 1) >= 0) {
-      throw new AssertionError(file + " must contain this text once: " + original);
+      throw new AssertionError(file + " must contain this text once: " + original + HOW_TO_UPDATE);
     }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     Outputs outputs = new Outputs(compiler.getStandardFileManager(null, null, UTF_8));
@@ -69,7 +74,7 @@ public record SourcePatch(String root, String file, String original, String repl
             "-proc:none", "-nowarn", "-parameters", "-cp", System.getProperty("java.class.path"));
     JavaFileObject changed = new Source(file, source.replace(original, replacement));
     if (!compiler.getTask(errors, outputs, null, options, null, List.of(changed)).call()) {
-      throw new AssertionError(this + " does not compile: " + errors);
+      throw new AssertionError(this + " does not compile: " + errors + HOW_TO_UPDATE);
     }
     Map<String, byte[]> classes = new HashMap<>();
     outputs.classes.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));

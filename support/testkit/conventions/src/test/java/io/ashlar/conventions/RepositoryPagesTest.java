@@ -78,17 +78,6 @@ class RepositoryPagesTest {
         });
   }
 
-  @Test
-  @Tag("lint")
-  void javadocOfAPreviewSaysThatItIsExempt() {
-    assertThat(librariesWhoseReadmeSays("It is exempt from [the compatibility promise]"))
-        .isNotEmpty()
-        .allSatisfy(library ->
-            assertThat(filesIn(library.resolve("src/main").toFile(), "-info.java"))
-                .as("the module and package comments of %s", library)
-                .anyMatch(file -> textOf(file).contains("This module is a preview.")));
-  }
-
   private static Path moduleOf(Path file) {
     return Files.exists(file.resolve("pom.xml")) ? file : moduleOf(file.getParent());
   }

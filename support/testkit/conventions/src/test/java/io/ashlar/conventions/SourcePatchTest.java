@@ -21,7 +21,7 @@ class SourcePatchTest {
     field.setAccessible(true);
 
     assertThat(field.get(null)).isEqualTo("patched");
-    assertThat(patch.load("TestedTraps")).isNotEqualTo(TestedTraps.class);
+    assertThat(patch.load("MarkdownTestNames")).isNotEqualTo(MarkdownTestNames.class);
     assertThatThrownBy(() -> patch.load("Missing")).hasMessageContaining("Missing");
   }
 

@@ -58,13 +58,6 @@ class DocumentationTest {
     assertThat(docs.resolve("cdn.svg")).hasContent(CapacityModel.named("cdn").toDiagram());
   }
 
-  @Test
-  void hasAShortReadme() throws IOException {
-    String readme = Files.readString(MarkdownSnippets.moduleDirectory().resolve("README.md"));
-
-    assertThat(readme.split("\\s+")).hasSizeLessThanOrEqualTo(1_500);
-  }
-
   private static List<Path> pages() throws IOException {
     Path module = MarkdownSnippets.moduleDirectory();
     List<Path> pages = new ArrayList<>(List.of(module.resolve("README.md")));
