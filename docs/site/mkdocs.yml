@@ -83,7 +83,6 @@ nav:
       - CONTRIBUTING.md
       - docs/architecture.md
       - docs/testing.md
-      - docs/stability-evidence.md
       - Formats: docs/formats/
       - Decisions: docs/adr/
       - RELEASING.md

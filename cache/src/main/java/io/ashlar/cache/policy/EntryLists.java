@@ -67,11 +67,6 @@ final class EntryLists {
     link(list, id);
   }
 
-  /** Returns the newest entry of a list, or {@link #NONE}. */
-  int newest(int list) {
-    return older[list] - lists < 0 ? NONE : older[list] - lists;
-  }
-
   /** Returns the oldest entry of a list, or {@link #NONE}. */
   int oldest(int list) {
     return newer[list] - lists < 0 ? NONE : newer[list] - lists;
@@ -81,11 +76,6 @@ final class EntryLists {
   int newerThan(int id) {
     int at = newer[id + lists];
     return at < lists ? NONE : at - lists;
-  }
-
-  /** Returns the list that contains an entry. */
-  int listOf(int id) {
-    return listOf[id];
   }
 
   /** Returns the total weight of a list's entries. */

@@ -20,10 +20,6 @@ final class GhostQueue {
     weight += entryWeight;
   }
 
-  boolean contains(long fingerprint) {
-    return weights.containsKey(fingerprint);
-  }
-
   /**
    * Removes a ghost.
    *

@@ -1,22 +1,15 @@
 package io.ashlar.coordination.engine;
 
-import io.ashlar.coordination.BackendUnavailableException;
 import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.CoordinationStats;
-import io.ashlar.resilience.concurrent.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -89,28 +82,6 @@ public final class Scope {
   void requireOpen() {
     if (isClosing()) {
       throw new IllegalStateException(this + " is closed");
-    }
-  }
-
-  /**
-   * Applies the timeout to a request whose client has longer ones, by making it in another thread.
-   */
-  public <T> T callWithTimeout(Supplier<T> request) {
-    long nanos = Waits.timeout(options.timeout().toNanos(), this);
-    FutureTask<T> response = new FutureTask<>(request::get);
-    if (workers.run(response).future().isCancelled()) {
-      requireOpen();
-    }
-    try {
-      return response.get(nanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      throw Waits.interrupted("call " + backend, e);
-    } catch (ExecutionException | TimeoutException e) {
-      throw e.getCause() instanceof RuntimeException failure
-          ? failure
-          : new BackendUnavailableException(backend + " has not responded: " + e, e);
-    } finally {
-      response.cancel(true);
     }
   }
 

@@ -3,7 +3,7 @@ package io.ashlar.loadbalancer.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
-import io.ashlar.loadbalancer.proxy.message.StatusText;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +124,10 @@ class FramingTest {
         assertThat(client.rest())
             .isEqualTo(
                 "HTTP/1.1 %d %s\r\nContent-Type: text/plain\r\nContent-Length: %d\r\n"
-                        .formatted(status, StatusText.of(status), text.length())
+                        .formatted(
+                            status,
+                            HttpResponseStatus.valueOf(status).reasonPhrase(),
+                            text.length())
                     + "Connection: close\r\n\r\n"
                     + text);
         assertThat(origin.requests).as("complete requests at the server").hasSize(before);
@@ -150,7 +153,7 @@ class FramingTest {
   void limitsTheSizeOfAHead() throws IOException {
     String start = "GET / HTTP/1.1\r\nHost: a\r\n";
     assertThat(response("GET /" + "a".repeat(9_000) + " HTTP/1.1\r\nHost: a\r\n\r\n"))
-        .startsWith("HTTP/1.1 414 URI Too Long");
+        .startsWith("HTTP/1.1 414 Request-URI Too Long");
     assertThat(response(start + "X: y\r\n".repeat(101) + "\r\n"))
         .startsWith("HTTP/1.1 431 Request Header Fields Too Large");
     assertThat(response(start + "X: " + "y".repeat(40_000))).startsWith("HTTP/1.1 431 ");

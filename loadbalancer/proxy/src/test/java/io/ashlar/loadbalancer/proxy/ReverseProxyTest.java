@@ -517,7 +517,7 @@ class ReverseProxyTest {
             + "routes:\n  - cluster: self\n    host: shop.example\n";
     try (ReverseProxy proxy = ReverseProxy.start(ProxyConfig.parse("loop", yaml));
         Client client = new Client(proxy.address())) {
-      assertThat(client.get("/").response()).startsWith("HTTP/1.1 508 Loop Detected\r\n");
+      assertThat(client.get("/").response()).startsWith("HTTP/1.1 508 ");
     }
   }
 

@@ -107,11 +107,6 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return new Dimension(measures, mine.equals(asWork(other.counts)) ? mine : new TreeMap<>());
   }
 
-  /** {@return this dimension without counts} */
-  public Dimension measuresOnly() {
-    return new Dimension(measures, new TreeMap<>());
-  }
-
   /** {@return the currency, or an empty string if this is no money} */
   public String currency() {
     return measures.keySet().stream().filter(symbol -> symbol.length() == 3).findAny().orElse("");

@@ -8,10 +8,6 @@ package io.ashlar.capacity.planner.expression;
  */
 public record Quantity(double value, Dimension dimension) {
 
-  public static Quantity plain(double value) {
-    return new Quantity(value, Dimension.NONE);
-  }
-
   /** {@return another value of the same dimension} */
   public Quantity with(double other) {
     return new Quantity(other, dimension);

@@ -2,6 +2,8 @@ package io.ashlar.loadbalancer.proxy.message;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
+
 /**
  * The parsed head of a response.
  *
@@ -33,7 +35,14 @@ public record ResponseHead(int status, String reason, boolean isHttp11, Headers 
    * @param fields valid header lines with their line ends
    */
   public static ResponseHead of(int status, String fields) {
-    String head = "HTTP/1.1 " + status + " " + StatusText.of(status) + "\r\n" + fields + "\r\n";
+    String head =
+        "HTTP/1.1 "
+            + status
+            + " "
+            + HttpResponseStatus.valueOf(status).reasonPhrase()
+            + "\r\n"
+            + fields
+            + "\r\n";
     try {
       return HeadParser.response(head.getBytes(ISO_8859_1));
     } catch (MalformedMessageException e) {

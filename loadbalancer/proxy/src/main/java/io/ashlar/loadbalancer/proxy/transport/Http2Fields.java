@@ -9,8 +9,8 @@ import io.ashlar.loadbalancer.proxy.message.Headers;
 import io.ashlar.loadbalancer.proxy.message.MalformedMessageException;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
-import io.ashlar.loadbalancer.proxy.message.StatusText;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import java.util.Map;
@@ -65,7 +65,7 @@ public final class Http2Fields {
     out.text("HTTP/1.1 ")
         .text(status)
         .text(" ")
-        .text(StatusText.of(Integer.parseInt(status)))
+        .text(HttpResponseStatus.valueOf(Integer.parseInt(status)).reasonPhrase())
         .text("\r\n");
     return HeadParser.response(lines(block, out));
   }

@@ -53,14 +53,6 @@ public final class KeyOrder {
     return new KeyOrder(prefixes, prefixes);
   }
 
-  /** Returns the order of a comparator, with its prefixes if it has any. */
-  @SuppressWarnings("unchecked") // the comparator fails for keys of another type
-  public static KeyOrder of(Comparator<?> comparator) {
-    return comparator instanceof KeyPrefixComparator
-        ? prefixed((KeyPrefixComparator<@Nullable Object>) comparator)
-        : compact((Comparator<@Nullable Object>) comparator);
-  }
-
   public boolean hasPrefixes() {
     return prefixes != null;
   }
