@@ -5,11 +5,15 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.StringJoiner;
 
 /** Draws results as SVG images that suit light and dark pages. */
-final class Charts {
+public final class Charts {
   private static final int WIDTH = 900;
   private static final int ROW_HEIGHT = 40;
 
@@ -22,6 +26,9 @@ final class Charts {
 
   private static final int PANEL_WIDTH = 300;
   private static final int PANEL_HEIGHT = 190;
+  private static final int PLOT_WIDTH = 370;
+  private static final int PLOT_HEIGHT = 180;
+  private static final int PLOT_BOTTOM = 240;
 
   private static final String STYLE =
       """
@@ -31,6 +38,8 @@ final class Charts {
       .win { fill: #1a7f37 } .loss { fill: #cf222e } .inconclusive { fill: #818b98 }
       text.title { font-weight: 600 }
       line.range { stroke: #1f2328 } line.curve { stroke: #1a7f37; stroke-width: 2 }
+      polyline { fill: none; stroke-width: 2 }
+      .series0 { stroke: #2da44e } .series1 { stroke: #818b98; stroke-dasharray: 5 3 }
       @media (prefers-color-scheme: dark) {
         rect.page { fill: #0d1117 } text { fill: #e6edf3 } line { stroke: #3d444d }
         line.range { stroke: #e6edf3 }
@@ -68,7 +77,8 @@ final class Charts {
     chart.text(LEVEL_X + 8, 16, "start", "Ashlar is faster →");
     for (double tick = MIN_RATIO; tick <= MAX_RATIO; tick *= 2) {
       chart.line("grid", ratioX(tick), 44, ratioX(tick), bottom);
-      chart.text(ratioX(tick), 38, "middle", format(tick) + "×");
+      chart.text(
+          ratioX(tick), 38, "middle", (tick < 1 ? "1/" + format(1 / tick) : format(tick)) + "×");
     }
     int top = 50;
     for (Bar bar : bars) {
@@ -92,7 +102,7 @@ final class Charts {
     line("range", ratioX(row.lowestRatio()), top + 18, ratioX(row.highestRatio()), top + 18);
     int right = Math.max(LEVEL_X, Math.max(end, ratioX(row.highestRatio())));
     String remark = row.isInconclusive() ? ", inconclusive" : row.isNoisy() ? ", noisy" : "";
-    text(right + 6, top + 22, "start", format(row.ratio()) + "×" + remark);
+    text(right + 6, top + 22, "start", ResultTable.formatRatio(row.ratio()) + "×" + remark);
   }
 
   /** Ratios beyond the ends of the axis are drawn at those ends. */
@@ -139,6 +149,55 @@ final class Charts {
       text(x, baseline + 16, "middle", point.variant().split("[= ]", -1)[1]);
       previousX = x;
       previousY = y;
+    }
+  }
+
+  /**
+   * One diagram with one or two lines, whose axes begin at zero.
+   *
+   * @param series the points of each line, by its name
+   */
+  public record LinePanel(
+      String title, String xLabel, List<Map.Entry<String, NavigableMap<Double, Double>>> series) {}
+
+  /** Draws two diagrams side by side. */
+  public static String lines(LinePanel left, LinePanel right) {
+    Charts chart = new Charts();
+    chart.panel(left, 50);
+    chart.panel(right, 50 + WIDTH / 2);
+    return chart.toSvg(PLOT_BOTTOM + 46);
+  }
+
+  private void panel(LinePanel panel, int left) {
+    double maxX = panel.series().get(0).getValue().lastKey();
+    double peak =
+        panel.series().stream()
+            .mapToDouble(line -> Collections.max(line.getValue().values()))
+            .max()
+            .orElseThrow();
+    double maxY = Math.ceil(peak / 20) * 20;
+    text(left - 40, 18, "start", panel.title());
+    text(left + PLOT_WIDTH / 2, PLOT_BOTTOM + 38, "middle", panel.xLabel());
+    for (int tick = 0; tick <= 4; tick++) {
+      int y = PLOT_BOTTOM - PLOT_HEIGHT * tick / 4;
+      line("grid", left, y, left + PLOT_WIDTH, y);
+      text(left - 6, y + 4, "end", format(maxY * tick / 4));
+      text(left + PLOT_WIDTH * tick / 4, PLOT_BOTTOM + 18, "middle", format(maxX * tick / 4));
+    }
+    for (int i = 0; i < panel.series().size(); i++) {
+      line("series" + i, left + 130 * i, 38, left + 130 * i + 24, 38);
+      text(left + 130 * i + 30, 42, "start", panel.series().get(i).getKey());
+      StringJoiner points = new StringJoiner(" ");
+      panel
+          .series()
+          .get(i)
+          .getValue()
+          .forEach((x, y) ->
+              points.add(
+                  Math.round(left + PLOT_WIDTH * x / maxX)
+                      + ","
+                      + Math.round(PLOT_BOTTOM - PLOT_HEIGHT * y / maxY)));
+      body.append("<polyline class=\"series%s\" points=\"%s\"/>\n".formatted(i, points));
     }
   }
 

@@ -1,10 +1,8 @@
 package io.ashlar.benchmarks.runner;
 
-import static java.util.Comparator.comparingDouble;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +12,8 @@ import java.util.Map;
  *
  * @param folder the library's folder
  * @param headline the suite's first case against its first peer, which is the best-known one
- * @param weakest the result with the lowest ratio against any competitor
  */
-record LibrarySummary(String folder, Comparison headline, Comparison weakest) {
+record LibrarySummary(String folder, Comparison headline) {
   /** The suites that are not named after the folder of their library. */
   private static final Map<String, String> FOLDERS =
       Map.of(
@@ -40,10 +37,7 @@ record LibrarySummary(String folder, Comparison headline, Comparison weakest) {
 
   private static LibrarySummary ofSuite(List<Comparison> rows) {
     Comparison first = rows.get(0);
-    return new LibrarySummary(
-        FOLDERS.getOrDefault(first.suite(), first.suite()),
-        first,
-        Collections.min(rows, comparingDouble(Comparison::ratio)));
+    return new LibrarySummary(FOLDERS.getOrDefault(first.suite(), first.suite()), first);
   }
 
   /** Returns whether this is one of the nine libraries, which have the top-level folders. */

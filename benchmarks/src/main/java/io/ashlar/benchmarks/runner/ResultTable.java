@@ -2,6 +2,8 @@ package io.ashlar.benchmarks.runner;
 
 import static java.util.stream.Collectors.joining;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
@@ -60,8 +62,8 @@ final class ResultTable {
         isFirstPeer ? ours : "",
         result.peer(),
         format(result.theirs()) + " " + result.unit(),
-        format(result.ratio()) + (result.isInconclusive() ? ", inconclusive" : ""),
-        format(result.lowestRatio()) + " to " + format(result.highestRatio()),
+        formatRatio(result.ratio()) + (result.isInconclusive() ? ", inconclusive" : ""),
+        formatRatio(result.lowestRatio()) + " to " + formatRatio(result.highestRatio()),
         isFirstPeer ? noise : "");
   }
 
@@ -69,5 +71,11 @@ final class ResultTable {
   static String format(double value) {
     return new DecimalFormat("#,##0.######", DecimalFormatSymbols.getInstance(Locale.US))
         .format(Comparison.round(value));
+  }
+
+  /** Formats a ratio with two significant digits, because a third would be noise. */
+  static String formatRatio(double ratio) {
+    BigDecimal rounded = BigDecimal.valueOf(ratio).round(new MathContext(2));
+    return rounded.setScale(rounded.scale() + 2 - rounded.precision()).toPlainString();
   }
 }

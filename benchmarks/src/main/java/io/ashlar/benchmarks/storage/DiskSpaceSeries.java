@@ -13,8 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -27,14 +29,15 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class DiskSpaceSeries {
-  private static final long MEMORY_BYTES = 16 << 20;
-  private static final int VALUE_BYTES = 1000;
+  static final long MEMORY_BYTES = 16 << 20;
+  static final int VALUE_BYTES = 1000;
   private static final int PERIODS = 20;
   private static final int WRITES_PER_LINE = 10_000;
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final String label;
   private final Path folder;
+  private final NavigableMap<Double, Double> tableMegabytes = new TreeMap<>();
   private long writes;
 
   private DiskSpaceSeries(String label, Path folder) {
@@ -56,10 +59,17 @@ public final class DiskSpaceSeries {
       // RocksDB has no time to live for single values.
       for (String library :
           workload.equals("expiry") ? List.of("Ashlar") : List.of("Ashlar", "RocksDB")) {
-        try (TemporaryFolder folder = new TemporaryFolder()) {
-          new DiskSpaceSeries(workload + "," + library, folder.path()).run(workload, library);
-        }
+        measure(workload, library);
       }
+    }
+  }
+
+  /** Runs one workload, and returns the megabytes of tables by the megabytes written. */
+  static NavigableMap<Double, Double> measure(String workload, String library) throws Exception {
+    try (TemporaryFolder folder = new TemporaryFolder()) {
+      DiskSpaceSeries series = new DiskSpaceSeries(workload + "," + library, folder.path());
+      series.run(workload, library);
+      return series.tableMegabytes;
     }
   }
 
@@ -150,6 +160,7 @@ public final class DiskSpaceSeries {
               .filter(file -> file.toString().endsWith(".sst"))
               .mapToLong(ResourceUsage::diskBytes)
               .summaryStatistics();
+      tableMegabytes.put(writes * VALUE_BYTES / 1e6, tables.getSum() / 1e6);
       System.out.printf(
           Locale.ROOT,
           "%s,%.0f,%.0f,%.0f,%d%n",
@@ -161,7 +172,7 @@ public final class DiskSpaceSeries {
     }
   }
 
-  private static byte[] key(long number) {
+  static byte[] key(long number) {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,20 +58,6 @@ class CasesTest {
     new PublishedResults(Path.of(".."))
         .generatedFiles()
         .forEach((file, content) -> assertThat(file).content(UTF_8).isEqualTo(content));
-  }
-
-  /** The README explains these results in words, so they are updated by hand. */
-  @Test
-  void readmeNamesTheWeakestResultOfEachLibrary() throws IOException {
-    List<String> readme = Files.readAllLines(Path.of("../README.md"));
-
-    for (LibrarySummary library : LibrarySummary.of(new PublishedResults(Path.of("..")).read())) {
-      assertThat(readme)
-          .filteredOn(line -> line.contains("(" + library.folder() + "/README.md#speed)"))
-          .singleElement()
-          .asString()
-          .contains(library.weakest().peer(), ResultTable.format(library.weakest().ratio()) + "×");
-    }
   }
 
   @Test

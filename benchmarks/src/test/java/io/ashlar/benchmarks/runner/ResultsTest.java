@@ -27,7 +27,7 @@ class ResultsTest {
 
     assertThat(ResultTable.of(List.of(row)))
         .containsPattern(
-            "100 ns/op +\\| Peer +\\| 250 ns/op +\\| 2.5, inconclusive \\| 0.667 to 10 ");
+            "100 ns/op +\\| Peer +\\| 250 ns/op +\\| 2.5, inconclusive \\| 0.67 to 10 ");
   }
 
   @Test
