@@ -196,13 +196,13 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * expire together and cause a load spike at the store. Applies to {@link #expireAfterWrite} and
    * {@link #timeToLive}. Default: 0.
    *
-   * @param share the maximum deviation in either direction, as a fraction of the duration, from 0
-   *     to less than 1
+   * @param fraction the maximum deviation in either direction, as a fraction of the duration, from
+   *     0 to less than 1
    * @return this builder
    * @throws IllegalArgumentException if the share is out of range
    */
-  public CacheBuilder<K, V> jitter(double share) {
-    jitter = Jitter.checkedShare(share);
+  public CacheBuilder<K, V> jitter(double fraction) {
+    jitter = Jitter.checkedShare(fraction);
     return this;
   }
 

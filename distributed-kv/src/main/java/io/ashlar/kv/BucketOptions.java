@@ -59,47 +59,49 @@ public final class BucketOptions {
   /**
    * Sets the consistency. Default: {@link Consistency#LINEARIZABLE}.
    *
-   * @param model the consistency model, which must be the same wherever the bucket is opened
+   * @param consistency the consistency model, which must be the same wherever the bucket is opened
    * @return changed options
    */
-  public BucketOptions withConsistency(Consistency model) {
-    Objects.requireNonNull(model, "model");
-    return new BucketOptions(model, replicas, readQuorum, writeQuorum, storage, timeToLive);
+  public BucketOptions withConsistency(Consistency consistency) {
+    Objects.requireNonNull(consistency, "consistency");
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
    * Sets the replication factor, known as N. Default: 3. A smaller cluster keeps such a bucket on
    * all its nodes, and adds replicas as it grows.
    *
-   * @param count from 1 to 16, and at most the number of nodes
+   * @param replicas from 1 to 16, and at most the number of nodes
    * @return changed options
    */
-  public BucketOptions withReplicas(int count) {
-    requireCount("replicas", count);
-    return new BucketOptions(consistency, count, readQuorum, writeQuorum, storage, timeToLive);
+  public BucketOptions withReplicas(int replicas) {
+    requireCount("replicas", replicas);
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
    * Sets how many replicas each read compares, known as R. Default: a majority.
    *
-   * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
+   * @param readQuorum from 1 to the number of replicas; at least a majority in a linearizable
+   *     bucket
    * @return changed options
    */
-  public BucketOptions withReadQuorum(int count) {
-    requireCount("readQuorum", count);
-    return new BucketOptions(consistency, replicas, count, writeQuorum, storage, timeToLive);
+  public BucketOptions withReadQuorum(int readQuorum) {
+    requireCount("readQuorum", readQuorum);
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
    * Sets how many replicas must acknowledge each write, known as W. Default: a majority. A write
    * acknowledged by fewer than a majority can be lost when a node loses its data or leaves.
    *
-   * @param count from 1 to the number of replicas; at least a majority in a linearizable bucket
+   * @param writeQuorum from 1 to the number of replicas; at least a majority in a linearizable
+   *     bucket
    * @return changed options
    */
-  public BucketOptions withWriteQuorum(int count) {
-    requireCount("writeQuorum", count);
-    return new BucketOptions(consistency, replicas, readQuorum, count, storage, timeToLive);
+  public BucketOptions withWriteQuorum(int writeQuorum) {
+    requireCount("writeQuorum", writeQuorum);
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   private static void requireCount(String name, int count) {
@@ -112,24 +114,24 @@ public final class BucketOptions {
   /**
    * Sets where the replicas are kept.
    *
-   * @param where the storage; disk storage requires nodes with directories
+   * @param storage the storage; disk storage requires nodes with directories
    * @return changed options
    */
-  public BucketOptions withStorage(BucketStorage where) {
-    Objects.requireNonNull(where, "where");
-    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, where, timeToLive);
+  public BucketOptions withStorage(BucketStorage storage) {
+    Objects.requireNonNull(storage, "storage");
+    return new BucketOptions(consistency, replicas, readQuorum, writeQuorum, storage, timeToLive);
   }
 
   /**
    * Sets the time to live of values that are put without one. Default: unlimited. Sibling buckets
    * do not support this option.
    *
-   * @param duration at least a millisecond
+   * @param timeToLive at least a millisecond
    * @return changed options
    */
-  public BucketOptions withTimeToLive(Duration duration) {
+  public BucketOptions withTimeToLive(Duration timeToLive) {
     return new BucketOptions(
-        consistency, replicas, readQuorum, writeQuorum, storage, QuorumBucket.checked(duration));
+        consistency, replicas, readQuorum, writeQuorum, storage, QuorumBucket.checked(timeToLive));
   }
 
   Model model() {

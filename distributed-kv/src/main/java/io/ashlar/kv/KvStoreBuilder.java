@@ -117,14 +117,15 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    * Sets the maximum number of in-flight calls in this process. Additional calls fail with an
    * {@link OverloadedException}. Default: 4,096.
    *
-   * @param count from 1 to 1,048,576
+   * @param maxCalls from 1 to 1,048,576
    * @return this builder
    */
-  public final B maxCalls(int count) {
-    if (count < 1 || count > MAX_CALLS) {
-      throw new IllegalArgumentException("maxCalls=" + count + ", must be from 1 to " + MAX_CALLS);
+  public final B maxCalls(int maxCalls) {
+    if (maxCalls < 1 || maxCalls > MAX_CALLS) {
+      throw new IllegalArgumentException(
+          "maxCalls=" + maxCalls + ", must be from 1 to " + MAX_CALLS);
     }
-    this.maxCalls = count;
+    this.maxCalls = maxCalls;
     return self();
   }
 
@@ -147,33 +148,33 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
   /**
    * Sets the wall clock.
    *
-   * @param time by default the system's clock
+   * @param clock by default the system's clock
    * @return this builder
    */
-  public final B clock(InstantSource time) {
-    this.clock = Objects.requireNonNull(time, "time");
+  public final B clock(InstantSource clock) {
+    this.clock = Objects.requireNonNull(clock, "clock");
     return self();
   }
 
   /**
    * Sets the source of elapsed time.
    *
-   * @param nanos returns monotonic nanoseconds; by default {@link System#nanoTime}
+   * @param ticker returns monotonic nanoseconds; by default {@link System#nanoTime}
    * @return this builder
    */
-  public final B ticker(LongSupplier nanos) {
-    this.ticker = Objects.requireNonNull(nanos, "nanos");
+  public final B ticker(LongSupplier ticker) {
+    this.ticker = Objects.requireNonNull(ticker, "ticker");
     return self();
   }
 
   /**
    * Sets the random number generator that creates an identifier for each start.
    *
-   * @param source must differ between starts; by default a {@link SecureRandom}
+   * @param random must differ between starts; by default a {@link SecureRandom}
    * @return this builder
    */
-  public final B random(RandomGenerator source) {
-    this.random = Objects.requireNonNull(source, "source");
+  public final B random(RandomGenerator random) {
+    this.random = Objects.requireNonNull(random, "random");
     return self();
   }
 

@@ -92,36 +92,36 @@ public record Endpoint(
   /**
    * {@return a copy with another weight}
    *
-   * @param newWeight from 0 to {@value #MAX_WEIGHT}
+   * @param weight from 0 to {@value #MAX_WEIGHT}
    */
-  public Endpoint withWeight(int newWeight) {
-    return new Endpoint(id, address, newWeight, zone, priority, metadata);
+  public Endpoint withWeight(int weight) {
+    return new Endpoint(id, address, weight, zone, priority, metadata);
   }
 
   /**
    * {@return a copy with another zone}
    *
-   * @param newZone the zone
+   * @param zone the zone
    */
-  public Endpoint withZone(String newZone) {
-    return new Endpoint(id, address, weight, newZone, priority, metadata);
+  public Endpoint withZone(String zone) {
+    return new Endpoint(id, address, weight, zone, priority, metadata);
   }
 
   /**
    * {@return a copy with another priority}
    *
-   * @param newPriority 0 for endpoints that are used first
+   * @param priority 0 for endpoints that are used first
    */
-  public Endpoint withPriority(int newPriority) {
-    return new Endpoint(id, address, weight, zone, newPriority, metadata);
+  public Endpoint withPriority(int priority) {
+    return new Endpoint(id, address, weight, zone, priority, metadata);
   }
 
   /**
    * {@return a copy with other metadata}
    *
-   * @param newMetadata copied
+   * @param metadata copied
    */
-  public Endpoint withMetadata(Map<String, String> newMetadata) {
-    return new Endpoint(id, address, weight, zone, priority, newMetadata);
+  public Endpoint withMetadata(Map<String, String> metadata) {
+    return new Endpoint(id, address, weight, zone, priority, metadata);
   }
 }

@@ -103,14 +103,15 @@ public final class LoadBalancerBuilder {
    * Sets the decay time of the latency average. Default: 2 seconds. With a shorter time, an
    * endpoint that was slow is tried again earlier.
    *
-   * @param life the time in which a sample's influence decays to about a third; must be positive
+   * @param duration the time in which a sample's influence decays to about a third; must be
+   *     positive
    * @return this
    */
-  public LoadBalancerBuilder latencyMemory(Duration life) {
-    if (life.isNegative() || life.isZero()) {
-      throw new IllegalArgumentException("latencyMemory=" + life + ", must be above 0");
+  public LoadBalancerBuilder latencyMemory(Duration duration) {
+    if (duration.isNegative() || duration.isZero()) {
+      throw new IllegalArgumentException("latencyMemory=" + duration + ", must be above 0");
     }
-    this.latencyLifeNanos = life.toNanos();
+    this.latencyLifeNanos = duration.toNanos();
     return this;
   }
 

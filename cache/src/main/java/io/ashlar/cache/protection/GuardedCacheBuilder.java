@@ -83,13 +83,13 @@ public final class GuardedCacheBuilder<K> {
    * Randomizes how long values stay fresh, so that values loaded together do not expire together.
    * Default: 0, the same duration for all.
    *
-   * @param share the maximum deviation in either direction, as a fraction of the duration, from 0
-   *     to less than 1
+   * @param fraction the maximum deviation in either direction, as a fraction of the duration, from
+   *     0 to less than 1
    * @return this builder
    * @throws IllegalArgumentException if the share is out of range
    */
-  public GuardedCacheBuilder<K> jitter(double share) {
-    jitter = Jitter.checkedShare(share);
+  public GuardedCacheBuilder<K> jitter(double fraction) {
+    jitter = Jitter.checkedShare(fraction);
     return this;
   }
 

@@ -100,15 +100,15 @@ public final class PartitionTable implements Placement<Host> {
   /**
    * Returns a table for a new set of hosts, moving as few replicas as possible.
    *
-   * @param newHosts all hosts of the new table; those with the name of an old one keep its replicas
+   * @param hosts all hosts of the new table; those with the name of an old one keep its replicas
    * @return the table, with the same number of partitions and replicas
    */
-  public PartitionTable with(Collection<Host> newHosts) {
-    List<Host> sorted = checked(newHosts, replicas);
+  public PartitionTable with(Collection<Host> hosts) {
+    List<Host> sorted = checked(hosts, replicas);
     Map<String, Integer> indices = new HashMap<>();
     sorted.forEach(host -> indices.put(host.name(), indices.size()));
     int[] renamed =
-        hosts.stream()
+        this.hosts.stream()
             .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NOBODY))
             .toArray();
     int[] earlier = IntStream.of(slots).map(host -> renamed[host]).toArray();

@@ -29,11 +29,11 @@ public final class ConfigOptions {
   /**
    * {@return a copy with an additional check, for constraints between keys}
    *
-   * @param check throws if a version is invalid. It is not applied to the defaults of a
+   * @param validator throws if a version is invalid. It is not applied to the defaults of a
    *     configuration that has never been written
    */
-  public ConfigOptions withValidator(Consumer<? super ConfigSnapshot> check) {
-    return new ConfigOptions(validator.andThen(check));
+  public ConfigOptions withValidator(Consumer<? super ConfigSnapshot> validator) {
+    return new ConfigOptions(this.validator.andThen(validator));
   }
 
   /** {@return a validator that runs all checks and throws if a version is invalid} */

@@ -43,22 +43,22 @@ public final class RebalancerBuilder {
    * Limits how long writers wait for open transactions and for the target to catch up. After that
    * they continue, and the pause is tried again.
    *
-   * @param time by default 500 ms
+   * @param maxPause by default 500 ms
    * @return this builder
    */
-  public RebalancerBuilder maxPause(Duration time) {
-    maxPause = SqlWaits.positive("maxPause", time);
+  public RebalancerBuilder maxPause(Duration maxPause) {
+    this.maxPause = SqlWaits.positive("maxPause", maxPause);
     return this;
   }
 
   /**
    * Sets the time limit for moving one group of buckets. A move that takes longer is undone.
    *
-   * @param time by default 30 minutes
+   * @param maxWait by default 30 minutes
    * @return this builder
    */
-  public RebalancerBuilder maxWait(Duration time) {
-    maxWait = SqlWaits.positive("maxWait", time);
+  public RebalancerBuilder maxWait(Duration maxWait) {
+    this.maxWait = SqlWaits.positive("maxWait", maxWait);
     return this;
   }
 

@@ -150,11 +150,11 @@ public final class ShardedDatabaseBuilder {
   /**
    * Limits how long {@link ShardedDatabase#migrate} waits for a rebalancer or another migration.
    *
-   * @param time 30 seconds by default; the current deadline can shorten it
+   * @param maxWait 30 seconds by default; the current deadline can shorten it
    * @return this builder
    */
-  public ShardedDatabaseBuilder maxWait(Duration time) {
-    maxWait = SqlWaits.positive("maxWait", time);
+  public ShardedDatabaseBuilder maxWait(Duration maxWait) {
+    this.maxWait = SqlWaits.positive("maxWait", maxWait);
     return this;
   }
 

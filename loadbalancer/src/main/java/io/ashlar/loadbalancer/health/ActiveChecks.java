@@ -72,12 +72,12 @@ public final class ActiveChecks {
   /**
    * Sets the intervals.
    *
-   * @param usual the delay between the end of one probe and the next; above 0
-   * @param fast the interval while the latest probe contradicts the state; above 0
+   * @param interval the delay between the end of one probe and the next; above 0
+   * @param fastInterval the interval while the latest probe contradicts the state; above 0
    * @return a copy
    */
-  public ActiveChecks every(Duration usual, Duration fast) {
-    return new ActiveChecks(probe, usual, fast, timeout, rise, fall, jitter);
+  public ActiveChecks every(Duration interval, Duration fastInterval) {
+    return new ActiveChecks(probe, interval, fastInterval, timeout, rise, fall, jitter);
   }
 
   /**

@@ -168,13 +168,13 @@ public final class CircuitBreakerBuilder {
   /**
    * Sets the fraction of failed calls that opens the circuit. Default: 0.5, half of them.
    *
-   * @param share above 0, at most 1
+   * @param threshold above 0, at most 1
    * @return this builder
    * @throws IllegalArgumentException if the share is out of range, for example because it is a
    *     percentage
    */
-  public CircuitBreakerBuilder failureRate(double share) {
-    failedMillionths = Thresholds.millionths("failureRate", share);
+  public CircuitBreakerBuilder failureRate(double threshold) {
+    failedMillionths = Thresholds.millionths("failureRate", threshold);
     return this;
   }
 
@@ -182,14 +182,14 @@ public final class CircuitBreakerBuilder {
    * Also opens the circuit if too many calls are slow, whether they fail or not. Default: off, and
    * calls are not timed.
    *
-   * @param share the fraction of slow calls that opens the circuit, above 0, at most 1
-   * @param atLeast the duration from which a call is slow, from 1 nanosecond to 366 days
+   * @param threshold the fraction of slow calls that opens the circuit, above 0, at most 1
+   * @param slowCallDuration the duration from which a call is slow, from 1 nanosecond to 366 days
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
    */
-  public CircuitBreakerBuilder slowCallRate(double share, Duration atLeast) {
-    long nanos = Arguments.positive("atLeast", atLeast);
-    slowMillionths = Thresholds.millionths("slowCallRate", share);
+  public CircuitBreakerBuilder slowCallRate(double threshold, Duration slowCallDuration) {
+    long nanos = Arguments.positive("slowCallDuration", slowCallDuration);
+    slowMillionths = Thresholds.millionths("slowCallRate", threshold);
     slowNanos = nanos;
     return this;
   }
@@ -237,20 +237,21 @@ public final class CircuitBreakerBuilder {
    * Sets how long a circuit stays open before it is probed. Default: 30 seconds, then twice as long
    * each time, up to 5 minutes.
    *
-   * @param first the first wait, from 1 nanosecond to 366 days
+   * @param initialWait the first wait, from 1 nanosecond to 366 days
    * @param factor the factor between two waits, from 1 to 100
-   * @param longest the longest wait, not below the first
+   * @param maxWait the longest wait, not below the first
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
    */
-  public CircuitBreakerBuilder openWait(Duration first, double factor, Duration longest) {
-    long firstNanos = Arguments.positive("first", first);
-    long longestNanos = Arguments.positive("longest", longest);
+  public CircuitBreakerBuilder openWait(Duration initialWait, double factor, Duration maxWait) {
+    long firstNanos = Arguments.positive("initialWait", initialWait);
+    long longestNanos = Arguments.positive("maxWait", maxWait);
     if (!(factor >= 1 && factor <= 100)) {
       throw new IllegalArgumentException("factor=" + factor + ", must be from 1 to 100");
     }
     if (longestNanos < firstNanos) {
-      throw new IllegalArgumentException("longest=" + longest + ", must be >= first=" + first);
+      throw new IllegalArgumentException(
+          "maxWait=" + maxWait + ", must be >= initialWait=" + initialWait);
     }
     waitNanos = firstNanos;
     waitFactor = factor;
@@ -262,15 +263,15 @@ public final class CircuitBreakerBuilder {
    * Sets the maximum fraction by which the open-state wait is randomly shortened. Default: 0.2, so
    * a wait takes between 80 and 100 % of its nominal duration.
    *
-   * @param share from 0 to 1
+   * @param fraction from 0 to 1
    * @return this builder
    * @throws IllegalArgumentException if the share is out of range
    */
-  public CircuitBreakerBuilder waitJitter(double share) {
-    if (!(share >= 0 && share <= 1)) {
-      throw new IllegalArgumentException("waitJitter=" + share + ", must be from 0 to 1");
+  public CircuitBreakerBuilder waitJitter(double fraction) {
+    if (!(fraction >= 0 && fraction <= 1)) {
+      throw new IllegalArgumentException("waitJitter=" + fraction + ", must be from 0 to 1");
     }
-    jitter = share;
+    jitter = fraction;
     return this;
   }
 
@@ -278,12 +279,12 @@ public final class CircuitBreakerBuilder {
    * Sets how long a circuit must stay closed before its open-state wait is reset to the initial
    * value. Default: 5 minutes.
    *
-   * @param closed from 1 nanosecond to 366 days
+   * @param duration from 1 nanosecond to 366 days
    * @return this builder
    * @throws IllegalArgumentException if the duration is out of range
    */
-  public CircuitBreakerBuilder stableAfter(Duration closed) {
-    stableNanos = Arguments.positive("stableAfter", closed);
+  public CircuitBreakerBuilder stableAfter(Duration duration) {
+    stableNanos = Arguments.positive("stableAfter", duration);
     return this;
   }
 

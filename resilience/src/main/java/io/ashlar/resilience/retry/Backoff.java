@@ -46,38 +46,38 @@ public interface Backoff {
   }
 
   /**
-   * {@return a backoff whose waits double: {@code min(most, first * 2^(attempt - 1))}}
+   * {@return a backoff whose waits double: {@code min(maxDelay, initialDelay * 2^(attempt - 1))}}
    *
-   * @param first the first wait, from 0 to 366 days
-   * @param most the longest wait
+   * @param initialDelay the first wait, from 0 to 366 days
+   * @param maxDelay the longest wait
    * @throws IllegalArgumentException if a time is out of range
    */
-  static Backoff exponential(Duration first, Duration most) {
-    ExponentialDelay ceiling = ExponentialDelay.of(first, most);
+  static Backoff exponential(Duration initialDelay, Duration maxDelay) {
+    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> ceiling.nanos(attempt);
   }
 
   /**
    * {@return a backoff with random waits between 0 and the exponential wait}
    *
-   * @param first the first wait, from 0 to 366 days
-   * @param most the longest wait
+   * @param initialDelay the first wait, from 0 to 366 days
+   * @param maxDelay the longest wait
    * @throws IllegalArgumentException if a time is out of range
    */
-  static Backoff fullJitter(Duration first, Duration most) {
-    ExponentialDelay ceiling = ExponentialDelay.of(first, most);
+  static Backoff fullJitter(Duration initialDelay, Duration maxDelay) {
+    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> ExponentialDelay.upTo(ceiling.nanos(attempt), random);
   }
 
   /**
    * {@return a backoff with random waits between half of the exponential wait and all of it}
    *
-   * @param first the first wait, from 0 to 366 days
-   * @param most the longest wait
+   * @param initialDelay the first wait, from 0 to 366 days
+   * @param maxDelay the longest wait
    * @throws IllegalArgumentException if a time is out of range
    */
-  static Backoff equalJitter(Duration first, Duration most) {
-    ExponentialDelay ceiling = ExponentialDelay.of(first, most);
+  static Backoff equalJitter(Duration initialDelay, Duration maxDelay) {
+    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> {
       long all = ceiling.nanos(attempt);
       return all - all / 2 + ExponentialDelay.upTo(all / 2, random);
@@ -87,12 +87,12 @@ public interface Backoff {
   /**
    * {@return a backoff with random waits between the first wait and three times the last one}
    *
-   * @param first the first wait, from 0 to 366 days
-   * @param most the longest wait
+   * @param initialDelay the first wait, from 0 to 366 days
+   * @param maxDelay the longest wait
    * @throws IllegalArgumentException if a time is out of range
    */
-  static Backoff decorrelatedJitter(Duration first, Duration most) {
-    ExponentialDelay ceiling = ExponentialDelay.of(first, most);
+  static Backoff decorrelatedJitter(Duration initialDelay, Duration maxDelay) {
+    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> {
       long low = ceiling.firstNanos();
       long high = Math.max(3 * Math.max(lastNanos, low), low);

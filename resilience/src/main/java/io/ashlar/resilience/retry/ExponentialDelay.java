@@ -13,11 +13,12 @@ import java.util.random.RandomGenerator;
 record ExponentialDelay(long firstNanos, long mostNanos) {
   private static final Duration LONGEST = Duration.ofDays(366);
 
-  static ExponentialDelay of(Duration first, Duration most) {
-    long firstNanos = checked("first", first);
-    long mostNanos = checked("most", most);
+  static ExponentialDelay of(Duration initialDelay, Duration maxDelay) {
+    long firstNanos = checked("initialDelay", initialDelay);
+    long mostNanos = checked("maxDelay", maxDelay);
     if (mostNanos < firstNanos) {
-      throw new IllegalArgumentException("most=" + most + ", must be >= first=" + first);
+      throw new IllegalArgumentException(
+          "maxDelay=" + maxDelay + ", must be >= initialDelay=" + initialDelay);
     }
     return new ExponentialDelay(firstNanos, mostNanos);
   }

@@ -86,19 +86,19 @@ public final class HedgeBuilder {
    * % of them, computed after every 200 calls, and for the first time after 20. Before that, no
    * attempts are added. The estimated quantile can be up to 12.5 % too high.
    *
-   * @param share the fraction of faster calls, above 0 and below 1
+   * @param quantile the fraction of faster calls, above 0 and below 1
    * @param calls the number of calls between two computations, at least 10
    * @return this builder
    * @throws IllegalArgumentException if an argument is out of range
    */
-  public HedgeBuilder afterQuantile(double share, int calls) {
-    if (!(share > 0 && share < 1)) {
-      throw new IllegalArgumentException("share=" + share + ", must be between 0 and 1");
+  public HedgeBuilder afterQuantile(double quantile, int calls) {
+    if (!(quantile > 0 && quantile < 1)) {
+      throw new IllegalArgumentException("quantile=" + quantile + ", must be between 0 and 1");
     }
     if (calls < 10) {
       throw new IllegalArgumentException("calls=" + calls + ", must be >= 10");
     }
-    quantile = share;
+    this.quantile = quantile;
     samples = calls;
     return this;
   }

@@ -104,12 +104,12 @@ public final class RetryBuilder {
    * Sets the time in which all attempts must begin, counted from the first one. The retry gives up
    * if its next wait would end after that time. Default: no limit.
    *
-   * @param most from 1 nanosecond to 366 days
+   * @param maxElapsed from 1 nanosecond to 366 days
    * @return this builder
    * @throws IllegalArgumentException if the duration is out of range
    */
-  public RetryBuilder maxElapsed(Duration most) {
-    long nanos = ExponentialDelay.checked("maxElapsed", most);
+  public RetryBuilder maxElapsed(Duration maxElapsed) {
+    long nanos = ExponentialDelay.checked("maxElapsed", maxElapsed);
     if (nanos == 0) {
       throw new IllegalArgumentException("maxElapsed=PT0S, must be > 0");
     }

@@ -49,12 +49,12 @@ class CircuitBreakerOptionsTest {
     assertRejected("probes=1001", () -> builder.probes(1_001));
     assertRejected("probeLease=PT0S", () -> builder.probeLease(Duration.ZERO));
     assertRejected("stableAfter=PT-1S", () -> builder.stableAfter(SECOND.negated()));
-    assertRejected("atLeast=PT0S", () -> builder.slowCallRate(0.5, Duration.ZERO));
-    assertRejected("first=PT0S", () -> builder.openWait(Duration.ZERO, 1, SECOND));
+    assertRejected("slowCallDuration=PT0S", () -> builder.slowCallRate(0.5, Duration.ZERO));
+    assertRejected("initialWait=PT0S", () -> builder.openWait(Duration.ZERO, 1, SECOND));
     assertRejected("factor=0.9", () -> builder.openWait(SECOND, 0.9, SECOND));
     assertRejected("factor=NaN", () -> builder.openWait(SECOND, Double.NaN, SECOND));
     assertRejected("factor=101.0", () -> builder.openWait(SECOND, 101, SECOND));
-    assertRejected("longest=PT1S", () -> builder.openWait(SECOND.plusNanos(1), 1, SECOND));
+    assertRejected("maxWait=PT1S", () -> builder.openWait(SECOND.plusNanos(1), 1, SECOND));
     assertRejected("name=\" \"", () -> builder.name(" "));
   }
 

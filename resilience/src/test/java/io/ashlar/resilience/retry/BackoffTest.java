@@ -75,9 +75,9 @@ class BackoffTest {
     assertThatThrownBy(() -> Backoff.fixed(Duration.ofNanos(-1)))
         .hasMessageStartingWith("wait=PT-0.000000001S");
     assertThatThrownBy(() -> Backoff.exponential(Duration.ofDays(367), MOST))
-        .hasMessageStartingWith("first=");
+        .hasMessageStartingWith("initialDelay=");
     assertThatThrownBy(() -> Backoff.fullJitter(MOST, FIRST))
-        .hasMessage("most=PT0.000001S, must be >= first=PT0.00002S");
+        .hasMessage("maxDelay=PT0.000001S, must be >= initialDelay=PT0.00002S");
     assertThatThrownBy(() -> Backoff.equalJitter(FIRST, null)).hasMessage("most");
   }
 }

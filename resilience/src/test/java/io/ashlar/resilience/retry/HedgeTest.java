@@ -346,11 +346,11 @@ class HedgeTest {
     assertThatThrownBy(() -> builder.maxAttempts(11)).hasMessageStartingWith("maxAttempts=11");
     assertThatThrownBy(() -> builder.after(Duration.ofDays(2))).hasMessageStartingWith("delay=");
     assertThatThrownBy(() -> builder.after(null)).hasMessage("delay");
-    assertThatThrownBy(() -> builder.afterQuantile(1, 100)).hasMessageStartingWith("share=");
+    assertThatThrownBy(() -> builder.afterQuantile(1, 100)).hasMessageStartingWith("quantile=");
     assertThatThrownBy(() -> builder.afterQuantile(0.95, 9)).hasMessageStartingWith("calls=9");
     assertThatThrownBy(() -> builder.after(Duration.ofNanos(-1)))
         .hasMessageStartingWith("delay=PT-0.");
-    assertThatThrownBy(() -> builder.afterQuantile(0, 100)).hasMessageStartingWith("share=");
+    assertThatThrownBy(() -> builder.afterQuantile(0, 100)).hasMessageStartingWith("quantile=");
     assertThatThrownBy(() -> builder.ticker(null)).hasMessage("ticker");
     assertThatThrownBy(() -> builder.build().callAsync(null)).hasMessage("call");
   }

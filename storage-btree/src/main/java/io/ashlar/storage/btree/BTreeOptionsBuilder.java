@@ -29,12 +29,12 @@ public final class BTreeOptionsBuilder {
    * Sets the store's name, which is the value of the {@code name} tag in its metrics. The default
    * is {@code btree}.
    *
-   * @param value not blank
+   * @param name not blank
    * @return this builder
    */
-  public BTreeOptionsBuilder name(String value) {
-    require(!value.isBlank(), "name", value, "not blank");
-    name = value;
+  public BTreeOptionsBuilder name(String name) {
+    require(!name.isBlank(), "name", name, "not blank");
+    this.name = name;
     return this;
   }
 
@@ -42,12 +42,12 @@ public final class BTreeOptionsBuilder {
    * Sets the memory limit for all pages on the heap, clean and dirty. The default is 64 MiB, or a
    * quarter of the maximum heap if that is less. The writes of open transactions are not included.
    *
-   * @param value at least 16 KiB
+   * @param memoryBytes at least 16 KiB
    * @return this builder
    */
-  public BTreeOptionsBuilder memoryBytes(long value) {
-    require(value >= 16 << 10, "memoryBytes", value, "at least 16384");
-    memoryBytes = value;
+  public BTreeOptionsBuilder memoryBytes(long memoryBytes) {
+    require(memoryBytes >= 16 << 10, "memoryBytes", memoryBytes, "at least 16384");
+    this.memoryBytes = memoryBytes;
     return this;
   }
 
@@ -56,16 +56,16 @@ public final class BTreeOptionsBuilder {
    * can take up to a quarter of a page. If an entry is larger than half a page, its value is stored
    * in overflow pages.
    *
-   * @param value a power of two from 256 to 32,768
+   * @param pageBytes a power of two from 256 to 32,768
    * @return this builder
    */
-  public BTreeOptionsBuilder pageBytes(int value) {
+  public BTreeOptionsBuilder pageBytes(int pageBytes) {
     require(
-        value >= 256 && value <= 32_768 && Integer.bitCount(value) == 1,
+        pageBytes >= 256 && pageBytes <= 32_768 && Integer.bitCount(pageBytes) == 1,
         "pageBytes",
-        value,
+        pageBytes,
         "a power of two from 256 to 32768");
-    pageBytes = value;
+    this.pageBytes = pageBytes;
     return this;
   }
 
@@ -73,12 +73,12 @@ public final class BTreeOptionsBuilder {
    * Sets the failures that a commit survives. The default is {@link Durability#SYNC}. Every commit
    * is logged, so {@link Durability#NONE} acts as {@link Durability#OS_BUFFERED}.
    *
-   * @param value the level
+   * @param durability the level
    * @return this builder
    */
-  public BTreeOptionsBuilder durability(Durability value) {
-    requireNonNull(value, "durability");
-    durability = value;
+  public BTreeOptionsBuilder durability(Durability durability) {
+    requireNonNull(durability, "durability");
+    this.durability = durability;
     return this;
   }
 
@@ -87,12 +87,12 @@ public final class BTreeOptionsBuilder {
    * The default is 32 MiB. The log usually takes twice that on the disk, and more while checkpoints
    * fall behind.
    *
-   * @param value at least 1
+   * @param logBytes at least 1
    * @return this builder
    */
-  public BTreeOptionsBuilder logBytes(long value) {
-    require(value >= 1, "logBytes", value, "at least 1");
-    logBytes = value;
+  public BTreeOptionsBuilder logBytes(long logBytes) {
+    require(logBytes >= 1, "logBytes", logBytes, "at least 1");
+    this.logBytes = logBytes;
     return this;
   }
 
@@ -101,16 +101,16 @@ public final class BTreeOptionsBuilder {
    * Each write is counted as the size of its key and value plus about 100 bytes of overhead. The
    * default is 16 MiB.
    *
-   * @param value from 1 KiB to 1 GiB
+   * @param maxTransactionBytes from 1 KiB to 1 GiB
    * @return this builder
    */
-  public BTreeOptionsBuilder maxTransactionBytes(long value) {
+  public BTreeOptionsBuilder maxTransactionBytes(long maxTransactionBytes) {
     require(
-        value >= 1 << 10 && value <= 1 << 30,
+        maxTransactionBytes >= 1 << 10 && maxTransactionBytes <= 1 << 30,
         "maxTransactionBytes",
-        value,
+        maxTransactionBytes,
         "from 1024 to 1073741824");
-    maxTransactionBytes = value;
+    this.maxTransactionBytes = maxTransactionBytes;
     return this;
   }
 
@@ -120,12 +120,16 @@ public final class BTreeOptionsBuilder {
    * deleting transaction can change about as many pages as fit into the reserve. The default is 4
    * MiB.
    *
-   * @param value from 0 to 1 GiB
+   * @param reserveBytes from 0 to 1 GiB
    * @return this builder
    */
-  public BTreeOptionsBuilder reserveBytes(long value) {
-    require(value >= 0 && value <= 1 << 30, "reserveBytes", value, "from 0 to 1073741824");
-    reserveBytes = value;
+  public BTreeOptionsBuilder reserveBytes(long reserveBytes) {
+    require(
+        reserveBytes >= 0 && reserveBytes <= 1 << 30,
+        "reserveBytes",
+        reserveBytes,
+        "from 0 to 1073741824");
+    this.reserveBytes = reserveBytes;
     return this;
   }
 
@@ -133,23 +137,23 @@ public final class BTreeOptionsBuilder {
    * Sets how long a commit waits for the commit lock before it fails. Long waits are caused by a
    * transaction that runs exclusively, or by a slow disk. The default is 30 seconds.
    *
-   * @param value positive
+   * @param maxWait positive
    * @return this builder
    */
-  public BTreeOptionsBuilder maxWait(Duration value) {
-    require(!value.isNegative() && !value.isZero(), "maxWait", value, "positive");
-    maxWait = value;
+  public BTreeOptionsBuilder maxWait(Duration maxWait) {
+    require(!maxWait.isNegative() && !maxWait.isZero(), "maxWait", maxWait, "positive");
+    this.maxWait = maxWait;
     return this;
   }
 
   /**
    * Sets whether opening creates a missing store. The default is true.
    *
-   * @param value false to fail instead, as when a volume is not mounted
+   * @param createIfMissing false to fail instead, as when a volume is not mounted
    * @return this builder
    */
-  public BTreeOptionsBuilder createIfMissing(boolean value) {
-    createIfMissing = value;
+  public BTreeOptionsBuilder createIfMissing(boolean createIfMissing) {
+    this.createIfMissing = createIfMissing;
     return this;
   }
 
@@ -159,11 +163,11 @@ public final class BTreeOptionsBuilder {
    * #memoryBytes}. Several processes can read a store, but not while another one writes it. The
    * default is false.
    *
-   * @param value true to make every change throw an {@link UnsupportedOperationException}
+   * @param readOnly true to make every change throw an {@link UnsupportedOperationException}
    * @return this builder
    */
-  public BTreeOptionsBuilder readOnly(boolean value) {
-    readOnly = value;
+  public BTreeOptionsBuilder readOnly(boolean readOnly) {
+    this.readOnly = readOnly;
     return this;
   }
 
@@ -171,12 +175,12 @@ public final class BTreeOptionsBuilder {
    * Sets the executor that runs checkpoints. By default, each checkpoint starts its own daemon
    * thread.
    *
-   * @param value the executor, which the store never shuts down. With {@code Runnable::run},
+   * @param executor the executor, which the store never shuts down. With {@code Runnable::run},
    *     checkpoints run on the committing thread, which makes tests deterministic
    * @return this builder
    */
-  public BTreeOptionsBuilder executor(Executor value) {
-    executor = requireNonNull(value, "executor");
+  public BTreeOptionsBuilder executor(Executor executor) {
+    this.executor = requireNonNull(executor, "executor");
     return this;
   }
 

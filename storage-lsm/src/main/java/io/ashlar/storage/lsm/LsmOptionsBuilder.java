@@ -54,11 +54,11 @@ public final class LsmOptionsBuilder {
   /**
    * Sets the name of the store in metrics.
    *
-   * @param value default: the name of the store's directory
+   * @param name default: the name of the store's directory
    * @return this builder
    */
-  public LsmOptionsBuilder name(String value) {
-    name = Objects.requireNonNull(value, "name");
+  public LsmOptionsBuilder name(String name) {
+    this.name = Objects.requireNonNull(name, "name");
     return this;
   }
 
@@ -66,12 +66,12 @@ public final class LsmOptionsBuilder {
    * Sets the comparator, which defines the order of keys. Its name is stored, and the store can
    * only be opened with a comparator of that name.
    *
-   * @param order default: unsigned bytes from left to right
+   * @param comparator default: unsigned bytes from left to right
    * @return this builder
    */
-  public LsmOptionsBuilder comparator(KeyComparator order) {
-    comparator = Objects.requireNonNull(order, "order");
-    requireName("comparator", order.name());
+  public LsmOptionsBuilder comparator(KeyComparator comparator) {
+    this.comparator = Objects.requireNonNull(comparator, "comparator");
+    requireName("comparator", comparator.name());
     return this;
   }
 
@@ -123,11 +123,11 @@ public final class LsmOptionsBuilder {
    *
    * <p>Any number of stores can be open in one budget. They also share its background threads.
    *
-   * @param shared the budget, which is passed to the options of all these stores
+   * @param budget the budget, which is passed to the options of all these stores
    * @return this builder
    */
-  public LsmOptionsBuilder memory(MemoryBudget shared) {
-    memory = Objects.requireNonNull(shared, "shared");
+  public LsmOptionsBuilder memory(MemoryBudget budget) {
+    memory = Objects.requireNonNull(budget, "budget");
     return this;
   }
 
@@ -311,11 +311,11 @@ public final class LsmOptionsBuilder {
    * so no other store may write to the directory meanwhile. To read a store that is in use, open a
    * backup or a copy.
    *
-   * @param only default: false
+   * @param readOnly default: false
    * @return this builder
    */
-  public LsmOptionsBuilder readOnly(boolean only) {
-    readOnly = only;
+  public LsmOptionsBuilder readOnly(boolean readOnly) {
+    this.readOnly = readOnly;
     return this;
   }
 
@@ -323,15 +323,15 @@ public final class LsmOptionsBuilder {
    * Sets how long {@link LsmStore#close} waits for flushes and compactions in progress, in each of
    * its steps.
    *
-   * @param longest from zero to one day. Default: 30 s
+   * @param timeout from zero to one day. Default: 30 s
    * @return this builder
    */
-  public LsmOptionsBuilder closeTimeout(Duration longest) {
-    if (longest.isNegative() || longest.compareTo(MAX_TIMEOUT) > 0) {
+  public LsmOptionsBuilder closeTimeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
-          "closeTimeout=" + longest + ", must be from 0 to " + MAX_TIMEOUT);
+          "closeTimeout=" + timeout + ", must be from 0 to " + MAX_TIMEOUT);
     }
-    closeTimeout = longest;
+    closeTimeout = timeout;
     return this;
   }
 
@@ -347,11 +347,11 @@ public final class LsmOptionsBuilder {
    * <p>{@code Runnable::run} runs flushes and compactions on the writing thread. Use it where no
    * other thread can run meanwhile, as on a node of a simulation.
    *
-   * @param runner by default the store uses the threads of its {@link MemoryBudget}
+   * @param executor by default the store uses the threads of its {@link MemoryBudget}
    * @return this builder
    */
-  public LsmOptionsBuilder executor(Executor runner) {
-    executor = Objects.requireNonNull(runner, "runner");
+  public LsmOptionsBuilder executor(Executor executor) {
+    this.executor = Objects.requireNonNull(executor, "executor");
     return this;
   }
 
@@ -361,35 +361,35 @@ public final class LsmOptionsBuilder {
    * write on or after ten minutes. If it jumps ahead by more than a minute later on, compactions
    * wait ten minutes before they drop what has expired in that jump.
    *
-   * @param source default: the system clock. If it is set back by up to a minute while the store is
+   * @param clock default: the system clock. If it is set back by up to a minute while the store is
    *     open, the store treats it as standing still
    * @return this builder
    */
-  public LsmOptionsBuilder clock(InstantSource source) {
-    clock = Objects.requireNonNull(source, "source");
+  public LsmOptionsBuilder clock(InstantSource clock) {
+    this.clock = Objects.requireNonNull(clock, "clock");
     return this;
   }
 
   /**
    * Sets the clock that measures durations.
    *
-   * @param nanos monotonic nanoseconds. Default: {@link System#nanoTime}
+   * @param ticker monotonic nanoseconds. Default: {@link System#nanoTime}
    * @return this builder
    */
-  public LsmOptionsBuilder ticker(LongSupplier nanos) {
-    ticker = Objects.requireNonNull(nanos, "nanos");
+  public LsmOptionsBuilder ticker(LongSupplier ticker) {
+    this.ticker = Objects.requireNonNull(ticker, "ticker");
     return this;
   }
 
   /**
    * Sets the source of the unique ids of table files.
    *
-   * @param source must not produce the same numbers for two stores whose files could be mixed up.
+   * @param random must not produce the same numbers for two stores whose files could be mixed up.
    *     Default: {@link SecureRandom}
    * @return this builder
    */
-  public LsmOptionsBuilder random(RandomGenerator source) {
-    random = Objects.requireNonNull(source, "source");
+  public LsmOptionsBuilder random(RandomGenerator random) {
+    this.random = Objects.requireNonNull(random, "random");
     return this;
   }
 

@@ -61,11 +61,11 @@ public final class ReadOptions {
    * Restricts the iterator to keys with a prefix. Requires the store's default comparator, which
    * sorts such keys next to each other.
    *
-   * @param bytes the prefix; copied
+   * @param prefix the prefix; copied
    * @return new options
    */
-  public ReadOptions prefix(byte[] bytes) {
-    return new ReadOptions(from, to, bytes.clone(), fillCache);
+  public ReadOptions prefix(byte[] prefix) {
+    return new ReadOptions(from, to, prefix.clone(), fillCache);
   }
 
   /**

@@ -31,14 +31,14 @@ public final class StallPolicy {
    * {@return a policy that waits up to a limit, and fails immediately if the wait is known to be
    * longer}
    *
-   * @param longestWait the maximum delay of a write, at least zero
+   * @param maxWait the maximum delay of a write, at least zero
    */
-  public static StallPolicy maxWait(Duration longestWait) {
-    Objects.requireNonNull(longestWait, "longestWait");
-    if (longestWait.isNegative()) {
-      throw new IllegalArgumentException("longestWait=" + longestWait + ", must be >= 0");
+  public static StallPolicy maxWait(Duration maxWait) {
+    Objects.requireNonNull(maxWait, "maxWait");
+    if (maxWait.isNegative()) {
+      throw new IllegalArgumentException("maxWait=" + maxWait + ", must be >= 0");
     }
-    return new StallPolicy(saturatedNanos(longestWait));
+    return new StallPolicy(saturatedNanos(maxWait));
   }
 
   /** Returns the limit in nanoseconds, or {@link Long#MAX_VALUE} for no limit. */

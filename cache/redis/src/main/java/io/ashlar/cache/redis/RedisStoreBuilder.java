@@ -49,13 +49,13 @@ public final class RedisStoreBuilder {
   /**
    * Sets the longest time to wait for a response. Default: one second.
    *
-   * @param duration a positive duration
+   * @param timeout a positive duration
    * @return this builder
    * @throws IllegalArgumentException if the duration is not positive
    */
-  public RedisStoreBuilder timeout(Duration duration) {
-    DurationOptions.positive("timeout", duration);
-    timeout = duration;
+  public RedisStoreBuilder timeout(Duration timeout) {
+    DurationOptions.positive("timeout", timeout);
+    this.timeout = timeout;
     return this;
   }
 
@@ -64,15 +64,15 @@ public final class RedisStoreBuilder {
    * hanging connection is detected after one heartbeat plus one {@link #timeout}; until then
    * changes may go unnoticed. Default: one second.
    *
-   * @param duration at least one millisecond
+   * @param interval at least one millisecond
    * @return this builder
    * @throws IllegalArgumentException if it is shorter
    */
-  public RedisStoreBuilder heartbeat(Duration duration) {
-    if (duration.toMillis() < 1) {
-      throw new IllegalArgumentException("heartbeat=" + duration + ", must be >= 1 ms");
+  public RedisStoreBuilder heartbeat(Duration interval) {
+    if (interval.toMillis() < 1) {
+      throw new IllegalArgumentException("heartbeat=" + interval + ", must be >= 1 ms");
     }
-    heartbeat = duration;
+    heartbeat = interval;
     return this;
   }
 

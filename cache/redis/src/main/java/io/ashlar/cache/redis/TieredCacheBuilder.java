@@ -84,15 +84,15 @@ public final class TieredCacheBuilder<K, V> {
    * together are then not requested again together, nor by all processes at the same time. Default:
    * 0.
    *
-   * @param share the maximum reduction, as a fraction of the time to live, from 0 to less than 1
+   * @param fraction the maximum reduction, as a fraction of the time to live, from 0 to less than 1
    * @return this builder
    * @throws IllegalArgumentException if the share is out of range
    */
-  public TieredCacheBuilder<K, V> jitter(double share) {
-    if (!(share >= 0 && share < 1)) {
-      throw new IllegalArgumentException("jitter=" + share + ", must be >= 0 and < 1");
+  public TieredCacheBuilder<K, V> jitter(double fraction) {
+    if (!(fraction >= 0 && fraction < 1)) {
+      throw new IllegalArgumentException("jitter=" + fraction + ", must be >= 0 and < 1");
     }
-    jitter = share;
+    jitter = fraction;
     return this;
   }
 

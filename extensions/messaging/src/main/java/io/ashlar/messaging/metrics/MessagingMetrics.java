@@ -164,10 +164,10 @@ public final class MessagingMetrics implements MeterBinder {
   /**
    * {@return the same meters with additional tags}
    *
-   * @param additional the tags
+   * @param extraTags the tags
    */
-  public MessagingMetrics withTags(Iterable<Tag> additional) {
-    return new MessagingMetrics(Tags.of(additional).and(tags), onClose, definitions);
+  public MessagingMetrics withTags(Iterable<Tag> extraTags) {
+    return new MessagingMetrics(Tags.of(extraTags).and(tags), onClose, definitions);
   }
 
   @Override

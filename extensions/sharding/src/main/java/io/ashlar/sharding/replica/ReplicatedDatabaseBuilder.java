@@ -75,11 +75,11 @@ public final class ReplicatedDatabaseBuilder {
    * Limits the wait for a primary. The current {@link io.ashlar.resilience.Deadline} can shorten
    * it.
    *
-   * @param time by default 30 seconds
+   * @param maxWait by default 30 seconds
    * @return this builder
    */
-  public ReplicatedDatabaseBuilder maxWait(Duration time) {
-    maxWait = SqlWaits.positive("maxWait", time);
+  public ReplicatedDatabaseBuilder maxWait(Duration maxWait) {
+    this.maxWait = SqlWaits.positive("maxWait", maxWait);
     return this;
   }
 

@@ -261,22 +261,22 @@ public final class SagaBuilder {
   /**
    * Sets how long a step may take before another instance continues the saga.
    *
-   * @param time by default 30 seconds
+   * @param duration by default 30 seconds
    * @return this builder
    */
-  public SagaBuilder lease(Duration time) {
-    lease = SqlWaits.positive("lease", time);
+  public SagaBuilder lease(Duration duration) {
+    lease = SqlWaits.positive("lease", duration);
     return this;
   }
 
   /**
    * Sets how long an ended saga is remembered, so that its id is not started again.
    *
-   * @param time by default 7 days
+   * @param retention by default 7 days
    * @return this builder
    */
-  public SagaBuilder retention(Duration time) {
-    retention = SqlWaits.positive("retention", time);
+  public SagaBuilder retention(Duration retention) {
+    this.retention = SqlWaits.positive("retention", retention);
     return this;
   }
 
@@ -319,11 +319,11 @@ public final class SagaBuilder {
    * saga whose steps belong to another release of the application also counts as overdue once no
    * instance has continued it for a {@link #lease}.
    *
-   * @param time one hour by default
+   * @param duration one hour by default
    * @return this builder
    */
-  public SagaBuilder overdueAfter(Duration time) {
-    overdueAfter = SqlWaits.positive("overdueAfter", time);
+  public SagaBuilder overdueAfter(Duration duration) {
+    overdueAfter = SqlWaits.positive("overdueAfter", duration);
     return this;
   }
 

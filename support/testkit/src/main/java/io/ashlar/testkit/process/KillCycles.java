@@ -120,17 +120,17 @@ public final class KillCycles {
     /**
      * Sets after how many acknowledgements of a cycle the child is killed; default 100 to 300.
      *
-     * @param fewest at least 0
-     * @param most at least {@code fewest}
+     * @param min at least 0
+     * @param max at least {@code min}
      * @return this builder
      */
-    public Builder acknowledgements(int fewest, int most) {
-      if (fewest < 0 || most < fewest || most == Integer.MAX_VALUE) {
+    public Builder acknowledgements(int min, int max) {
+      if (min < 0 || max < min || max == Integer.MAX_VALUE) {
         throw new IllegalArgumentException(
-            "fewest=" + fewest + ", most=" + most + ", must be 0 <= fewest <= most < 2^31 - 1");
+            "min=" + min + ", max=" + max + ", must be 0 <= min <= max < 2^31 - 1");
       }
-      this.fewestAcknowledgements = fewest;
-      this.mostAcknowledgements = most;
+      this.fewestAcknowledgements = min;
+      this.mostAcknowledgements = max;
       return this;
     }
 

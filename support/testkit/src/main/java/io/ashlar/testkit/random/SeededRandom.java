@@ -68,11 +68,11 @@ public final class SeededRandom implements RandomGenerator {
    * obtain a separate stream for each of many items, such as messages, without allocating a
    * generator for each.
    *
-   * @param newSeed any number
+   * @param seed any number
    */
-  public void reset(long newSeed) {
-    seed = newSeed;
-    long state = newSeed + GOLDEN_RATIO;
+  public void reset(long seed) {
+    this.seed = seed;
+    long state = seed + GOLDEN_RATIO;
     s0 = Draws.mix(state);
     state += GOLDEN_RATIO;
     s1 = Draws.mix(state);

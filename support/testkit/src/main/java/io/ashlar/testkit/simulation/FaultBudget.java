@@ -85,10 +85,10 @@ public record FaultBudget(
   /**
    * {@return a copy of this budget with the given minimum number of intact replicas}
    *
-   * @param copies how many must be left of each record, at least 0
+   * @param replicas how many must be left of each record, at least 0
    */
-  public FaultBudget withMinIntactReplicas(int copies) {
-    return new FaultBudget(maxNodesDown, copies, maxDriftPpm, maxClockJump, maxClockSuspension);
+  public FaultBudget withMinIntactReplicas(int replicas) {
+    return new FaultBudget(maxNodesDown, replicas, maxDriftPpm, maxClockJump, maxClockSuspension);
   }
 
   /**

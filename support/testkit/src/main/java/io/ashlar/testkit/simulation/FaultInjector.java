@@ -62,12 +62,12 @@ public final class FaultInjector {
    * Sets the budget. The default is {@link FaultBudget#ofQuorum} for the number of targets, except
    * that one node may always be down: a single server must survive a crash, too.
    *
-   * @param newBudget the budget for faults that are sampled or injected from now on
+   * @param budget the budget for faults that are sampled or injected from now on
    * @return this injector
    */
-  public FaultInjector budget(FaultBudget newBudget) {
+  public FaultInjector budget(FaultBudget budget) {
     simulation.requireOwner();
-    budget = newBudget;
+    this.budget = budget;
     return this;
   }
 

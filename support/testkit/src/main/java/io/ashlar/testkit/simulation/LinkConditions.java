@@ -69,61 +69,62 @@ public record LinkConditions(
   /**
    * {@return a copy of these conditions with the given latency}
    *
-   * @param newLatency how long a message is in flight
+   * @param latency how long a message is in flight
    */
-  public LinkConditions withLatency(Latency newLatency) {
+  public LinkConditions withLatency(Latency latency) {
     return new LinkConditions(
-        newLatency, loss, duplication, reordering, holdBack, bytesPerSecond, splitting);
+        latency, loss, duplication, reordering, holdBack, bytesPerSecond, splitting);
   }
 
   /**
    * {@return a copy of these conditions with the given loss rate}
    *
-   * @param share the fraction of messages that are dropped, 0 to 1
+   * @param probability the fraction of messages that are dropped, 0 to 1
    */
-  public LinkConditions withLoss(double share) {
+  public LinkConditions withLoss(double probability) {
     return new LinkConditions(
-        latency, share, duplication, reordering, holdBack, bytesPerSecond, splitting);
+        latency, probability, duplication, reordering, holdBack, bytesPerSecond, splitting);
   }
 
   /**
    * {@return a copy of these conditions with the given duplication rate}
    *
-   * @param share the share of messages that arrive twice, 0 to 1
+   * @param probability the share of messages that arrive twice, 0 to 1
    */
-  public LinkConditions withDuplication(double share) {
+  public LinkConditions withDuplication(double probability) {
     return new LinkConditions(
-        latency, loss, share, reordering, holdBack, bytesPerSecond, splitting);
+        latency, loss, probability, reordering, holdBack, bytesPerSecond, splitting);
   }
 
   /**
    * {@return a copy of these conditions with the given reordering rate}
    *
-   * @param share the share of messages that are held back, 0 to 1
-   * @param longest how long they are held back at most
+   * @param probability the share of messages that are held back, 0 to 1
+   * @param maxDelay how long they are held back at most
    */
-  public LinkConditions withReordering(double share, Duration longest) {
+  public LinkConditions withReordering(double probability, Duration maxDelay) {
     return new LinkConditions(
-        latency, loss, duplication, share, longest, bytesPerSecond, splitting);
+        latency, loss, duplication, probability, maxDelay, bytesPerSecond, splitting);
   }
 
   /**
    * {@return a copy of these conditions with the given bandwidth}
    *
-   * @param width bytes per second, 0 for unlimited
+   * @param bytesPerSecond bytes per second, 0 for unlimited
    */
-  public LinkConditions withBytesPerSecond(long width) {
-    return new LinkConditions(latency, loss, duplication, reordering, holdBack, width, splitting);
+  public LinkConditions withBytesPerSecond(long bytesPerSecond) {
+    return new LinkConditions(
+        latency, loss, duplication, reordering, holdBack, bytesPerSecond, splitting);
   }
 
   /**
    * {@return a copy of these conditions with the given splitting rate}
    *
-   * @param share the share of arrivals on a connection that are split or joined, 0 to 1
+   * @param probability the share of arrivals on a connection that are split or joined, 0 to 1
    */
-  public LinkConditions withSplitting(double share) {
+  public LinkConditions withSplitting(double probability) {
     return new LinkConditions(
-        latency, loss, duplication, reordering, holdBack, bytesPerSecond, share);
+        latency, loss, duplication, reordering, holdBack, bytesPerSecond, probability);
   }
 
   private static void requireShare(String name, double share) {

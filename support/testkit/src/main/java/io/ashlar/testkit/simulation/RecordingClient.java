@@ -126,19 +126,19 @@ public final class RecordingClient<I, O> implements NodeProgram {
   /**
    * {@return a copy of this client with the given operation timeout}
    *
-   * @param limit how long it waits for a response, over all servers that it tries
+   * @param timeout how long it waits for a response, over all servers that it tries
    */
-  public RecordingClient<I, O> withTimeout(Duration limit) {
-    return new RecordingClient<>(recorder, servers, protocol, operations, limit, pause);
+  public RecordingClient<I, O> withTimeout(Duration timeout) {
+    return new RecordingClient<>(recorder, servers, protocol, operations, timeout, pause);
   }
 
   /**
    * {@return a copy of this client with the given pause between operations}
    *
-   * @param newPause how long it pauses
+   * @param pause how long it pauses
    */
-  public RecordingClient<I, O> withPause(Latency newPause) {
-    return new RecordingClient<>(recorder, servers, protocol, operations, timeout, newPause);
+  public RecordingClient<I, O> withPause(Latency pause) {
+    return new RecordingClient<>(recorder, servers, protocol, operations, timeout, pause);
   }
 
   @Override

@@ -47,11 +47,11 @@ public final class SimulatedNetwork {
   /**
    * Sets the conditions of all links that have none of their own.
    *
-   * @param newConditions the conditions for traffic sent from now on
+   * @param conditions the conditions for traffic sent from now on
    */
-  public void conditions(LinkConditions newConditions) {
+  public void conditions(LinkConditions conditions) {
     simulation.requireOwner();
-    conditions = newConditions;
+    this.conditions = conditions;
   }
 
   /**
@@ -59,11 +59,11 @@ public final class SimulatedNetwork {
    *
    * @param from the sending node's name
    * @param to the receiving node's name
-   * @param newConditions the conditions for traffic sent from now on
+   * @param conditions the conditions for traffic sent from now on
    */
-  public void conditions(String from, String to, LinkConditions newConditions) {
+  public void conditions(String from, String to, LinkConditions conditions) {
     simulation.requireOwner();
-    link(from, to).conditions(newConditions);
+    link(from, to).conditions(conditions);
   }
 
   /**

@@ -534,11 +534,11 @@ public final class Simulation {
     /**
      * Gives each node a file system.
      *
-     * @param newDisk creates them, and decides what a crash leaves of them; none by default
+     * @param disk creates them, and decides what a crash leaves of them; none by default
      * @return this builder
      */
-    public Builder disk(NodeDisk newDisk) {
-      disk = newDisk;
+    public Builder disk(NodeDisk disk) {
+      this.disk = disk;
       return this;
     }
 
@@ -551,12 +551,11 @@ public final class Simulation {
      * the node and wait, other threads of the node continue, and the power may fail. A program that
      * acknowledges a write before it is durable is found that way.
      *
-     * @param newDiskTime by default 0.1 ms plus an exponentially distributed time of 1 ms on
-     *     average
+     * @param diskTime by default 0.1 ms plus an exponentially distributed time of 1 ms on average
      * @return this builder
      */
-    public Builder diskTime(Latency newDiskTime) {
-      diskTime = newDiskTime;
+    public Builder diskTime(Latency diskTime) {
+      this.diskTime = diskTime;
       return this;
     }
 
@@ -578,11 +577,11 @@ public final class Simulation {
     /**
      * Sets the time that the wall clocks show at the beginning.
      *
-     * @param newEpoch by default the first of January 2026, 0:00 UTC
+     * @param epoch by default the first of January 2026, 0:00 UTC
      * @return this builder
      */
-    public Builder epoch(Instant newEpoch) {
-      epoch = newEpoch;
+    public Builder epoch(Instant epoch) {
+      this.epoch = epoch;
       return this;
     }
 

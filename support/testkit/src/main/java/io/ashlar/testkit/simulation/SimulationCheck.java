@@ -95,10 +95,10 @@ public final class SimulationCheck {
   /**
    * {@return a copy of this check that configures each simulation, for example with a disk}
    *
-   * @param newOptions called for each run with a new builder
+   * @param options called for each run with a new builder
    */
-  public SimulationCheck withOptions(Consumer<Simulation.Builder> newOptions) {
-    return new SimulationCheck(scenario, newOptions, maxRuns, maxTime, demanded);
+  public SimulationCheck withOptions(Consumer<Simulation.Builder> options) {
+    return new SimulationCheck(scenario, options, maxRuns, maxTime, demanded);
   }
 
   /**

@@ -110,8 +110,8 @@ class KillCyclesTest {
     var builder = KillCycles.builder(ChildJvm.builder(AppendingWriter.class), random);
 
     assertThatThrownBy(() -> builder.cycles(0)).hasMessage("cycles=0, must be >= 1");
-    assertThatThrownBy(() -> builder.acknowledgements(-1, 5)).hasMessageContaining("fewest=-1");
-    assertThatThrownBy(() -> builder.acknowledgements(5, 4)).hasMessageContaining("most=4");
+    assertThatThrownBy(() -> builder.acknowledgements(-1, 5)).hasMessageContaining("min=-1");
+    assertThatThrownBy(() -> builder.acknowledgements(5, 4)).hasMessageContaining("max=4");
     assertThatThrownBy(() -> builder.acknowledgements(5, Integer.MAX_VALUE))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(builder.acknowledgements(0, 0)).isSameAs(builder);

@@ -34,16 +34,16 @@ public final class ByteInput {
   /**
    * Resets this input to read from the given array.
    *
-   * @param newBytes the array; is not copied
+   * @param bytes the array; is not copied
    * @param offset the first byte
    * @param length the number of bytes
    */
-  public void reset(byte[] newBytes, int offset, int length) {
-    if (offset < 0 || length < 0 || offset > newBytes.length - length) {
+  public void reset(byte[] bytes, int offset, int length) {
+    if (offset < 0 || length < 0 || offset > bytes.length - length) {
       throw new IllegalArgumentException(
-          "offset=" + offset + ", length=" + length + ", of " + newBytes.length + " bytes");
+          "offset=" + offset + ", length=" + length + ", of " + bytes.length + " bytes");
     }
-    bytes = newBytes;
+    this.bytes = bytes;
     position = offset;
     limit = offset + length;
     depth = 0;
