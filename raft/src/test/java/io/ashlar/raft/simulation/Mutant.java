@@ -9,7 +9,7 @@ import io.ashlar.conventions.SourcePatch;
  * @param file the source file below {@code io/ashlar/raft}, without its ending
  * @param original a string that occurs once in the file
  * @param replacement the mistake
- * @param finder what finds it: the number of a seed, or a test
+ * @param finder what finds it: the number of a seed, or the test method of another simulation
  */
 record Mutant(String trap, String file, String original, String replacement, String finder) {
   /** Returns a class of the module or its tests, loaded together with this mistake. */

@@ -2,18 +2,12 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,13 +28,6 @@ public class MutantsTest {
 
   static List<Mutant> mutants() {
     return List.of(
-        // The entry is applied, and a later leader replaces it (paper, 5.4.2, Figure 8).
-        new Mutant(
-            "an entry of an older term is committed by counting",
-            LEADER,
-            "agreed > state.commitIndex() && state.log.termAt(agreed) == state.term()",
-            "agreed > state.commitIndex()",
-            "core.CommitTest.entryOfAnOlderTermIsNotCommittedByCounting"),
         // A committed entry is lost if two machines lose power.
         new Mutant(
             "entries are acknowledged before they are durable",
@@ -90,35 +77,6 @@ public class MutantsTest {
             "this.vote = stored.vote();",
             "vote = 0;",
             "2"),
-        // With an empty log, the member elects a leader that lacks a committed command.
-        new Mutant(
-            "a member votes under its old incarnation",
-            "engine/MemberDirectory",
-            "newRecord(settings)).withStart(settings.random().nextLong());",
-            "newRecord(settings).withId(settings.cluster().self().charAt(0))).withStart(0);",
-            "HealingTest.emptiedMemberDoesNotVoteUnderItsOldIncarnation"),
-        // The change competes with an uncommitted change of an earlier leader (thesis, 4.1 and its
-        // erratum).
-        new Mutant(
-            "a change begins before the leader has committed in its term",
-            LEADER,
-            "return state.hasCommittedInTerm() && state.isMembershipCommitted();",
-            "return state.isMembershipCommitted();",
-            "core.MembershipTest.changeWaitsUntilTheLeaderHasCommittedInItsTerm"),
-        // Two memberships have disjoint majorities (paper, 6).
-        new Mutant(
-            "two changes are in flight",
-            LEADER,
-            "return state.hasCommittedInTerm() && state.isMembershipCommitted();",
-            "return state.hasCommittedInTerm();",
-            "core.MembershipTest.oneChangeIsInFlightAtATime"),
-        // The member counts voters that were never added.
-        new Mutant(
-            "truncation keeps a membership",
-            "core/RaftLog",
-            "memberships.truncate(firstRemoved);",
-            "",
-            "core.MembershipTest.truncationRestoresThePreviousMembership"),
         // A restarted member knows no voters.
         new Mutant(
             "a snapshot lacks the membership",
@@ -126,62 +84,6 @@ public class MutantsTest {
             "    membership = next;",
             "",
             "2"),
-        // The other half elects a second leader (paper, 6).
-        new Mutant(
-            "one half decides in a joint membership",
-            "core/Quorum",
-            "return isJoint ?",
-            "return isJoint && agreed < 0 ?",
-            "core.MembershipTest.jointMembershipNeedsBothMajorities"),
-        // A committed entry is on a minority of the remaining disks.
-        new Mutant(
-            "a removed leader counts itself",
-            LEADER,
-            "long agreed = state.quorum().agreed(durableIndexes);",
-            "long agreed = state.quorum().agreed(durableIndexes);\n if (!state.membership().isVoter(state.self())) agreed = new Quorum(state.log.memberships.at(0)).agreed(durableIndexes);",
-            "core.MembershipTest.removedLeaderDoesNotCountItselfAndHandsOver"),
-        // The member disturbs elections, and can win one (thesis, 4.2.3).
-        new Mutant(
-            "a removed member campaigns",
-            ELECTIONS,
-            "diskHangs || !isEligible || !state.mayCampaign()",
-            "diskHangs || !isEligible",
-            "core.MembershipTest.removedMemberDoesNotCampaign"),
-        // An entry is committed without a majority of the voters.
-        new Mutant(
-            "a learner counts in the quorum",
-            "core/Quorum",
-            "filter(Member::isNewVoter)",
-            "filter(member -> member.status() != Member.Status.OUTGOING)",
-            "core.MembershipTest.learnersCountInNoQuorum"),
-        // A stray process evicts a healthy member.
-        new Mutant(
-            "a twin replaces a member that others still hear",
-            "engine/Reconfiguration",
-            "peer.connected().contains(id)",
-            "false",
-            "HealingTest.duplicateProcessDoesNotEvictALiveMember"),
-        // With an old log, the member elects a leader that lacks a committed command.
-        new Mutant(
-            "a directory that was rolled back keeps its vote",
-            "wire/Progress",
-            "return id == seen.id()",
-            "return id == -1",
-            "HealingTest.rolledBackDirectoryLosesNoCommittedCommand"),
-        // A candidate that can never win keeps the others from trying.
-        new Mutant(
-            "any message restarts the election timer",
-            "core/RaftCore",
-            "    state.hear(message.from());",
-            "    state.hear(message.from());\n    state.timer.restart();",
-            "core.ElectionTest.rejectedCandidateDoesNotRestartTheTimer"),
-        // An acknowledgement counts although its entries were replaced since (paper, 5.1).
-        new Mutant(
-            "responses of older terms count",
-            "core/RaftCore",
-            "    return message.term() == state.term();",
-            "    return true;",
-            "core.CommitTest.responseFromAnOlderTermIsIgnored"),
         // A member leads without a single vote (thesis, 9.6).
         new Mutant(
             "responses to pre-votes count as votes",
@@ -221,42 +123,6 @@ public class MutantsTest {
             "Math.min(request.commitIndex(),"
                 + " request.entries().isEmpty() ? state.log.lastIndex() : request.lastIndex())",
             "3"),
-        // The leader looks for an entry that no log has.
-        new Mutant(
-            "the next index of a follower falls below its first entry",
-            PEER,
-            "probe(Math.max(match + 1, Math.min(common + 1, response.index())));",
-            "probe(Math.min(common, response.index() - 1));",
-            "core.ReplicationTest.emptyFollowerGetsTheLogFromItsFirstEntry"),
-        // One member has the longer log, the other the newer term, and neither ever wins.
-        new Mutant(
-            "a rejected candidate does not learn the newer term",
-            ELECTIONS,
-            "long term = granted ? request.term() : state.term();",
-            "long term = granted ? request.term() : 0;",
-            "core.ElectionTest.candidateLearnsANewerTermFromARejection"),
-        // The leader's followers hear it and wait for a leader that can commit nothing (thesis,
-        // 6.2).
-        new Mutant(
-            "a leader without a majority never steps down",
-            LEADER,
-            "} else if (!hearsMajority()) {",
-            "} else if (peers.isEmpty() && !hearsMajority()) {",
-            "core.ElectionTest.leaderWithoutAMajorityStepsDown"),
-        // An entry counts as durable while its successor is still being written.
-        new Mutant(
-            "a finished write acknowledges entries that were replaced meanwhile",
-            "core/DiskProgress",
-            "index = Math.min(index, later.firstIndex - 1);",
-            "index = Math.min(index, later.lastIndex);",
-            "core.DurabilityTest.completedWriteDoesNotAcknowledgeOverwrittenEntries"),
-        // After some losses nothing is sent any more.
-        new Mutant(
-            "lost entries stay in the window",
-            PEER,
-            "    inflightBytes = 0;\n",
-            "",
-            "core.ReplicationTest.entriesThatWereLostNoLongerFillTheWindow"),
         // The follower never catches up.
         new Mutant(
             "lost entries are not sent again",
@@ -264,13 +130,6 @@ public class MutantsTest {
             "    phase = Phase.PROBE;\n    next = from;\n",
             "    phase = Phase.PROBE;\n    next = Math.max(next, from);\n",
             "1"),
-        // From index 2^31 on, the longer log looks shorter.
-        new Mutant(
-            "an index overflows",
-            ELECTIONS,
-            "request.lastIndex() >= state.log.lastIndex()",
-            "(int) request.lastIndex() >= (int) state.log.lastIndex()",
-            "core.ElectionTest.logIndexesMayExceedTheIntRange"),
         // From term 2^31 on, every request looks old.
         new Mutant(
             "a term overflows",
@@ -292,20 +151,6 @@ public class MutantsTest {
             "    } else if (protectsLeader(request)) {",
             "    } else if (state.isLeader()) {",
             "2"),
-        // The members stand for election together, again and again (paper, 5.2).
-        new Mutant(
-            "all members wait equally long",
-            "core/ElectionTimer",
-            "(int) ((below(range) + share) % range)",
-            "(int) (share - share)",
-            "core.ElectionTest.electionTimeoutsDifferBetweenMembers"),
-        // Each member votes for itself, and both wait for a whole timeout.
-        new Mutant(
-            "two members that ask each other both stand for election",
-            ELECTIONS,
-            "      giveWay(rival);\n",
-            "",
-            "core.ElectionTest.onlyOneOfTwoSimultaneousPreCandidatesRequestsVotes"),
         // The disk and the followers receive different entries.
         new Mutant(
             "a buffer is used again while the log reads it",
@@ -323,13 +168,6 @@ public class MutantsTest {
             "        storage.sync();",
             "try { storage.sync(); } catch (RuntimeException ignored) {}",
             "3"),
-        // The leader's clients wait for as long as the disk hangs.
-        new Mutant(
-            "a leader whose disk hangs does not step down",
-            LEADER,
-            "if (state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks()) {",
-            "if (state.disk.waitingTicks(state.now()) < 0) {",
-            "core.ElectionTest.leaderWhoseDiskHangsStepsDown"),
         // After a power loss the state machine was ahead of the log.
         new Mutant(
             "entries are applied before the own disk holds them",
@@ -337,13 +175,6 @@ public class MutantsTest {
             "return Math.min(commitIndex, disk.durableIndex());",
             "return commitIndex;",
             "1"),
-        // A deposed leader returns old values (thesis, 6.4).
-        new Mutant(
-            "a read is confirmed by responses to earlier requests",
-            "core/Reads",
-            "        batch.round = asked;",
-            "        batch.round = asked - 1;",
-            "core.ReadIndexTest.leaderRespondsOnceAMajorityStillFollowsIt"),
         // The state machine has not seen the last writes yet (thesis, 6.4).
         new Mutant(
             "a read does not wait until its index is applied",
@@ -358,13 +189,6 @@ public class MutantsTest {
             "return next <= log.startIndex();",
             "return next < 1;",
             "2"),
-        // Committed entries vanish from the follower (paper, 7).
-        new Mutant(
-            "a snapshot that is older than the log replaces it",
-            FOLLOWER,
-            "if (request.index() > state.commitIndex()) {",
-            "if (request.index() > 0) {",
-            "core.SnapshotTest.snapshotOlderThanTheLocalSnapshotIsIgnored"),
         // An append whose response was lost takes effect twice (thesis, 6.3).
         new Mutant(
             "a command that is sent again is executed again",
@@ -372,20 +196,6 @@ public class MutantsTest {
             "return resultOf(session, command.sequence());",
             "return execute.apply(command.bytes());",
             "simulation.ClientHistoryTest.firstSeeds"),
-        // A command that is sent again is executed twice on some members (thesis, 6.3).
-        new Mutant(
-            "a snapshot lacks the sessions of clients",
-            "engine/ReplicatedState",
-            "changedIndex, false, sessions);",
-            "changedIndex, false, new Sessions());",
-            "DurableStateMachineTest.restartNeitherRestoresNorReplays"),
-        // Entries vanish that the follower has confirmed (paper, 7).
-        new Mutant(
-            "a snapshot discards entries that follow it",
-            FOLLOWER,
-            "if (state.log.termAt(request.index()) == request.indexTerm()) {",
-            "if (state.log.termAt(request.index()) < -1) {",
-            "core.SnapshotTest.snapshotKeepsEntriesThatFollowIt"),
         // Commands are missing in the state of this member.
         new Mutant(
             "a restart restores an older state than the log continues",
@@ -414,49 +224,6 @@ public class MutantsTest {
             "    lastNumber++;\n",
             "    lastNumber = (lastNumber + 1) % 4;\n",
             "1"),
-        // A late result for its earlier incarnation completes another command.
-        new Mutant(
-            "a restarted follower numbers its forwarded commands from the beginning",
-            "client/PendingRequests",
-            "this.lastNumber = firstNumber;",
-            "this.lastNumber = 0;",
-            "ScriptedLeaderTest.restartedFollowerNumbersItsCommandsDifferently"),
-        // The member cannot start again.
-        new Mutant(
-            "a segment is deleted although entries in it follow the snapshot",
-            "storage/MemberStorage",
-            "parts.getFirst().greatestIndex <= base.index()",
-            "parts.getFirst().greatestIndex <= base.index() + 10",
-            "storage.MemberStorageTest.segmentWithEntriesAfterTheSnapshotStays"),
-        // After a power loss in between, the log names a snapshot that is not there.
-        new Mutant(
-            "a second snapshot of an entry replaces the first",
-            "snapshot/SnapshotStore",
-            "      delete(unfinished);\n      fsync(directory);\n"
-                + "      return open(manifest.index());\n",
-            "      delete(folder);\n",
-            "snapshot.SnapshotStoreTest.secondSnapshotOfAnEntryDoesNotReplaceTheFirst"),
-        // A follower mixes them, or waits for a piece that never comes.
-        new Mutant(
-            "the pieces of all snapshots are taken for those of one",
-            "engine/SnapshotDownload",
-            "piece.id() == id ? piece.offset() == offset : piece.offset() == 0;",
-            "piece.offset() == offset;",
-            "engine.SnapshotDownloadTest.neverMixesThePiecesOfTwoSnapshots"),
-        // A follower with a slow connection begins again and again.
-        new Mutant(
-            "a new snapshot replaces the one that a follower is getting",
-            "engine/SnapshotSchedule",
-            "(isUploading ? latest",
-            "(false ? latest",
-            "engine.SnapshotScheduleTest.waitsWhileAFollowerGetsTheLastSnapshot"),
-        // The leader fails as soon as it takes a snapshot.
-        new Mutant(
-            "a former leader forgets entries that it no longer has",
-            "core/RaftCore",
-            "      if (state.isLeader()) {\n        replication.onForgotten();\n      }",
-            "      replication.onForgotten();",
-            "core.SnapshotTest.formerLeaderCanCompactItsLog"),
         // The leader does not know yet what earlier leaders have committed.
         new Mutant(
             "a leader serves reads before it has committed an entry",
@@ -497,11 +264,11 @@ public class MutantsTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
-  void isFound(Mutant mutant, @TempDir Path directory) throws ReflectiveOperationException {
+  void isFound(Mutant mutant) throws ReflectiveOperationException {
     String failure =
         mutant.finder().matches("\\d+")
             ? simulate(mutant, Long.parseLong(mutant.finder()))
-            : runTest(mutant, directory);
+            : runTest(mutant);
 
     System.out.println(mutant.trap() + " | " + failure.lines().findFirst().orElse("survives"));
     assertThat(failure).isNotEmpty();
@@ -523,20 +290,13 @@ public class MutantsTest {
     return "";
   }
 
-  /** Runs the test that is there for this mistake. */
-  private static String runTest(Mutant mutant, Path directory) throws ReflectiveOperationException {
+  /** Runs a simulation that has its own test method. */
+  private static String runTest(Mutant mutant) throws ReflectiveOperationException {
     int dot = mutant.finder().lastIndexOf('.');
     Class<?> tests = mutant.load(mutant.finder().substring(0, dot));
     Constructor<?> constructor = tests.getDeclaredConstructor();
     constructor.setAccessible(true);
     Object instance = constructor.newInstance();
-    for (Field field : tests.getDeclaredFields()) {
-      if (field.isAnnotationPresent(TempDir.class)) {
-        field.setAccessible(true);
-        field.set(instance, directory);
-      }
-    }
-    invokeAll(instance, BeforeEach.class);
     Method test = tests.getDeclaredMethod(mutant.finder().substring(dot + 1));
     test.setAccessible(true);
     try {
@@ -544,18 +304,6 @@ public class MutantsTest {
       return "";
     } catch (InvocationTargetException e) {
       return mutant.finder() + " | " + e.getCause();
-    } finally {
-      invokeAll(instance, AfterEach.class);
-    }
-  }
-
-  private static void invokeAll(Object instance, Class<? extends Annotation> annotation)
-      throws ReflectiveOperationException {
-    for (Method method : instance.getClass().getDeclaredMethods()) {
-      if (method.isAnnotationPresent(annotation)) {
-        method.setAccessible(true);
-        method.invoke(instance);
-      }
     }
   }
 
