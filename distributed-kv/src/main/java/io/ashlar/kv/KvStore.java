@@ -283,7 +283,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    *     makes no progress for a minute
    */
   public final void change(ClusterChange change) {
-    MovePlan unused = plan(change);
+    plan(change);
     runtime.request(change.request);
     LongSupplier ticker = runtime.settings.ticker();
     List<ClusterStatus.Node> last = List.of();

@@ -216,7 +216,7 @@ final class Cluster implements HealthEvaluator {
   @SuppressWarnings("GuardedBy") // change runs the function under the lock
   void setBreaker(@Nullable UnaryOperator<CircuitBreakerBuilder> next) {
     if (next != null) {
-      CircuitBreaker unused = newBreaker(next, "validation"); // throws before anything changes
+      newBreaker(next, "validation"); // throws before anything changes
     }
     change(() -> {
       breakerOptions = next;

@@ -97,13 +97,11 @@ class LastingOutageTest {
             .ticker(simulation.ticker())
             .build();
     try (LoadBalancer balancer = builder.breaker(breaker -> breaker).build()) {
-      var unused =
-          limiter.callAsync(() ->
-              CompletableFuture.allOf(
-                  Stream.generate(
-                          () -> balancer.callAsync(endpoint -> new CompletableFuture<String>()))
-                      .limit(100)
-                      .toArray(CompletableFuture<?>[]::new)));
+      limiter.callAsync(() ->
+          CompletableFuture.allOf(
+              Stream.generate(() -> balancer.callAsync(endpoint -> new CompletableFuture<String>()))
+                  .limit(100)
+                  .toArray(CompletableFuture<?>[]::new)));
 
       simulation.runFor(Duration.ofSeconds(2));
 

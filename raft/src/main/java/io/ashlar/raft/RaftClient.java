@@ -220,7 +220,7 @@ public final class RaftClient implements AutoCloseable {
   }
 
   private void change(MembershipChange change) {
-    Object unused = caller.await(() -> send(change));
+    caller.await(() -> send(change));
   }
 
   /**

@@ -116,7 +116,7 @@ class BoundedLogTest {
     for (int restart = 0; restart < 5; restart++) {
       for (String name : VirtualNodes.NAMES) {
         group.restart(name);
-        Object unused = group.node(name).propose(COMMAND);
+        group.node(name).propose(COMMAND);
       }
       group.run(5_000);
     }

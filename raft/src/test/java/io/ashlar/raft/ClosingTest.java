@@ -198,7 +198,7 @@ class ClosingTest {
       RaftNode node = cluster.start("alone", options -> options.stateMachine(slow));
       cluster.write("one");
       CompletableFuture<Long> snapshot = node.snapshot();
-      Object unused = snapshot.whenComplete((index, failure) -> released.complete(true));
+      snapshot.whenComplete((index, failure) -> released.complete(true));
 
       node.close();
 

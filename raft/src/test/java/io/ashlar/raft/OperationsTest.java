@@ -340,7 +340,7 @@ class OperationsTest {
   void transferToAMemberThatHasNeverConnectedIsRejected() {
     VirtualGroup group = new VirtualGroup();
     RaftClient client = group.node(group.leader()).client();
-    Object unused = client.changeAsync(MembershipChange.add("delta=mistyped:7100"));
+    client.changeAsync(MembershipChange.add("delta=mistyped:7100"));
     group.await(() -> group.node("beta").members().size() == 4);
     long term = group.node("beta").status().term();
 

@@ -83,16 +83,15 @@ class TakeoverTest {
     }
 
     void propose(SimulatedNode node, RaftNode member) {
-      Object unused =
-          member
-              .propose(new byte[256])
-              .thenAccept(result -> {
-                if (result instanceof ProposalResult.Committed && node.isUp()) {
-                  lastLeader = member.leadership().leader().orElse(lastLeader);
-                }
-                Object next =
-                    node.executor().schedule(() -> propose(node, member), 1, TimeUnit.MILLISECONDS);
-              });
+      member
+          .propose(new byte[256])
+          .thenAccept(result -> {
+            if (result instanceof ProposalResult.Committed && node.isUp()) {
+              lastLeader = member.leadership().leader().orElse(lastLeader);
+            }
+            Object next =
+                node.executor().schedule(() -> propose(node, member), 1, TimeUnit.MILLISECONDS);
+          });
     }
 
     Duration pause() {

@@ -72,7 +72,7 @@ class HealthyServiceTest {
         limiter(simulation, 1)
             .callAsync(() -> {
               for (int i = 0; i < 60; i++) {
-                var unused = breaker.callAsync(() -> response);
+                breaker.callAsync(() -> response);
               }
               return response;
             });

@@ -77,7 +77,7 @@ public final class RpcServerBuilder {
    *     overrides a default method
    */
   public <T> RpcServerBuilder service(Class<T> type, T handler) {
-    List<MethodSignature> unused = MethodSignature.of(type);
+    MethodSignature.of(type);
     DefaultMethods.requireNotOverridden(
         type, Objects.requireNonNull(handler, "handler").getClass());
     services.add(new Service(type, handler));

@@ -185,7 +185,7 @@ class ClientProtocolTest {
   /** Without this hint, a server with TLS looks like one that is down. */
   @Test
   void reportsAServerThatDisconnectsBeforeItsPreface() throws IOException {
-    CompletableFuture<String> unused = mail.send("a");
+    mail.send("a");
     server.accept().close();
     // The client opens another connection only after it has noticed the end of the first.
     server.accept().close();

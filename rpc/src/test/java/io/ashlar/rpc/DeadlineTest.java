@@ -81,12 +81,11 @@ class DeadlineTest {
   }
 
   private static void within(Duration time, Work work) {
-    Object unused =
-        Deadline.after(time)
-            .call(() -> {
-              work.block();
-              return "";
-            });
+    Deadline.after(time)
+        .call(() -> {
+          work.block();
+          return "";
+        });
   }
 
   @Test
@@ -145,7 +144,7 @@ class DeadlineTest {
     Worker worker = new Worker();
     RpcClient client =
         resources.closing(RpcClient.builder().address("localhost", server(worker).port()).build());
-    CompletableFuture<String> unused = client.service(Work.class).begin("a");
+    client.service(Work.class).begin("a");
 
     Awaitility.await().until(() -> worker.leftNanos.size() == 1);
     assertThat(Duration.ofNanos(worker.leftNanos.peek()))

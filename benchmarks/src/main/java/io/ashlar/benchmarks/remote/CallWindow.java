@@ -26,7 +26,7 @@ public final class CallWindow {
   public void start(Supplier<? extends CompletionStage<?>> call) throws InterruptedException {
     acquire(1);
     // Without an explicit executor, Hazelcast would hand each callback to another thread.
-    var unused = call.get().whenCompleteAsync((result, thrown) -> release(thrown), Runnable::run);
+    call.get().whenCompleteAsync((result, thrown) -> release(thrown), Runnable::run);
   }
 
   /** Waits for all calls in flight. Throws an exception if any call has failed. */

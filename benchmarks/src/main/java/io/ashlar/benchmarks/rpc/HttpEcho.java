@@ -57,13 +57,12 @@ final class HttpEcho implements EchoProtocol {
   @Override
   public Closeable serve(int port) {
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    var unused =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childHandler(pipeline(HttpServerCodec::new, RequestHandler::new))
-            .bind(HOST, port)
-            .syncUninterruptibly();
+    new ServerBootstrap()
+        .group(loop)
+        .channel(NioServerSocketChannel.class)
+        .childHandler(pipeline(HttpServerCodec::new, RequestHandler::new))
+        .bind(HOST, port)
+        .syncUninterruptibly();
     return () -> shutDown(loop);
   }
 
@@ -120,7 +119,7 @@ final class HttpEcho implements EchoProtocol {
   }
 
   private static void shutDown(EventLoopGroup loop) {
-    var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private static void send(Channel channel, FullHttpMessage http) {

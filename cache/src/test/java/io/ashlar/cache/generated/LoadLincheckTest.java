@@ -92,7 +92,7 @@ public class LoadLincheckTest {
   @Operation
   public void beginALoadThatIsCancelled() {
     CompletableFuture<Integer> load = new CompletableFuture<>();
-    CompletableFuture<Integer> unused = cache.async().get(KEY, key -> load);
+    cache.async().get(KEY, key -> load);
     load.cancel(false);
   }
 

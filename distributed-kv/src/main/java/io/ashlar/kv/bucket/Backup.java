@@ -118,7 +118,7 @@ public final class Backup {
       throws IOException {
     Binding binding = binding(bucket, bucket.values().get(0), false);
     // An unresolved binding would create the bucket again if it has been dropped meanwhile.
-    Binding.Bound unused = binding.resolve(topology);
+    binding.resolve(topology);
     if (binding.isOfEarlierBucket(runtime.topology())) {
       return 0;
     }

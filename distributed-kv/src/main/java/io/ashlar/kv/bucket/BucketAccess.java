@@ -78,7 +78,7 @@ public final class BucketAccess<K, V> {
         && runtime.hasLeader()) {
       try {
         runtime.request(binding.request);
-        Binding.Bound unused = binding.resolve(runtime.topology());
+        binding.resolve(runtime.topology());
       } catch (NotEnoughReplicasException | UnknownOutcomeException e) {
         // The first call tries again, and reports the cause.
       }

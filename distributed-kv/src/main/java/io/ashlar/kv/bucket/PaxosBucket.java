@@ -88,7 +88,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   @Override
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     Change change = new Change(key, function);
-    boolean unused = change.after(access.runtime.call(change.reading()).whole()).run();
+    change.after(access.runtime.call(change.reading()).whole()).run();
     return change.value;
   }
 

@@ -395,7 +395,7 @@ public final class Coordinator {
     if (bound.bucket().model() == Model.LAST_WRITE_WINS
         && cell.counter() > clock.latest()
         && readClock()) {
-      boolean unused = clock.observe(cell.counter());
+      clock.observe(cell.counter());
     }
   }
 }

@@ -121,7 +121,7 @@ final class Callbacks {
       return false;
     }
     next.run();
-    boolean unused = Thread.interrupted(); // must not leak into the next callback
+    Thread.interrupted(); // must not leak into the next callback
     return true;
   }
 

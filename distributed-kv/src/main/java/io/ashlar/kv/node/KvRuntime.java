@@ -283,8 +283,7 @@ public final class KvRuntime {
     requireMayBlock();
     OperationKind kind =
         request instanceof Request.Refresh ? OperationKind.READ : OperationKind.WRITE;
-    Object unused =
-        await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), kind);
+    await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), kind);
   }
 
   /**

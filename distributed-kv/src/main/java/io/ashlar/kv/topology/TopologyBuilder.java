@@ -9,7 +9,6 @@ import io.ashlar.kv.placement.PartitionTable;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.name.Names;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -273,7 +272,7 @@ public final class TopologyBuilder {
   private void join(Host host, Request.Change request) {
     // A malformed member would fail on every node that tries to connect to it.
     Names.require("name", host.name());
-    InetSocketAddress unused = Addresses.parse(request.address());
+    Addresses.parse(request.address());
     Member known = members.get(host.name());
     if (known != null && !known.address().equals(request.address())) {
       throw new KvException(host.name() + " is a member already, at " + known.address());

@@ -194,7 +194,7 @@ public final class ConfigKey<T> {
 
   String write(T value) {
     String text = formatter.apply(Objects.requireNonNull(value, "value"));
-    Object unused = read(text);
+    read(text);
     return text;
   }
 

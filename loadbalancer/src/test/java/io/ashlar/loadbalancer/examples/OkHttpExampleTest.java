@@ -82,12 +82,11 @@ class OkHttpExampleTest {
           }
         });
     // The future is cancelled first, so the exception that follows from OkHttp is dropped.
-    var unused =
-        body.whenComplete((result, failure) -> {
-          if (body.isCancelled()) {
-            call.cancel();
-          }
-        });
+    body.whenComplete((result, failure) -> {
+      if (body.isCancelled()) {
+        call.cancel();
+      }
+    });
     return body;
   }
 

@@ -155,18 +155,16 @@ class CallModelTest {
         };
 
     if (kind < 2 && random.nextBoolean()) {
-      Throwable unused =
-          catchThrowable(() ->
-              guard.run(() -> {
-                attempt.run();
-                throw new IOException("reset");
-              }));
-    } else {
-      var unused =
-          guard.callAsync(() -> {
+      catchThrowable(() ->
+          guard.run(() -> {
             attempt.run();
-            return kind < 2 ? failedFuture(new IOException("reset")) : new CompletableFuture<>();
-          });
+            throw new IOException("reset");
+          }));
+    } else {
+      guard.callAsync(() -> {
+        attempt.run();
+        return kind < 2 ? failedFuture(new IOException("reset")) : new CompletableFuture<>();
+      });
       simulation.runFor(Duration.ofSeconds(1));
     }
 
@@ -193,9 +191,9 @@ class CallModelTest {
         };
 
     if (random.nextBoolean()) {
-      Throwable unused = catchThrowable(() -> retry(5).call(() -> balancer.call(key, refused)));
+      catchThrowable(() -> retry(5).call(() -> balancer.call(key, refused)));
     } else {
-      var unused = retry(5).callAsync(() -> balancer.callAsync(key, refused));
+      retry(5).callAsync(() -> balancer.callAsync(key, refused));
       simulation.runFor(Duration.ofSeconds(1));
     }
 
@@ -484,7 +482,7 @@ class CallModelTest {
         Endpoint endpoint =
             new Endpoint(
                 "stock", new InetSocketAddress(own, server.getLocalPort()), 1, "", 0, Map.of());
-        var unused = probe.probe(endpoint, Duration.ofSeconds(20));
+        probe.probe(endpoint, Duration.ofSeconds(20));
         try (Socket accepted = server.accept()) {
           assertThat(accepted.getLocalAddress()).isEqualTo(own);
         }

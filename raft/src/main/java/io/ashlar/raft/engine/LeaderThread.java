@@ -80,7 +80,7 @@ final class LeaderThread {
    */
   private void lead(long token) {
     while (current == token && !isDone(token)) {
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
       try {
         if (current == token) {
           Thread.sleep(PAUSE_MILLIS);

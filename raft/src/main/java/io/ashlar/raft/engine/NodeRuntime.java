@@ -148,7 +148,7 @@ public final class NodeRuntime {
   public String awaitLeader() {
     Optional<String> leader = Optional.empty();
     while (leader.isEmpty()) {
-      boolean unused = caller().await(() -> read(() -> true));
+      caller().await(() -> read(() -> true));
       leader = inLoop(leadership::leader, Optional.empty()); // after the loop has set the token
     }
     return leader.get();
@@ -161,26 +161,24 @@ public final class NodeRuntime {
 
   /** Reports the names of the members in the event loop, now and after each change. */
   public void onMembers(Consumer<List<String>> listener) {
-    boolean unused =
-        inLoop(
-            () -> {
-              engine.roles().onMembers(listener);
-              return true;
-            },
-            false);
+    inLoop(
+        () -> {
+          engine.roles().onMembers(listener);
+          return true;
+        },
+        false);
   }
 
   /** Adds a listener for the failure of this member. */
   public void onFailure(Consumer<? super Throwable> listener) {
-    Object unused =
-        engine
-            .failure()
-            .thenAcceptAsync(
-                listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
-            .exceptionally(e -> {
-              LOG.error("{}: a listener of the failure has failed", settings.label(), e);
-              return null;
-            });
+    engine
+        .failure()
+        .thenAcceptAsync(
+            listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
+        .exceptionally(e -> {
+          LOG.error("{}: a listener of the failure has failed", settings.label(), e);
+          return null;
+        });
   }
 
   /** Proposes a command. */
@@ -297,20 +295,18 @@ public final class NodeRuntime {
               false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS)
           .join();
     }
-    boolean unused =
-        inLoop(
-            () -> {
-              engine.end("is closed", null);
-              return true;
-            },
-            false);
+    inLoop(
+        () -> {
+          engine.end("is closed", null);
+          return true;
+        },
+        false);
     CompletableFuture<?> files = engine.closeFiles();
     threads.close();
-    Object unusedToo =
-        files
-            .thenApply(closed -> true)
-            .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-            .join();
+    files
+        .thenApply(closed -> true)
+        .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
     engine.applier().close(name + " is closed");
     MemberDirectory.deleteTemporary(temporary);
     leadership.awaitTasks(CLOSE_TIMEOUT_MILLIS);

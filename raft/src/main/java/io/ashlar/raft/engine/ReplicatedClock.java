@@ -54,7 +54,6 @@ final class ReplicatedClock {
 
   /** Appends a step, which may be empty. */
   void advance(int millis) {
-    long unused =
-        core.propose(Entry.Type.TIME, ByteBuffer.allocate(Integer.BYTES).putInt(millis).array());
+    core.propose(Entry.Type.TIME, ByteBuffer.allocate(Integer.BYTES).putInt(millis).array());
   }
 }

@@ -326,7 +326,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     long offset = fetch.id() == id ? Math.max(0, fetch.offset()) : 0;
     try {
       if (fetch.offset() == SnapshotFetch.CORRUPT) {
-        Snapshot unused = store.open(snapshot.mark().index());
+        store.open(snapshot.mark().index());
       }
       return new SnapshotPiece(id, offset, snapshot.length(), snapshot.read(offset, bytes));
     } catch (IOException | RuntimeException | Error e) {

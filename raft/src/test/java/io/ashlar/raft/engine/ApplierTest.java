@@ -36,9 +36,8 @@ class ApplierTest {
     for (int index = 1; index <= 3; index++) {
       entries.add(new Entry(index, 1, new byte[1]));
       Proposal.Call call = call(index);
-      Object unused =
-          call.result.thenAccept(response ->
-              events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
+      call.result.thenAccept(
+          response -> events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
       callers.add(call);
     }
 

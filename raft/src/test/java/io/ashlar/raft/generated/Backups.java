@@ -61,7 +61,7 @@ final class Backups {
     troubles.isolate(false, member);
     troubles.sendBurst(troubles.leader(), 3);
     group.run(50);
-    Object unused = simulation.executor().schedule(troubles::heal, 500, TimeUnit.MILLISECONDS);
+    simulation.executor().schedule(troubles::heal, 500, TimeUnit.MILLISECONDS);
     backUp(member);
     group.run(500);
   }
@@ -69,7 +69,7 @@ final class Backups {
   void backUpDuringSnapshot() throws IOException {
     Process member = troubles.anyMember();
     member.thread("snapshots").delayMillis = 200;
-    Object unused = member.raft.snapshot();
+    member.raft.snapshot();
     group.run(210 + random.nextInt(100));
     troubles.ended(callers.propose(troubles.leader(), 1, 0));
     backUp(member);

@@ -64,10 +64,9 @@ final class Callers {
     if (group.options.servesClients()) {
       simulation.addNode(OUTSIDE, this::connect);
     }
-    Object unused =
-        simulation
-            .executor()
-            .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    simulation
+        .executor()
+        .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void connect(SimulatedNode node) {
@@ -128,16 +127,15 @@ final class Callers {
   private <T> CompletableFuture<T> watch(
       Caller caller, CompletableFuture<T> result, BiConsumer<T, @Nullable Throwable> report) {
     open.add(new OpenCall(caller, result));
-    Object unused =
-        result
-            .handle((value, failure) -> {
-              if (caller.isAlive.getAsBoolean()) {
-                report.accept(
-                    value, failure instanceof CompletionException ? failure.getCause() : failure);
-              }
-              return true;
-            })
-            .whenComplete((done, failure) -> ledger.require(failure == null, "%s", failure));
+    result
+        .handle((value, failure) -> {
+          if (caller.isAlive.getAsBoolean()) {
+            report.accept(
+                value, failure instanceof CompletionException ? failure.getCause() : failure);
+          }
+          return true;
+        })
+        .whenComplete((done, failure) -> ledger.require(failure == null, "%s", failure));
     return result;
   }
 

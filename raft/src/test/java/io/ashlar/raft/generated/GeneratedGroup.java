@@ -273,7 +273,7 @@ final class GeneratedGroup {
           throw e;
         }
         simulation.reached("a start failed on a full disk");
-        Object unused = host.node().executor().schedule(this::start, 300, TimeUnit.MILLISECONDS);
+        host.node().executor().schedule(this::start, 300, TimeUnit.MILLISECONDS);
         return;
       }
       ledger.require(
@@ -418,7 +418,7 @@ final class GeneratedGroup {
       if (runsInCaller) {
         runInCaller();
       } else {
-        Object unused = thread.schedule(this::runNext, delayMillis, TimeUnit.MILLISECONDS);
+        thread.schedule(this::runNext, delayMillis, TimeUnit.MILLISECONDS);
       }
     }
 

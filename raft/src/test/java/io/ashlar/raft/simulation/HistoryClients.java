@@ -64,28 +64,27 @@ final class HistoryClients {
         };
     var call = recorder.invoke(process, input);
     String[] read = {seen};
-    Object unused =
-        send(map, input, value, read)
-            .whenComplete((reply, failure) -> {
-              if (failure == null) {
-                completed++;
-                cluster.countAcknowledged();
-                call.ok(reply);
-              } else if (failure.getCause() instanceof NoLeaderException) {
-                call.fail();
-              } else {
-                call.unknown();
-              }
-              if (!isStopped) {
-                int nextProcess = failure == null ? process : recorder.newProcess();
-                Object later =
-                    node.executor()
-                        .schedule(
-                            () -> next(node, map, nextProcess, read[0]),
-                            node.random().nextInt(maxPauseMillis),
-                            TimeUnit.MILLISECONDS);
-              }
-            });
+    send(map, input, value, read)
+        .whenComplete((reply, failure) -> {
+          if (failure == null) {
+            completed++;
+            cluster.countAcknowledged();
+            call.ok(reply);
+          } else if (failure.getCause() instanceof NoLeaderException) {
+            call.fail();
+          } else {
+            call.unknown();
+          }
+          if (!isStopped) {
+            int nextProcess = failure == null ? process : recorder.newProcess();
+            Object later =
+                node.executor()
+                    .schedule(
+                        () -> next(node, map, nextProcess, read[0]),
+                        node.random().nextInt(maxPauseMillis),
+                        TimeUnit.MILLISECONDS);
+          }
+        });
   }
 
   private static CompletableFuture<Reply<String>> send(

@@ -78,10 +78,9 @@ final class Maintenance {
       plans.remove(random.nextInt(plans.size())).run();
     }
     steps.add(this::isHealthy);
-    Object unused =
-        simulation
-            .executor()
-            .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    simulation
+        .executor()
+        .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void step() {
@@ -244,7 +243,7 @@ final class Maintenance {
       cluster.inMember(
           anyVoter(),
           raft -> {
-            Object unused = raft.snapshot().thenRun(() -> hasSnapshot = true);
+            raft.snapshot().thenRun(() -> hasSnapshot = true);
           });
     }
     return hasSnapshot;
@@ -281,9 +280,8 @@ final class Maintenance {
         cluster.inMember(
             anyVoter(),
             raft -> {
-              Object unused =
-                  Deadline.after(Duration.ofSeconds(1), simulation.ticker())
-                      .call(() -> List.of(raft.client().changeAsync(change.get())));
+              Deadline.after(Duration.ofSeconds(1), simulation.ticker())
+                  .call(() -> List.of(raft.client().changeAsync(change.get())));
             });
       }
       return isDone.getAsBoolean();

@@ -216,8 +216,7 @@ final class MemberProcess implements NodeProgram {
     if (running != null && running.node.fileSystem() instanceof CrashFileSystem disk) {
       running.hasFaultyDisk = true;
       disk.inject(FileFault.noSpace(), OperationKind.WRITE);
-      Object unused =
-          running.node.executor().schedule(disk::clearFaults, millis, TimeUnit.MILLISECONDS);
+      running.node.executor().schedule(disk::clearFaults, millis, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -273,7 +272,7 @@ final class MemberProcess implements NodeProgram {
         Objects.requireNonNull(storage.member(), "the member's id");
         long snapshot = storage.stored().snapshotIndex();
         if (snapshot > 0) {
-          Object unused = new SnapshotStore(copy.resolve("snapshots")).open(snapshot);
+          new SnapshotStore(copy.resolve("snapshots")).open(snapshot);
         }
         audit.wouldRecover(number, storage.stored());
       } catch (RuntimeException e) {
@@ -288,7 +287,7 @@ final class MemberProcess implements NodeProgram {
       }
       return task -> {
         if (diskDelayMillis > 0 && !hasHungDisk) {
-          Object unused = thread.schedule(task, diskDelayMillis, TimeUnit.MILLISECONDS);
+          thread.schedule(task, diskDelayMillis, TimeUnit.MILLISECONDS);
         } else if (!hasHungDisk) {
           thread.execute(task);
         }

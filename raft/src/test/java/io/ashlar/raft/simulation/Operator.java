@@ -44,10 +44,9 @@ final class Operator {
   void start() {
     if (random.nextBoolean()) {
       cluster.setDeadlines(this::deadline);
-      Object unused =
-          simulation
-              .executor()
-              .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      simulation
+          .executor()
+          .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -102,14 +101,13 @@ final class Operator {
 
   /** The request fails if the disk does, or if there is nothing to save. */
   private void requestSnapshot(int number, RaftNode raft) {
-    Object unused =
-        raft.snapshot()
-            .thenAccept(index -> {
-              if (cluster.runs(number, raft)) {
-                simulation.reached("a requested snapshot was made");
-                audit.snapshotted(number, index);
-              }
-            });
+    raft.snapshot()
+        .thenAccept(index -> {
+          if (cluster.runs(number, raft)) {
+            simulation.reached("a requested snapshot was made");
+            audit.snapshotted(number, index);
+          }
+        });
   }
 
   /** Returns whether the listeners of all running members know whether their member leads. */

@@ -107,7 +107,7 @@ class OverloadTest {
         cluster.audit().newestLeader(),
         raft -> {
           for (int i = 0; i < commands; i++) {
-            Object unused = raft.propose(new byte[] {1}).thenAccept(results::add);
+            raft.propose(new byte[] {1}).thenAccept(results::add);
           }
         });
   }

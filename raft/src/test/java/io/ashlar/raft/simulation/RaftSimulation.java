@@ -299,10 +299,9 @@ public final class RaftSimulation {
             cluster.propose(target, commands.apply(random), result -> {});
           }
         };
-    var unused =
-        simulation
-            .executor()
-            .scheduleAtFixedRate(step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    simulation
+        .executor()
+        .scheduleAtFixedRate(step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     return () -> {};
   }
 

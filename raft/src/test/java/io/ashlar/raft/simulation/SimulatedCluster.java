@@ -184,7 +184,7 @@ final class SimulatedCluster {
           Duration timeout = deadlines.get();
           CompletableFuture<?> result =
               timeout == null ? call.apply(raft) : within(timeout, number, () -> call.apply(raft));
-          Object unused = result.whenComplete((value, failure) -> rethrow(failure));
+          result.whenComplete((value, failure) -> rethrow(failure));
         });
   }
 
@@ -209,7 +209,7 @@ final class SimulatedCluster {
           simulation.reached("a call reached its deadline");
           awaitEnd(node, result, GRACE_PERIOD, periodsLeft - 1);
         };
-    Object unused = node.executor().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
+    node.executor().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Runs an action in the process of a member, if that is up. */

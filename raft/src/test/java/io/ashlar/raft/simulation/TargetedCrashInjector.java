@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -110,7 +109,7 @@ final class TargetedCrashInjector {
   }
 
   private void schedule(Runnable task, long nanos) {
-    ScheduledFuture<?> unused = simulation.executor().schedule(task, nanos, TimeUnit.NANOSECONDS);
+    simulation.executor().schedule(task, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Spares all members from now on, and restarts those that are down. */

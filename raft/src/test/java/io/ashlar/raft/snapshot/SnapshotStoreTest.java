@@ -97,7 +97,7 @@ class SnapshotStoreTest {
           nth,
           FileFault.ioError(),
           operation -> isFaulty.get() && operation.kind() == OperationKind.FORCE);
-      Throwable unused = catchThrowable(() -> write(beside, 7, "seven"));
+      catchThrowable(() -> write(beside, 7, "seven"));
       isFaulty.set(false);
 
       log.write(new Persist(1, 5, 2, null, List.of()), EncodedEntries.of(List.of()));

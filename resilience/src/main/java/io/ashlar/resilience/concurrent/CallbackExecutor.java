@@ -76,7 +76,7 @@ public final class CallbackExecutor implements Executor {
         next.run();
         if (isElastic) {
           // The thread is ours, so an interrupt was meant only for that callback.
-          boolean unused = Thread.interrupted();
+          Thread.interrupted();
         }
       } else if (worker.compareAndSet(token, null) && !queue.isEmpty()) {
         worker.compareAndSet(null, token);
@@ -90,7 +90,7 @@ public final class CallbackExecutor implements Executor {
     if (isElastic && head != null && head.equals(lastHead)) {
       Object token = new Object();
       worker.set(token);
-      boolean unused = start(token); // otherwise at the next check
+      start(token); // otherwise at the next check
     }
     lastHead = head;
   }

@@ -129,8 +129,8 @@ public final class ElasticExecutor implements Executor, AutoCloseable {
     isThreadComing.set(false);
     int count = 0;
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      boolean unused = dispatch();
-      boolean unusedToo = Thread.interrupted();
+      dispatch();
+      Thread.interrupted();
       thread.setContextClassLoader(application);
       try {
         task.run();
@@ -154,7 +154,7 @@ public final class ElasticExecutor implements Executor, AutoCloseable {
       if (closed || left <= 0) {
         return !idle.remove(sleeper);
       }
-      boolean unused = Thread.interrupted(); // An earlier task may have left it behind.
+      Thread.interrupted(); // An earlier task may have left it behind.
       LockSupport.parkNanos(this, left);
     }
     return true;

@@ -66,7 +66,7 @@ public final class KeyedLimiter {
   }
 
   private BucketParameters termsOf(Limit tokenBucket) {
-    long unused = tokenBucket.burstFor("keyed limiter \"" + name + "\"");
+    tokenBucket.burstFor("keyed limiter \"" + name + "\"");
     return BucketParameters.of(tokenBucket);
   }
 

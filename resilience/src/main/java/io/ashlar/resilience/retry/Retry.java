@@ -146,7 +146,7 @@ public final class Retry implements Guard {
         return last.after(executed);
       }
       executed = last.maybeExecuted() ? last : executed;
-      CallContext unused = CallContext.current().repeated().enter(); // restored with the first one
+      CallContext.current().repeated().enter(); // restored with the first one
       last = attempt(call);
       if (isFinal(last.result(), last.failure(), true)) {
         return last.after(executed);

@@ -294,8 +294,8 @@ public final class TimeLimiter implements Guard {
       if (attempt.end()) {
         return true;
       }
-      boolean unused = interruptSent.join();
-      boolean unusedToo = Thread.interrupted();
+      interruptSent.join();
+      Thread.interrupted();
       if (wasInterrupted || attempt.isInterruptedFromOutside()) {
         Thread.currentThread().interrupt();
       }
@@ -367,7 +367,7 @@ public final class TimeLimiter implements Guard {
   private static void runAndClearInterrupt(FutureTask<?> task) {
     task.run();
     if (task.isCancelled()) {
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
   }
 

@@ -172,14 +172,13 @@ class OverloadTest {
 
     @Override
     public void come(Request request) {
-      var unused =
-          Admissions.admit(shedder, request.criticality, MAX_SKIPS, run.clock)
-              .handle((nothing, rejected) -> {
-                if (rejected == null) {
-                  run.begin(request);
-                }
-                return nothing;
-              });
+      Admissions.admit(shedder, request.criticality, MAX_SKIPS, run.clock)
+          .handle((nothing, rejected) -> {
+            if (rejected == null) {
+              run.begin(request);
+            }
+            return nothing;
+          });
     }
 
     @Override

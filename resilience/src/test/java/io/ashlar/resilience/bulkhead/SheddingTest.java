@@ -243,12 +243,11 @@ class SheddingTest {
     AtomicInteger served = new AtomicInteger();
     endless.tryAcquire();
     for (int i = 0; i < many; i++) {
-      var unused =
-          Admissions.admit(endless, NORMAL, LONG, clock)
-              .thenRun(() -> {
-                served.incrementAndGet();
-                endless.release();
-              });
+      Admissions.admit(endless, NORMAL, LONG, clock)
+          .thenRun(() -> {
+            served.incrementAndGet();
+            endless.release();
+          });
     }
 
     endless.release();
@@ -376,7 +375,7 @@ class SheddingTest {
           CompletableFuture<Void> one =
               Admissions.admit(door, criticality, Duration.ofMillis(random.nextInt(200)), clock);
           asked.add(one);
-          var unused = one.thenRun(() -> holders.add(one));
+          one.thenRun(() -> holders.add(one));
         }
         case 3 -> {
           if (!holders.isEmpty()) {

@@ -41,16 +41,15 @@ class BalancerSupportTest {
   void blamesOneCallThatHadHalfOfTheLimit(
       int beginMillis, int latencyMillis, Outcome one, Outcome other) {
     List<Observation> calls = new ArrayList<>();
-    var unused =
-        TimeLimiter.builder(Duration.ofMillis(100))
-            .ticker(simulation.ticker())
-            .scheduler(simulation.executor())
-            .build()
-            .callAsync(() -> {
-              simulation.runFor(Duration.ofMillis(beginMillis));
-              calls.addAll(List.of(observe(), observe()));
-              return new CompletableFuture<>();
-            });
+    TimeLimiter.builder(Duration.ofMillis(100))
+        .ticker(simulation.ticker())
+        .scheduler(simulation.executor())
+        .build()
+        .callAsync(() -> {
+          simulation.runFor(Duration.ofMillis(beginMillis));
+          calls.addAll(List.of(observe(), observe()));
+          return new CompletableFuture<>();
+        });
 
     simulation.runFor(Duration.ofMillis(latencyMillis));
     calls.forEach(call -> call.end(null, new IOException("reset")));

@@ -81,7 +81,7 @@ class BulkheadStressTest {
       if (random.nextBoolean()) {
         CompletableFuture<Void> admission =
             Admissions.admit(bulkhead, criticality, patience, System::nanoTime);
-        var unused = admission.thenRun(this::visit);
+        admission.thenRun(this::visit);
         admission.cancel(false);
         continue;
       }

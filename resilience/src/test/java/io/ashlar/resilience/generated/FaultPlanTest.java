@@ -201,7 +201,7 @@ class FaultPlanTest {
               default -> response.completeExceptionally(new IOException("the caller's timeout"));
             })
         .isTrue();
-    var unused = callback.join();
+    callback.join();
   }
 
   private void check(boolean holds, String promise) {
@@ -538,11 +538,10 @@ class FaultPlanTest {
       CompletableFuture<T> future =
           guard.callAsync(() -> watch(visit, now(), Calls.<T>begin(call).toCompletableFuture()));
       pending.put(visit, future);
-      var unused =
-          future.handle((result, failure) -> {
-            finalChecks.add(() -> checkResponse(visit, failure));
-            return true;
-          });
+      future.handle((result, failure) -> {
+        finalChecks.add(() -> checkResponse(visit, failure));
+        return true;
+      });
       return future;
     }
   }
@@ -570,7 +569,7 @@ class FaultPlanTest {
         Duration latency = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(1_500) : 0);
         if (simulation.runUntil(Thread.currentThread()::isInterrupted, latency)) {
           DRAWN.add("interrupt");
-          boolean unused = Thread.interrupted();
+          Thread.interrupted();
           throw new InterruptedException();
         }
         respond();
@@ -651,6 +650,6 @@ class FaultPlanTest {
   }
 
   private void later(int millis, Runnable task) {
-    var unused = simulation.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
+    simulation.executor().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 }

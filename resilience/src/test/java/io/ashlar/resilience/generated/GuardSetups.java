@@ -177,7 +177,7 @@ abstract class GuardSetups {
   }
 
   void later(Duration delay, Runnable task) {
-    var unused = simulation.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    simulation.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   void assertNoPermitIsHeld(String story) {
@@ -211,7 +211,7 @@ abstract class GuardSetups {
               ? work.thenApply(result -> result)
               : work;
         });
-    boolean unused = Thread.interrupted();
+    Thread.interrupted();
     simulation.runFor(Duration.ofSeconds(10));
     assertThat(response).isCompletedExceptionally();
     return response.handle((result, thrown) -> thrown).join();
@@ -238,16 +238,15 @@ abstract class GuardSetups {
                 : response.completeExceptionally(new TimeoutException());
       }
       case ASYNC_TIMEOUT -> {
-        var unused = timeLimiter(LIMIT).callAsync(work::get);
+        timeLimiter(LIMIT).callAsync(work::get);
       }
       case BLOCKING_TIMEOUT, BLOCKING_IN_TIME -> {
-        Throwable unused =
-            catchThrowable(() ->
-                timeLimiter(LIMIT)
-                    .run(() -> {
-                      var unusedBackground = work.get();
-                      simulation.runFor(ending.isInTime() ? half : LIMIT.plus(half));
-                    }));
+        catchThrowable(() ->
+            timeLimiter(LIMIT)
+                .run(() -> {
+                  work.get();
+                  simulation.runFor(ending.isInTime() ? half : LIMIT.plus(half));
+                }));
       }
       default -> {
         CompletableFuture<Integer> result =
@@ -257,12 +256,11 @@ abstract class GuardSetups {
             ending == Ending.ASYNC_IN_TIME
                 ? () -> result.complete(7)
                 : () -> result.completeExceptionally(new IOException()));
-        var unused =
-            timeLimiter(LIMIT)
-                .callAsync(() -> {
-                  var unusedBackground = work.get();
-                  return result;
-                });
+        timeLimiter(LIMIT)
+            .callAsync(() -> {
+              work.get();
+              return result;
+            });
       }
     }
     simulation.runFor(Duration.ofSeconds(10));

@@ -120,9 +120,9 @@ class GuardSweepTest extends GuardSetups {
               retry().retryIf(failure -> seen.add(failure) && verdict).build().around(breaker);
           AtomicInteger attempts = new AtomicInteger();
 
-          Throwable unused = fail(guard, delivery, wrapped, attempts);
+          fail(guard, delivery, wrapped, attempts);
 
-          boolean unusedFlag = Thread.interrupted();
+          Thread.interrupted();
           boolean isAsked = ofTheService.contains(kind);
           String story = delivery + " " + wrapped;
           assertThat(attempts).as(story).hasValue(isAsked && verdict ? 3 : 1);
@@ -299,7 +299,7 @@ class GuardSweepTest extends GuardSetups {
           () -> {
             attempts.incrementAndGet();
             simulation.runFor(timesOut ? WAIT : Duration.ZERO);
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             if (keepsTheFlag) {
               Thread.currentThread().interrupt();
             }
@@ -324,7 +324,7 @@ class GuardSweepTest extends GuardSetups {
   @EnumSource(names = {"CANCELLED", "FAILED_BY_THE_CALLER", "ASYNC_TIMEOUT", "BLOCKING_TIMEOUT"})
   void permitOfACallThatNeverBeginsIsReturned(Ending ending) {
     for (boolean handsOver : List.of(false, true)) {
-      Guard unused = create(Setup.HALF_OPEN_BREAKER);
+      create(Setup.HALF_OPEN_BREAKER);
       bulkhead =
           Bulkhead.builder(1)
               .queue(1)
@@ -363,7 +363,7 @@ class GuardSweepTest extends GuardSetups {
         Deadline.after(reason.equals("late") ? Duration.ofMillis(1) : LONG, simulation.ticker());
     simulation.runFor(LIMIT);
     for (boolean blocks : List.of(true, false)) {
-      Guard unused = create(Setup.HALF_OPEN_BREAKER);
+      create(Setup.HALF_OPEN_BREAKER);
       Guard guard =
           Pipeline.builder()
               .breaker(breaker)
@@ -375,7 +375,7 @@ class GuardSweepTest extends GuardSetups {
       if (blocks) {
         assertThat(catchThrowable(() -> deadline.call(() -> guard.call(() -> 7)))).isNotNull();
       } else {
-        var unusedResponse = deadline.callAsync(() -> guard.callAsync(() -> work));
+        deadline.callAsync(() -> guard.callAsync(() -> work));
         work.complete(7);
       }
 
@@ -396,7 +396,7 @@ class GuardSweepTest extends GuardSetups {
         };
     for (Delivery delivery : deliveries(true)) {
       for (boolean succeeds : List.of(false, true)) {
-        Guard unused = create(Setup.BULKHEAD);
+        create(Setup.BULKHEAD);
         breaker =
             breaker()
                 .failureIf(broken::apply)

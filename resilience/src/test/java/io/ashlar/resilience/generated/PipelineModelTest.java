@@ -266,7 +266,7 @@ class PipelineModelTest {
 
   private Throwable callAsync(Guard guard, Call<Integer, Exception> service) {
     CompletableFuture<Integer> response = guard.callAsync(() -> completedFuture(service.call()));
-    boolean unused = Thread.interrupted();
+    Thread.interrupted();
     simulation.runFor(Duration.ofSeconds(5));
     assertThat(response).isDone();
     return response.handle((result, failure) -> failure).join();
@@ -311,20 +311,19 @@ class PipelineModelTest {
             .get(random.nextInt(4));
     TimeLimiter request = timeLimiter(LIMIT);
 
-    Throwable unused =
-        catchThrowable(() ->
-            request.run(() -> {
-              simulation.runFor(elsewhere);
-              if (blocks) {
-                service.run(() -> {
-                  simulation.runFor(latency);
-                  throw onInterrupt;
-                });
-              } else {
-                var unusedBackground = service.callAsync(() -> respondAfter(latency));
-                simulation.runFor(LIMIT);
-              }
-            }));
+    catchThrowable(() ->
+        request.run(() -> {
+          simulation.runFor(elsewhere);
+          if (blocks) {
+            service.run(() -> {
+              simulation.runFor(latency);
+              throw onInterrupt;
+            });
+          } else {
+            service.callAsync(() -> respondAfter(latency));
+            simulation.runFor(LIMIT);
+          }
+        }));
     simulation.runFor(Duration.ofSeconds(5));
 
     assertThat(request.exceeded()).isEqualTo(1);
@@ -358,11 +357,10 @@ class PipelineModelTest {
             : breaker.around(timeLimiter(LIMIT)).around(bulkhead);
     List<CompletableFuture<Integer>> works = new ArrayList<>();
     for (int i = 0; i < calls; i++) {
-      var unused =
-          guard.callAsync(() -> {
-            works.add(new CompletableFuture<>());
-            return works.get(works.size() - 1);
-          });
+      guard.callAsync(() -> {
+        works.add(new CompletableFuture<>());
+        return works.get(works.size() - 1);
+      });
     }
 
     simulation.runFor(Duration.ofSeconds(5));
@@ -402,24 +400,21 @@ class PipelineModelTest {
                 .scheduler(simulation.executor())
                 .build();
     if (queues) {
-      var unused =
-          audit.callAsync(
-              () -> respondAfter(Duration.ofMillis(1_050)).thenCompose(any -> attempts.next()));
+      audit.callAsync(
+          () -> respondAfter(Duration.ofMillis(1_050)).thenCompose(any -> attempts.next()));
     }
 
     if (blocks) {
-      Throwable unused =
-          catchThrowable(() ->
-              request.run(() -> {
-                var unusedBackground = audit.callAsync(attempts::next);
-                simulation.runFor(latency);
-              }));
+      catchThrowable(() ->
+          request.run(() -> {
+            audit.callAsync(attempts::next);
+            simulation.runFor(latency);
+          }));
     } else {
-      var unused =
-          request.callAsync(() -> {
-            var unusedBackground = audit.callAsync(attempts::next);
-            return latency.isZero() ? completedFuture(7) : respondAfter(latency);
-          });
+      request.callAsync(() -> {
+        audit.callAsync(attempts::next);
+        return latency.isZero() ? completedFuture(7) : respondAfter(latency);
+      });
     }
     simulation.runFor(Duration.ofSeconds(5));
 
@@ -490,10 +485,9 @@ class PipelineModelTest {
 
   private CompletableFuture<Integer> respondAfter(Duration latency) {
     CompletableFuture<Integer> response = new CompletableFuture<>();
-    var unused =
-        simulation
-            .executor()
-            .schedule(() -> response.complete(7), latency.toNanos(), TimeUnit.NANOSECONDS);
+    simulation
+        .executor()
+        .schedule(() -> response.complete(7), latency.toNanos(), TimeUnit.NANOSECONDS);
     return response;
   }
 }

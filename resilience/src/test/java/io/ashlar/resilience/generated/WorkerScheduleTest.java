@@ -159,13 +159,13 @@ class WorkerScheduleTest {
           }
         };
     worker.start();
-    boolean unused = held.join();
+    held.join();
   }
 
   private void hold(Point reached) {
     if (reached == point) {
       held.complete(true);
-      boolean unused = resumed.join();
+      resumed.join();
     }
   }
 }

@@ -94,7 +94,7 @@ class KeyedConcurrencyTest {
               if (kind.equals("keyed")) {
                 keyed.acquire("alice");
               } else {
-                Duration unused = limiter.reserve(1, Duration.ofMillis(20));
+                limiter.reserve(1, Duration.ofMillis(20));
               }
               granted++;
             } catch (RateLimitedException expected) {

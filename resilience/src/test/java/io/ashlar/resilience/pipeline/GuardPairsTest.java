@@ -55,7 +55,7 @@ class GuardPairsTest {
   void queuedCallInheritsNothingFromTheCallBeforeIt(Guard guard) {
     ThreadLocal<String> user = new ThreadLocal<>();
     CompletableFuture<String> first = new CompletableFuture<>();
-    var unused = guard.callAsync(() -> first);
+    guard.callAsync(() -> first);
     CompletableFuture<String> queued =
         guard.callAsync(() ->
             completedFuture(
@@ -77,7 +77,7 @@ class GuardPairsTest {
   @MethodSource("queues")
   void callbackOfAQueuedCallCanWaitForTheNextOne(Guard guard) {
     CompletableFuture<Integer> first = new CompletableFuture<>();
-    var unused = guard.callAsync(() -> first);
+    guard.callAsync(() -> first);
     CompletableFuture<Integer> second = guard.callAsync(() -> completedFuture(2));
     CompletableFuture<Integer> third = guard.callAsync(() -> completedFuture(3));
     CompletableFuture<Integer> sum =

@@ -47,9 +47,7 @@ class HedgeTailTest {
           .schedule(
               () -> {
                 long begin = simulation.ticker().getAsLong();
-                CompletableFuture<Void> unused =
-                    call.get()
-                        .thenRun(() -> nanos[number] = simulation.ticker().getAsLong() - begin);
+                call.get().thenRun(() -> nanos[number] = simulation.ticker().getAsLong() - begin);
               },
               number * PAUSE,
               TimeUnit.NANOSECONDS);

@@ -159,7 +159,7 @@ class HedgeTest {
   void skipsExtraAttemptsWhenTheBudgetIsEmpty() {
     RetryBudget budget = RetryBudget.builder().capacity(1).oneFreeEvery(Duration.ZERO).build();
     Hedge hedge = Hedge.builder(timer).after(Duration.ZERO).budget(budget).build();
-    var unused = hedge.callAsync(this::begin);
+    hedge.callAsync(this::begin);
     awaitBegun(2);
     CompletableFuture<String> second = hedge.callAsync(this::begin);
     Awaitility.await().atMost(BOUND).until(() -> hedge.unaffordable() == 1);
@@ -210,7 +210,7 @@ class HedgeTest {
             .callAsync(() -> {
               return new CompletableFuture<String>() {
                 {
-                  CompletableFuture<Void> unused = inner.thenAccept(this::complete);
+                  inner.thenAccept(this::complete);
                 }
 
                 @Override

@@ -30,7 +30,7 @@ public final class HandOff implements Executor {
   /** Ends the batch. */
   public void flush() {
     if (threads != null) {
-      boolean unused = threads.dispatch();
+      threads.dispatch();
     }
   }
 }

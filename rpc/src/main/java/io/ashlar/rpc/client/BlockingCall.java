@@ -91,7 +91,7 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
       ForkJoinPool.managedBlock(this);
     } catch (RejectedExecutionException e) {
       while (!done) {
-        boolean unused = block();
+        block();
       }
     }
   }

@@ -312,7 +312,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Removes the call from a connection that has not sent it, or whose server has not read it. */
   final void unassign() {
-    boolean unused = STATE.compareAndSet(this, State.SENT, State.UNSENT);
+    STATE.compareAndSet(this, State.SENT, State.UNSENT);
     closeLease(Outcome.NONE);
     connection = null;
     moves++;

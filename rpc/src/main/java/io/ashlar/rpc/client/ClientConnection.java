@@ -545,7 +545,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     now = ticker.getAsLong();
     boolean sent = cancel(call);
     if (!sent) {
-      boolean unused = waiting.remove(call);
+      waiting.remove(call);
     }
     Failure unsent = state == State.CHECKING ? Failure.UNCHECKED : Failure.NEVER_SENT;
     call.onFailure(sent ? Failure.NO_RESPONSE : unsent, now);

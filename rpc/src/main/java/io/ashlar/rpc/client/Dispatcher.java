@@ -181,7 +181,7 @@ final class Dispatcher implements ClientCall.Router {
 
   private EndpointLink newLink(Endpoint endpoint) {
     EndpointLink link = new EndpointLink(this, endpoint, transport, settings, settings.random());
-    boolean unused = execute(link::open);
+    execute(link::open);
     return link;
   }
 
@@ -224,7 +224,7 @@ final class Dispatcher implements ClientCall.Router {
 
   @Override
   public void onDeadline(ClientCall call) {
-    boolean unused = waiting.remove(call);
+    waiting.remove(call);
     call.onFailure(notConnected(), now());
   }
 
@@ -239,7 +239,7 @@ final class Dispatcher implements ClientCall.Router {
     return listener ->
         source.subscribe(endpoints -> {
           listener.accept(endpoints);
-          boolean unused = execute(() -> onEndpoints(endpoints));
+          execute(() -> onEndpoints(endpoints));
         });
   }
 
@@ -255,7 +255,7 @@ final class Dispatcher implements ClientCall.Router {
         links.remove(endpoint.id());
         known.remove();
       }
-      EndpointLink unused = link(endpoint);
+      link(endpoint);
     }
     links.forEach((id, link) -> {
       if (!listed.contains(id)) {
@@ -287,12 +287,11 @@ final class Dispatcher implements ClientCall.Router {
   /** Ends all calls and connections. */
   void close() {
     closed = true;
-    boolean unused =
-        execute(() -> {
-          links.values().forEach(EndpointLink::shutDown);
-          connections.forEach(ClientConnection::shutDown);
-          admitWaiting();
-        });
+    execute(() -> {
+      links.values().forEach(EndpointLink::shutDown);
+      connections.forEach(ClientConnection::shutDown);
+      admitWaiting();
+    });
     balancer.close();
   }
 }

@@ -125,35 +125,33 @@ final class EndpointLink {
 
   /** A connection has completed its handshake. */
   void onReady(ClientConnection connection) {
-    boolean unused =
-        dispatcher.execute(() -> {
-          if (candidate == connection) {
-            candidate = null;
-          }
-          if (removed || connection.hasEnded()) {
-            connection.drain();
-            return;
-          }
-          if (failures > 0) {
-            LOG.info("connected with {} after {} attempts", address(), failures + 1);
-          }
-          lastFailure = "the last connection has ended"; // earlier failures explain no later one
-          ClientConnection previous = ready.getAndSet(connection);
-          if (previous != null) {
-            previous.drain();
-          }
-          dispatcher.admitWaiting();
-        });
+    dispatcher.execute(() -> {
+      if (candidate == connection) {
+        candidate = null;
+      }
+      if (removed || connection.hasEnded()) {
+        connection.drain();
+        return;
+      }
+      if (failures > 0) {
+        LOG.info("connected with {} after {} attempts", address(), failures + 1);
+      }
+      lastFailure = "the last connection has ended"; // earlier failures explain no later one
+      ClientConnection previous = ready.getAndSet(connection);
+      if (previous != null) {
+        previous.drain();
+      }
+      dispatcher.admitWaiting();
+    });
   }
 
   /** Opens another connection, which will take the place of this one. */
   void replace(ClientConnection connection) {
-    boolean unused =
-        dispatcher.execute(() -> {
-          if (ready.get() == connection && candidate == null && !removed && !resting) {
-            connect();
-          }
-        });
+    dispatcher.execute(() -> {
+      if (ready.get() == connection && candidate == null && !removed && !resting) {
+        connect();
+      }
+    });
   }
 
   /**
@@ -163,7 +161,7 @@ final class EndpointLink {
    */
   void retire(ClientConnection connection, boolean reopens) {
     if (ready.compareAndSet(connection, null) && reopens) {
-      boolean unused = dispatcher.execute(this::open);
+      dispatcher.execute(this::open);
     }
   }
 
@@ -175,7 +173,7 @@ final class EndpointLink {
    */
   void onClosed(ClientConnection connection, @Nullable String reason, boolean useful) {
     ready.compareAndSet(connection, null);
-    boolean unused = dispatcher.execute(() -> onLoss(connection, reason, useful));
+    dispatcher.execute(() -> onLoss(connection, reason, useful));
   }
 
   private void onLoss(ClientConnection connection, @Nullable String reason, boolean useful) {

@@ -142,12 +142,11 @@ public abstract class CallContext extends CallScope implements Traced {
       if (isStreaming()) {
         continuation.run();
       } else {
-        Object unused =
-            deadline()
-                .call(() -> {
-                  continuation.run();
-                  return "";
-                });
+        deadline()
+            .call(() -> {
+              continuation.run();
+              return "";
+            });
       }
     } finally {
       leave(outer);

@@ -313,7 +313,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     if (partial == null) {
       admission.open(call, metadataBytes, admission.runsInline() ? body : keep(body), now);
     } else {
-      boolean unused = admission.openIncomplete(call, metadataBytes, partial.size());
+      admission.openIncomplete(call, metadataBytes, partial.size());
     }
     if (call.state() != ServedCall.State.CLOSED) {
       calls.put(stream, call);
@@ -424,7 +424,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   /** A call in an earlier state is closed when it has finished and leaves the queue. */
   private void dropResponse(ServedCall call) {
     if (call.state() == ServedCall.State.RESPONDING) {
-      boolean unused = unsent.remove(call);
+      unsent.remove(call);
       dropFragments(call.stream);
       close(call);
     }

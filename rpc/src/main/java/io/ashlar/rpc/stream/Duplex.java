@@ -128,7 +128,7 @@ public final class Duplex implements FrameSource {
     if (closed) {
       return;
     }
-    boolean unused = scheduled.getAndSet(false);
+    scheduled.getAndSet(false);
     long credit = inbound == null ? 0 : inbound.takeCredit(to.windows, isHeartbeatDue);
     isHeartbeatDue = false;
     if (credit > 0) {

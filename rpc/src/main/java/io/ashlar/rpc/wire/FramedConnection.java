@@ -175,7 +175,7 @@ public abstract class FramedConnection<T>
   @Override
   public final void schedule(FrameSource source) {
     sources.add(source);
-    boolean unused = requestIteration();
+    requestIteration();
   }
 
   /** Returns false if the transport was closed, and with it the connection's thread. */

@@ -382,7 +382,7 @@ final class SimulatedCalls {
     /** Sometimes makes several long calls, which must wait for each other. */
     private CompletableFuture<Receipt> callBackend() {
       for (int i = random.nextInt(60) == 0 ? 7 : 0; i > 0; i--) {
-        var unused = callBackend(ballast(140_000));
+        callBackend(ballast(140_000));
       }
       return callBackend(NO_BALLAST);
     }

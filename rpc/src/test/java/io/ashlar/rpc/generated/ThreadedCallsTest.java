@@ -103,7 +103,7 @@ class ThreadedCallsTest {
 
     synchronized void end() {
       caller = null;
-      boolean unused = Thread.interrupted();
+      Thread.interrupted();
     }
 
     CloseableIterator<Integer> source() {
@@ -255,7 +255,7 @@ class ThreadedCallsTest {
 
     @Override
     public byte[] echo(int id, byte[] bytes) {
-      Script unused = begin(id);
+      begin(id);
       return bytes;
     }
 
@@ -272,7 +272,7 @@ class ThreadedCallsTest {
     @Override
     public CloseableIterator<Integer> chat(int id, CloseableIterator<Integer> numbers) {
       Script script = begin(id);
-      int unused = consume(numbers, script);
+      consume(numbers, script);
       return script.source();
     }
   }

@@ -109,13 +109,12 @@ public final class BTreeStore implements AutoCloseable {
    * @param transaction the body of the transaction, which <b>may run up to four times</b>
    */
   public void update(Isolation isolation, Consumer<Transaction> transaction) {
-    Boolean unused =
-        updateAndGet(
-            isolation,
-            tx -> {
-              transaction.accept(tx);
-              return true;
-            });
+    updateAndGet(
+        isolation,
+        tx -> {
+          transaction.accept(tx);
+          return true;
+        });
   }
 
   /**

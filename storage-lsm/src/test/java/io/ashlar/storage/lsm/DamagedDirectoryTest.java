@@ -129,7 +129,7 @@ class DamagedDirectoryTest {
   @Test
   void repairIgnoresObsoleteTables() {
     LsmStore store = fill();
-    LsmIterator unused = store.iterator(); // Keeps the old tables on the disk.
+    store.iterator(); // Keeps the old tables on the disk.
     store.compact();
     kill();
 

@@ -28,7 +28,7 @@ class WriteStallTest extends InMemoryStoreFixture {
     CompletableFuture<Boolean> diskIsBack = new CompletableFuture<>();
     Executor hanging =
         task -> {
-          CompletableFuture<?> unused = diskIsBack.thenRun(task);
+          diskIsBack.thenRun(task);
         };
     LsmOptions options = options().ticker(System::nanoTime).executor(hanging).build();
     try (LsmStore store = LsmStore.open(disk.getPath("/stalled"), options)) {

@@ -225,7 +225,7 @@ class DirectoryContractTest {
     Files.move(live, home.resolve("old"));
     Files.move(backup, live);
     assertThatThrownBy(running.write::run).isInstanceOf(RuntimeException.class);
-    Throwable unused = catchThrowable(running::close);
+    catchThrowable(running::close);
 
     assertThat(hashes(live, "")).isEqualTo(before);
     try (Opened restored = open(user, live)) {

@@ -284,8 +284,7 @@ public final class TcpTransport implements Transport {
                     .toArray(CompletableFuture[]::new))
             .thenRun(this::endThreads);
     if (!isTransportThread()) {
-      boolean unusedToo =
-          loops.terminationFuture().awaitUninterruptibly(2 * CLOSE_TIMEOUT_SECONDS * 1_000);
+      loops.terminationFuture().awaitUninterruptibly(2 * CLOSE_TIMEOUT_SECONDS * 1_000);
     }
   }
 
@@ -334,7 +333,7 @@ public final class TcpTransport implements Transport {
                     .addListener(ranOrCancelled -> released.trySuccess()));
       }
       if (!isTransportThread()) {
-        boolean unused = released.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        released.awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
 

@@ -94,7 +94,7 @@ public final class FailoverComparison {
       for (int host = 0; host < Hosts.COUNT; host++) {
         start(host);
       }
-      int unused = awaitLeader();
+      awaitLeader();
       writer.start();
       for (Fault fault : Fault.values()) {
         long failedBefore = failed.get();
@@ -151,7 +151,7 @@ public final class FailoverComparison {
 
   /** Returns the pause in nanoseconds, and ends the fault. */
   private long pauseAfter(Fault fault) throws IOException, InterruptedException {
-    int unused = awaitLeader();
+    awaitLeader();
     Thread.sleep(ThreadLocalRandom.current().nextInt(1_000, 1_200)); // any phase of the heartbeats
     int leader = awaitLeader();
     longestNanos.set(0);

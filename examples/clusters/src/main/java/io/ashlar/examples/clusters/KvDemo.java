@@ -6,7 +6,6 @@ import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.util.Locale;
 
 /** Disturbs a cluster under load, and prints how long each step took and what it cost. */
@@ -70,7 +69,7 @@ record KvDemo(KvCluster processes, PrintWriter out) {
   }
 
   private void step(KvLoad load, String title, Step step) throws IOException {
-    Duration unused = load.takeLongestCall();
+    load.takeLongestCall();
     long start = System.nanoTime();
     step.run();
     processes.await(ClusterStatus::isHealthy);

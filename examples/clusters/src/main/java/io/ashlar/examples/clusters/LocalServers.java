@@ -73,7 +73,7 @@ final class LocalServers implements AutoCloseable {
 
   /** Ends a server as {@code kill -9} does. */
   void kill(String name) {
-    int unused = port(name); // rejects an unknown name
+    port(name); // rejects an unknown name
     ChildJvm jvm = running.remove(name);
     if (jvm != null) {
       jvm.kill();

@@ -25,7 +25,7 @@ record RaftDemo(RaftGroup group, PrintWriter out) {
 
   void run(BufferedReader in) throws IOException {
     out.println("Starting a, b and c, and a client that writes without a pause.");
-    Duration unused = group.awaitWrites(100);
+    group.awaitWrites(100);
     printMembers();
     out.println(HELP);
     for (String line = prompt(in); line != null && !line.equals("quit"); line = prompt(in)) {

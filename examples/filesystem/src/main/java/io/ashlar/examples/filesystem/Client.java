@@ -72,7 +72,7 @@ final class Client implements AutoCloseable {
           throw new IOException(
               "a file has at most " + MAX_CHUNKS + " chunks; raise EXAMPLE_CHUNK_MIB");
         } else if (id.index() >= CHUNKS_IN_FLIGHT) {
-          Chunk unused = writes.get(id.index() - CHUNKS_IN_FLIGHT).join();
+          writes.get(id.index() - CHUNKS_IN_FLIGHT).join();
         }
         writes.add(CompletableFuture.supplyAsync(() -> write(id, blocks), writers));
       }

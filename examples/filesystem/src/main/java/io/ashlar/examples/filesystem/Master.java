@@ -24,7 +24,7 @@ final class Master implements Node {
             .build();
     servers = new ChunkServers(settings.timeout());
     // Rejects wrong settings now, rather than after an election.
-    Repair unused = new Repair(raft, namespace, servers, settings, 0);
+    new Repair(raft, namespace, servers, settings, 0);
     raft.leadership().lead(token -> new Repair(raft, namespace, servers, settings, token).run());
   }
 

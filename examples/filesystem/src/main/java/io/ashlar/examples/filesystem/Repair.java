@@ -237,6 +237,6 @@ final class Repair {
   }
 
   private void submit(Namespace.Command command) {
-    Object unused = raft.client().call(Namespace.COMMANDS, command);
+    raft.client().call(Namespace.COMMANDS, command);
   }
 }

@@ -21,7 +21,7 @@ record AdoptedServer(int port, Runnable killer) implements Incarnation {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS);
       socket.setSoTimeout(PROBE_MILLIS);
       socket.shutdownOutput();
-      int unused = socket.getInputStream().read();
+      socket.getInputStream().read();
       return State.UP;
     } catch (SocketTimeoutException e) {
       return State.SILENT;

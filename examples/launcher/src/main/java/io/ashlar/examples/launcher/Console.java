@@ -67,7 +67,7 @@ public final class Console {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     BufferedReader in =
         new BufferedReader(new StringReader(String.join("\n", commands) + "\nquit"));
-    int unused = run(example, settings, in, new PrintStream(printed, true, UTF_8));
+    run(example, settings, in, new PrintStream(printed, true, UTF_8));
     return printed.toString(UTF_8);
   }
 
@@ -172,7 +172,7 @@ public final class Console {
       } else if (line.strip().equals("quit")) {
         return;
       } else if (!line.isBlank()) {
-        int unused = perform(List.of(line.strip().split("\\s+")));
+        perform(List.of(line.strip().split("\\s+")));
       }
     }
   }

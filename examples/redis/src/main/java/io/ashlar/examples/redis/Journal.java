@@ -125,7 +125,7 @@ final class Journal implements AutoCloseable {
     });
     snapshotBytes += end();
     begin(SNAPSHOT_END, keys.now);
-    int unused = end();
+    end();
     sync();
     log.release(segment);
     bytesSinceSnapshot = 0;

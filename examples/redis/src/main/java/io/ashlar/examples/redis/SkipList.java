@@ -90,7 +90,7 @@ final class SkipList {
 
   /** Removes a member that is present with this score. */
   void remove(byte[] member, double score) {
-    int unused = count(before(member, score));
+    count(before(member, score));
     Node node = requireNonNull(path[0].next[0]);
     for (int level = 0; level < MAX_LEVEL; level++) {
       if (level < node.next.length) {

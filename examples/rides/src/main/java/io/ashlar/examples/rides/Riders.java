@@ -57,7 +57,7 @@ final class Riders implements AutoCloseable {
 
   private void finish(Dispatch.Decision ride) {
     fleet.dropOff(ride.driver());
-    Object unused = insist(() -> anyNode.finish(ride));
+    insist(() -> anyNode.finish(ride));
   }
 
   private <T> T insist(Supplier<CompletableFuture<T>> call) {

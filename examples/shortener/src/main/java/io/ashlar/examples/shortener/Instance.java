@@ -6,7 +6,6 @@ import io.ashlar.coordination.CoordinationOptions;
 import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.IdGenerator;
 import io.ashlar.coordination.IdOptions;
-import io.ashlar.coordination.Registration;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
@@ -86,7 +85,7 @@ final class Instance implements Node {
 
     int port = settings.port(8101);
     http = new Api(links, clicks, this::instances, publicUrl).start(host, port);
-    Registration unused = coordinator.registry().register(SERVICE, Endpoint.of(name, host, port));
+    coordinator.registry().register(SERVICE, Endpoint.of(name, host, port));
   }
 
   static CoordinationOptions coordination(Settings settings) {

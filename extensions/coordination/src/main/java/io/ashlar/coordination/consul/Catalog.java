@@ -146,7 +146,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
       register(isHealthy);
       wasWritten = true;
       // The agent keeps the state of a check that it knows from an earlier process.
-      Object unused = updateCheck(isHealthy).ok();
+      updateCheck(isHealthy).ok();
       return true;
     }
 
@@ -205,31 +205,30 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
               status(isHealthy),
               "DeregisterCriticalServiceAfter",
               "1m");
-      Object unused =
-          api.put(
-                  "agent/service/register",
-                  Map.of(
-                      "ID",
-                      id,
-                      "Name",
-                      service,
-                      "Address",
-                      instance.address().getHostString(),
-                      "Port",
-                      instance.address().getPort(),
-                      "Meta",
-                      metadata,
-                      "Weights",
-                      Map.of("Passing", weight, "Warning", weight),
-                      "Check",
-                      check))
-              .ok();
+      api.put(
+              "agent/service/register",
+              Map.of(
+                  "ID",
+                  id,
+                  "Name",
+                  service,
+                  "Address",
+                  instance.address().getHostString(),
+                  "Port",
+                  instance.address().getPort(),
+                  "Meta",
+                  metadata,
+                  "Weights",
+                  Map.of("Passing", weight, "Warning", weight),
+                  "Check",
+                  check))
+          .ok();
     }
 
     @Override
     public void leave() {
       if (registeredOwner().equals(owner)) {
-        Object unused = api.cleanUp("agent/service/deregister/" + id, Map.of()).ok();
+        api.cleanUp("agent/service/deregister/" + id, Map.of()).ok();
       }
     }
   }

@@ -194,7 +194,7 @@ final class ConsulApi {
   /** The timeout of a request ends with the head of the response. */
   private static HttpResponse.BodySubscriber<byte[]> bodyWithin(long nanos) {
     HttpResponse.BodySubscriber<byte[]> body = HttpResponse.BodySubscribers.ofByteArray();
-    Object unused = body.getBody().toCompletableFuture().orTimeout(nanos, TimeUnit.NANOSECONDS);
+    body.getBody().toCompletableFuture().orTimeout(nanos, TimeUnit.NANOSECONDS);
     return body;
   }
 

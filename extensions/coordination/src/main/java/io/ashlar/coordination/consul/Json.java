@@ -26,7 +26,7 @@ record Json(@Nullable Object value) {
   }
 
   static void requireJackson() {
-    Format<Object> unused = untyped();
+    untyped();
   }
 
   static Json parse(byte[] json) {

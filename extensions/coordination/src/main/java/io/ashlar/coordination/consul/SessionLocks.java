@@ -40,7 +40,7 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore queries
       return;
     }
     try {
-      Object unused = api.await("kv/" + key, index, Math.min(waitNanos, Feed.MAX_WAIT.toNanos()));
+      api.await("kv/" + key, index, Math.min(waitNanos, Feed.MAX_WAIT.toNanos()));
     } finally {
       queries.release();
     }
@@ -141,7 +141,7 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore queries
     }
 
     void destroy() {
-      Object unused = api.cleanUp("session/destroy/" + id, Map.of()).ok();
+      api.cleanUp("session/destroy/" + id, Map.of()).ok();
     }
   }
 }

@@ -62,7 +62,7 @@ final class Follower<T> {
 
   /** Waits until the first attempt has succeeded or failed. */
   void awaitAttempt(Duration maxWait) {
-    boolean unused = Waits.await(attempted, maxWait, "read from the backend");
+    Waits.await(attempted, maxWait, "read from the backend");
   }
 
   /** Waits for the first state, and returns whether it has arrived. */

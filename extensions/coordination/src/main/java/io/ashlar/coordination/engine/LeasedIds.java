@@ -40,7 +40,7 @@ public final class LeasedIds implements IdGenerator {
     if (options.epoch().isAfter(now)) {
       throw new IllegalArgumentException("epoch=" + options.epoch() + ", must be before " + now);
     }
-    long unused = SnowflakeId.compose(Duration.between(options.epoch(), now).toMillis(), 0, 0);
+    SnowflakeId.compose(Duration.between(options.epoch(), now).toMillis(), 0, 0);
     String prefix = scope.key("ids", Names.require("name", name), "");
     WorkerLease lease = new WorkerLease(registers, prefix, options, scope.options().timeToLive());
     try {
@@ -71,7 +71,7 @@ public final class LeasedIds implements IdGenerator {
   @Override
   public void close() {
     if (!isClosed.getAndSet(true)) {
-      long unused = snowflake.stop();
+      snowflake.stop();
       outage.close();
       renewals.cancel(false);
       scope.cleanUp(() -> {

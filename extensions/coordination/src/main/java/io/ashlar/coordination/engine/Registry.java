@@ -51,7 +51,7 @@ final class Registry implements ServiceRegistry {
         if (Objects.requireNonNull(subscriber.lists.latest()).isEmpty()) {
           LOG.warn("{}: no instance of the service {} is known yet", scope, service);
         }
-        Runnable unused = subscriber.lists.subscribe(listener);
+        subscriber.lists.subscribe(listener);
       } catch (Throwable e) {
         subscriber.close();
         throw e;

@@ -170,7 +170,7 @@ final class WorkerLease {
       isReleased = true;
       Stored stored = read(range.worker);
       if (stored.owner.equals(owner)) {
-        boolean unused = write(range.worker, stored, owner, Math.max(lastUsed, range.floor));
+        write(range.worker, stored, owner, Math.max(lastUsed, range.floor));
       }
     } finally {
       order.unlock();

@@ -87,11 +87,10 @@ record MapDirectory(Scope scope, ReplicatedMap map) implements Directory {
       if (lease != null) {
         try (Lease ending = lease) {
           // Watchers see both changes of the first branch, and so know that the instance has left.
-          Object unused =
-              map.transact(
-                  Transaction.when(Condition.valueIs(key, healthy))
-                      .then(Operation.put(key, unhealthy, ending), Operation.delete(key)));
-          boolean unusedToo = map.compareAndSet(key, unhealthy, null);
+          map.transact(
+              Transaction.when(Condition.valueIs(key, healthy))
+                  .then(Operation.put(key, unhealthy, ending), Operation.delete(key)));
+          map.compareAndSet(key, unhealthy, null);
         }
       }
     }

@@ -39,7 +39,7 @@ record MapLocks(Scope scope, ReplicatedMap map) implements LockBackend {
 
     @Override
     public void onLost(Runnable listener) {
-      Object unused = hold.onLost(listener);
+      hold.onLost(listener);
     }
 
     @Override

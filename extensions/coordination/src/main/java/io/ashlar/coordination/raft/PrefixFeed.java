@@ -59,7 +59,7 @@ final class PrefixFeed<T> implements Feed<List<T>> {
   private List<T> apply(List<WatchEvent> events) {
     if (events.isEmpty()) {
       // A watch outlasts any outage silently. A read fails, so that the outage is reported.
-      Object unused = MapStore.call(() -> Optional.ofNullable(map.entry(prefix + "?")));
+      MapStore.call(() -> Optional.ofNullable(map.entry(prefix + "?")));
     }
     Map<String, T> state = new TreeMap<>();
     for (WatchEvent event : events) {

@@ -303,11 +303,10 @@ abstract class LsmStateStore implements StateStore {
   }
 
   final void run(Consumer<LsmStore> action) {
-    Boolean unused =
-        call(open -> {
-          action.accept(open);
-          return true;
-        });
+    call(open -> {
+      action.accept(open);
+      return true;
+    });
   }
 
   /** Uses the store, and translates its exceptions into those that Kafka's callers handle. */

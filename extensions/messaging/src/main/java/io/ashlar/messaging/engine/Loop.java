@@ -68,7 +68,7 @@ public final class Loop {
   /** Waits in the loop's thread. Unlike the pause between steps, this ignores {@link #wake}. */
   public void pause(long nanos) {
     try {
-      var unused = stopped.await(nanos, TimeUnit.NANOSECONDS);
+      stopped.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       // User code has left the flag set, or the shutdown has timed out. The loop checks for the
       // latter.

@@ -66,8 +66,8 @@ record ClientSettings(
             select(all, AdminClientConfig.configNames()));
     PRODUCER_DEFAULTS.forEach(settings.producer::putIfAbsent);
     try {
-      var unusedProducer = new ProducerConfig(settings.producer);
-      var unusedConsumer = new ConsumerConfig(settings.consumer);
+      new ProducerConfig(settings.producer);
+      new ConsumerConfig(settings.consumer);
     } catch (KafkaException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

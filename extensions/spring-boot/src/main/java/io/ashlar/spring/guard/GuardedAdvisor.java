@@ -121,7 +121,7 @@ final class GuardedAdvisor extends StaticMethodMatcherPointcut
                   "@Guarded on the bean %s would have no effect, because a post-processor needs that bean before proxies exist. Inject it with ObjectProvider"
                       .formatted(name));
             }
-            GuardedMethod unused = prepare(method, type);
+            prepare(method, type);
           }
         }
       }

@@ -64,8 +64,12 @@ final class GuardedMethod {
         requireSingleUninterruptedRun();
       }
       key = annotation.key().isEmpty() ? null : parse(annotation.key());
-      Guard unused =
-          key == null ? guards.get(annotation.value()) : guards.get(annotation.value(), "");
+      // Looking the guard up now reports a wrong name at the start, and not in the first call.
+      if (key == null) {
+        guards.get(annotation.value());
+      } else {
+        guards.get(annotation.value(), "");
+      }
       fallbacks =
           annotation.fallback().isEmpty()
               ? null

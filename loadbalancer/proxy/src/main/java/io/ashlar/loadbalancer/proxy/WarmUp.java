@@ -92,8 +92,7 @@ final class WarmUp {
       Settings settings = Settings.parse(yaml, Map.of());
       Engine engine = new Engine(group, settings, AccessLog.open(null), System::nanoTime);
       try {
-        MetricsPage unused =
-            new MetricsPage(engine); // Recording a duration is a part of each request.
+        new MetricsPage(engine); // Recording a duration is a part of each request.
         engine.start(Map.of());
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {

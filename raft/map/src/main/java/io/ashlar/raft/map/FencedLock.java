@@ -277,7 +277,7 @@ public final class FencedLock {
       if (end.complete(false)) {
         // An interrupt cancels the future that is awaited, which must not be the one that retries.
         CompletableFuture<byte[]> acknowledged = unlock.get().copy();
-        Object unused = caller.await(() -> acknowledged);
+        caller.await(() -> acknowledged);
       }
     }
 

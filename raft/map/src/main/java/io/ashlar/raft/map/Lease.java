@@ -139,19 +139,18 @@ public final class Lease implements AutoCloseable {
 
   static void notifyIfLost(Caller caller, CompletableFuture<Boolean> isLost, Runnable listener) {
     Objects.requireNonNull(listener, "listener");
-    Object unused =
-        isLost
-            .thenAcceptAsync(
-                lost -> {
-                  if (lost) {
-                    listener.run();
-                  }
-                },
-                caller.settings().callbacks())
-            .exceptionally(failure -> {
-              LOG.error("a listener of a lease has failed", failure);
-              return null;
-            });
+    isLost
+        .thenAcceptAsync(
+            lost -> {
+              if (lost) {
+                listener.run();
+              }
+            },
+            caller.settings().callbacks())
+        .exceptionally(failure -> {
+          LOG.error("a listener of a lease has failed", failure);
+          return null;
+        });
   }
 
   /**

@@ -244,7 +244,7 @@ final class MapClient implements ReplicatedMap {
 
   @Override
   public void setQuota(long bytes) {
-    byte[] unused = callAndWait(Request.Kind.SESSION, MapFormat.Command.SET_QUOTA, bytes);
+    callAndWait(Request.Kind.SESSION, MapFormat.Command.SET_QUOTA, bytes);
   }
 
   private byte[] callAndWait(Request.Kind kind, Enum<?> operation, long argument) {

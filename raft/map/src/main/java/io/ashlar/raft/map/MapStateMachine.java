@@ -95,7 +95,7 @@ public final class MapStateMachine implements TimedStateMachine {
     ByteInput in = Fields.input(command);
     MapFormat.Command kind = commandOf(in);
     if (kind == MapFormat.Command.TRANSACT) {
-      Transaction unused = Transaction.read(in);
+      Transaction.read(in);
     } else if (kind == MapFormat.Command.SET_QUOTA) {
       // Heaps differ between members, so only the leader checks this, before it appends the
       // command.
@@ -105,7 +105,7 @@ public final class MapStateMachine implements TimedStateMachine {
           Math.max(
               MapLimits.DEFAULT_QUOTA_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_QUOTA));
     } else {
-      MapFormat.Arguments unused = MapFormat.Arguments.read(in);
+      MapFormat.Arguments.read(in);
     }
     if (in.remaining() > 0) {
       throw new IllegalArgumentException("a command has " + in.remaining() + " bytes too many");

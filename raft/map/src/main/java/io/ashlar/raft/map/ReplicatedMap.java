@@ -185,7 +185,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * @throws LeaseExpiredException if the lease has ended
    */
   default void put(String key, byte[] value, Lease lease) {
-    TransactionResult unused = transact(Transaction.when().then(Operation.put(key, value, lease)));
+    transact(Transaction.when().then(Operation.put(key, value, lease)));
   }
 
   /**

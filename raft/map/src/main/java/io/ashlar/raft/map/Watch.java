@@ -164,14 +164,12 @@ public final class Watch implements AutoCloseable {
         Math.min(
             TimeUnit.NANOSECONDS.convert(maxWait),
             deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
-    Object unused =
-        caller.await(() -> {
-          CompletableFuture<Boolean> timer =
-              new CompletableFuture<Boolean>()
-                  .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
-          signal().acceptEither(timer, ready -> timer.complete(true));
-          return timer; // An interrupt cancels it, which detaches it from the signal.
-        });
+    caller.await(() -> {
+      CompletableFuture<Boolean> timer =
+          new CompletableFuture<Boolean>().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
+      signal().acceptEither(timer, ready -> timer.complete(true));
+      return timer; // An interrupt cancels it, which detaches it from the signal.
+    });
     return take(() -> true);
   }
 

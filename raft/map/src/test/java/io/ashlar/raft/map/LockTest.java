@@ -61,15 +61,14 @@ class LockTest {
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       int request = i;
-      Object unused =
-          group
-              .map("alpha")
-              .lock("report")
-              .acquire()
-              .thenAccept(hold -> {
-                order.add(request);
-                hold.close();
-              });
+      group
+          .map("alpha")
+          .lock("report")
+          .acquire()
+          .thenAccept(hold -> {
+            order.add(request);
+            hold.close();
+          });
       group.run(217);
     }
 

@@ -71,15 +71,14 @@ final class Script {
     CompletableFuture<Long> response = new CompletableFuture<>();
     try {
       RedisFuture<Long> known = redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments);
-      var unused =
-          known.handle((result, failure) -> {
-            if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
-              RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
-              return sent.handle((later, again) -> settle(response, later, again));
-            }
-            // The timer reports a cancelled command as a timeout.
-            return known.isCancelled() || settle(response, result, failure);
-          });
+      known.handle((result, failure) -> {
+        if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
+          RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
+          return sent.handle((later, again) -> settle(response, later, again));
+        }
+        // The timer reports a cancelled command as a timeout.
+        return known.isCancelled() || settle(response, result, failure);
+      });
       Future<?> timer =
           SharedThreads.TIMER.schedule(
               () -> {

@@ -65,7 +65,7 @@ public final class TreeCheck {
         require(cell.page().born() <= page.born(), page, "is older than its child");
         visit(cell.page(), level - 1, new KeyRange(cell.key(), next));
       } else if (cell.overflow()) {
-        byte[] unused = Overflow.read(tree, cell);
+        Overflow.read(tree, cell);
         referencedChunks += tree.count(Overflow.chunksOf(cell));
       }
       entries += level > 0 ? cell.page().entries() : 1;

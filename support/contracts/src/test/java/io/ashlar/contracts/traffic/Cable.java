@@ -43,29 +43,27 @@ final class Cable implements AutoCloseable {
   private void listen(int port) throws IOException {
     ServerSocket accepting = new ServerSocket(port, 1_000, InetAddress.getLoopbackAddress());
     listener = accepting;
-    var unused =
-        threads.submit(() -> {
-          while (true) { // until closing the listener throws
-            Socket near = accepting.accept();
-            Socket far = new Socket(InetAddress.getLoopbackAddress(), serverPort);
-            relay(near, far);
-            relay(far, near);
-          }
-        });
+    threads.submit(() -> {
+      while (true) { // until closing the listener throws
+        Socket near = accepting.accept();
+        Socket far = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+        relay(near, far);
+        relay(far, near);
+      }
+    });
   }
 
   private void relay(Socket from, Socket to) throws IOException {
     from.setTcpNoDelay(true);
     sockets.add(from);
-    var unused =
-        threads.submit(() -> {
-          try (from;
-              to) {
-            return from.getInputStream().transferTo(to.getOutputStream());
-          } finally {
-            sockets.remove(from);
-          }
-        });
+    threads.submit(() -> {
+      try (from;
+          to) {
+        return from.getInputStream().transferTo(to.getOutputStream());
+      } finally {
+        sockets.remove(from);
+      }
+    });
   }
 
   @Override

@@ -68,7 +68,7 @@ class RpcTrafficTest {
       CompletableFuture<Integer> result =
           now == Fault.SLOW ? Traffic.slowly() : new CompletableFuture<>();
       open.add(result);
-      var unused = result.whenComplete((value, failure) -> open.remove(result));
+      result.whenComplete((value, failure) -> open.remove(result));
       RpcServer.currentCall().onCancel(() -> result.cancel(true));
       return result;
     }

@@ -91,9 +91,8 @@ final class Traffic {
   private void send(Fault fault) throws Exception {
     ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     try {
-      var unused =
-          pacer.scheduleAtFixedRate(
-              this::startCall, 0, 1_000_000 / CALLS_PER_SECOND, TimeUnit.MICROSECONDS);
+      pacer.scheduleAtFixedRate(
+          this::startCall, 0, 1_000_000 / CALLS_PER_SECOND, TimeUnit.MICROSECONDS);
       for (Phase next : Phase.values()) {
         phase = next;
         if (next == Phase.FAULTY) {
@@ -137,17 +136,16 @@ final class Traffic {
   private void callAsync(boolean callsAgain) {
     Phase began = phase;
     long start = System.nanoTime();
-    var unused =
-        subject
-            .callAsync()
-            .whenComplete((value, failure) -> {
-              Result result = new Result(began, failure != null, System.nanoTime() - start);
-              if (callsAgain) {
-                started.incrementAndGet();
-                callAsync(false);
-              }
-              results.add(result);
-            });
+    subject
+        .callAsync()
+        .whenComplete((value, failure) -> {
+          Result result = new Result(began, failure != null, System.nanoTime() - start);
+          if (callsAgain) {
+            started.incrementAndGet();
+            callAsync(false);
+          }
+          results.add(result);
+        });
   }
 
   private void check(Fault fault, double maxFailed) {

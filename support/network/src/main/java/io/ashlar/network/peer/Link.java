@@ -222,7 +222,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
       }
       if (outbox.takeIdle() && connection.isWritable()) {
         sendHeartbeat();
-        boolean unused = outbox.takeIdle();
+        outbox.takeIdle();
       }
       outbox.flush();
     }

@@ -175,7 +175,7 @@ public final class Peers implements AutoCloseable {
     Mesh mesh = mesh();
     Names.require("service", service);
     Objects.requireNonNull(view, "view");
-    boolean unused = tryExecute(() -> mesh.advertise(service, view));
+    tryExecute(() -> mesh.advertise(service, view));
   }
 
   /**
@@ -214,7 +214,7 @@ public final class Peers implements AutoCloseable {
   }
 
   private void unregister(Channel channel) {
-    boolean unused = tryExecute(() -> connector.close(channel));
+    tryExecute(() -> connector.close(channel));
     channels.remove(channel.name);
   }
 

@@ -116,7 +116,7 @@ public final class InProcessTransport implements Transport {
       executor.execute(executor::shutdown); // after the tasks that these have added
       if (!isTransportThread()) {
         try {
-          boolean unused = executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+          executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }

@@ -698,9 +698,9 @@ public final class WriteAheadLog implements AutoCloseable {
     opening.lock();
     try {
       if (prepared != null) {
-        Segment unused = prepared;
+        Segment spare = prepared;
         prepared = null;
-        files.discard(unused);
+        files.discard(spare);
       }
     } finally {
       opening.unlock();

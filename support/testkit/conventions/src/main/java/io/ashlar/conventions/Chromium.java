@@ -39,7 +39,7 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
 
   /** Skips the test unless the browser and axe-core are installed. */
   public static void assumeInstalled() {
-    Object unused = List.of(program(), axe());
+    List.of(program(), axe());
   }
 
   private static Path program() {

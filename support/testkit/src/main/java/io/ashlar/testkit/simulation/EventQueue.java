@@ -71,7 +71,8 @@ final class EventQueue {
   void countCancelled() {
     cancelled++;
     if (cancelled > SWEEP_FROM && cancelled > size() / 2) {
-      int unused = soon.removeCancelled() + later.removeCancelled();
+      soon.removeCancelled();
+      later.removeCancelled();
       cancelled = 0;
     }
   }

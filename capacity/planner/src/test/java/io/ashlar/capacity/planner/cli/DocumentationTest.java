@@ -78,7 +78,7 @@ class DocumentationTest {
     for (String word : line.split(" ", -1)) {
       arguments.add(word.replace("capacity/planner", module));
     }
-    int unused = command.execute(arguments.toArray(new String[0]));
+    command.execute(arguments.toArray(new String[0]));
     return out.toString().replace(module, "capacity/planner");
   }
 }

@@ -78,7 +78,7 @@ public final class Images implements Origin {
       if (file.length > MAX_BYTES) {
         throw tooLarge();
       }
-      BufferedImage unused = Pictures.decode(file);
+      Pictures.decode(file);
       String hash = Hashes.of(file);
       originals.put(hash, new Original(file, Instant.now()));
       uploaders.put(hash, uploader);

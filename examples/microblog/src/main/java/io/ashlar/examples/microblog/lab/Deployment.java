@@ -72,7 +72,7 @@ final class Deployment implements AutoCloseable {
     port = given.freePorts(8200, PORTS);
     // A wrong setting should fail before the servers start.
     timeouts = new Timeouts(given.timeout());
-    int unused = Instance.parseThreshold(given.text("PULL_THRESHOLD", "0"));
+    Instance.parseThreshold(given.text("PULL_THRESHOLD", "0"));
     PostgresServer.missing()
         .ifPresent(reason -> {
           throw new IllegalStateException(reason);

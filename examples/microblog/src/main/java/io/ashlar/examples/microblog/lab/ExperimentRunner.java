@@ -187,7 +187,7 @@ final class ExperimentRunner {
     show(outcome + ". Waiting for the replicas and the queues to catch up.");
     deployment.awaitSettled();
     // Consumers need some seconds to reconnect, and a further fault would prolong the same outage.
-    Ledger.Verdict unused = checker.audit();
+    checker.audit();
     Traffic.Totals load = traffic.totals().since(before);
     return String.format(
         Locale.ROOT,

@@ -1,7 +1,6 @@
 package io.ashlar.examples.microblog.node;
 
 import io.ashlar.coordination.Coordinator;
-import io.ashlar.coordination.Registration;
 import io.ashlar.coordination.ServiceRegistry;
 import io.ashlar.coordination.raft.RaftCoordinator;
 import io.ashlar.examples.launcher.Node;
@@ -99,8 +98,7 @@ public final class Gateway implements Node {
                   return CompletableFuture.completedFuture(true);
                 })
             .build();
-    Registration unused =
-        registry.register(EDGE, Endpoint.of(settings.text("NODE"), host, port + 2));
+    registry.register(EDGE, Endpoint.of(settings.text("NODE"), host, port + 2));
 
     proxy = ReverseProxy.start(routes, Map.of("registry", registry.source(Instance.WEB)));
   }

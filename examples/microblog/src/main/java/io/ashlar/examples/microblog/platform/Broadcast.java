@@ -106,7 +106,7 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
 
   /** Sends a notice without waiting. */
   public void sendLater(Notice notice) {
-    List<?> unused = start(notice);
+    start(notice);
   }
 
   private List<CompletableFuture<Boolean>> start(Notice notice) {

@@ -116,7 +116,7 @@ final class Visit {
       throw new RequestException(415, "Send the fields as a form, not as JSON.");
     }
     try {
-      Object unused = http.formParamMap();
+      http.formParamMap();
     } catch (Exception e) { // Javalin throws checked exceptions without declaring them.
       throw Console.explain(e).contains("exceeded")
           ? Images.tooLarge()

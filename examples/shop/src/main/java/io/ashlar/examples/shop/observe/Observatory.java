@@ -229,7 +229,7 @@ public final class Observatory implements AutoCloseable {
             "--storage.tsdb.path=" + data.resolve("prometheus"),
             "--web.listen-address=127.0.0.1:" + port,
             "--enable-feature=exemplar-storage"));
-    Optional<URI> unused = await(PROMETHEUS, "/-/ready");
+    await(PROMETHEUS, "/-/ready");
   }
 
   /** A server that fails is reported, and the shop runs without it. */

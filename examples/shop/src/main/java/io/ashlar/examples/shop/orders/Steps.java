@@ -46,14 +46,13 @@ class Steps {
   }
 
   void run(String step, SagaCall call, Consumer<OrderEvent.Placed> action) {
-    boolean unused =
-        poll(
-            step,
-            call,
-            order -> {
-              action.accept(order);
-              return true;
-            });
+    poll(
+        step,
+        call,
+        order -> {
+          action.accept(order);
+          return true;
+        });
   }
 
   /** Runs a step that returns whether it is complete. */

@@ -242,7 +242,7 @@ public final class OverloadCommand implements Callable<Integer> {
       // Creates each client once, so that invalid numbers are rejected before minutes of
       // simulation.
       VirtualScheduler time = new VirtualScheduler();
-      Client unused = yours.in(new World(time, time, Chance.of(seed, 0)));
+      yours.in(new World(time, time, Chance.of(seed, 0)));
       for (Policies policies : compared(yours)) {
         String name = policies.equals(yours) ? "yours: " + policies.text() : policies.text();
         trials.add(new Trial(name, OverloadSimulation.run(scenario, policies::in)));

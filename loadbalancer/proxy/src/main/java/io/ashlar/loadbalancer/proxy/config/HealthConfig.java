@@ -103,8 +103,7 @@ public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, F
             section.parsed("failureRate", Values::share),
             section.number("window", 1, 10_000),
             section.parsed("duration", Values::positiveDuration));
-    CircuitBreaker unused =
-        section.validated(() -> ejection.apply(CircuitBreaker.builder()).build());
+    section.validated(() -> ejection.apply(CircuitBreaker.builder()).build());
     return ejection;
   }
 

@@ -137,7 +137,7 @@ final class Values {
         Limit.tokenBucket(
             Rate.of(permits, unit(parts.group(2))),
             parts.group(3) == null ? permits : Long.parseLong(parts.group(3)));
-    KeyedLimiter unused = KeyedLimiter.builder(limit).capacity(1).build(); // validates the range
+    KeyedLimiter.builder(limit).capacity(1).build(); // validates the range
     return limit;
   }
 

@@ -77,7 +77,7 @@ final class ServerTolerance {
       for (Map.Entry<CharSequence, CharSequence> field : block) {
         if (AsciiString.of(field.getKey()).endsWith("-bin")) {
           for (String part : field.getValue().toString().split(",", -1)) {
-            byte[] unused = Base64.getDecoder().decode(part);
+            Base64.getDecoder().decode(part);
           }
         }
       }

@@ -56,7 +56,7 @@ public class MapCommandFuzzTest {
       if (isAdmitted(() -> map.versionOf(request))) {
         assertThat(map.apply(++index, request).length).isLessThan(Request.MAX_CLIENT_BYTES);
       }
-      boolean unused = isAdmitted(() -> map.poll(request).get());
+      isAdmitted(() -> map.poll(request).get());
       map.elapse(++index, 100);
     }
     assertThat(map.poll(Internals.LIST_ALL).get().length).isLessThan(Request.MAX_CLIENT_BYTES);
@@ -64,7 +64,7 @@ public class MapCommandFuzzTest {
 
   private static boolean isAdmitted(Supplier<?> request) {
     try {
-      Object unused = request.get();
+      request.get();
       return true;
     } catch (CodecException | IllegalArgumentException e) {
       return false;

@@ -47,7 +47,7 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
       Default declared = declaration.getAnnotation(Default.class);
       if (declared != null && declared.value().length > 0) {
         String text = String.join(",", declared.value());
-        Object unused = parse(shape, text); // Rejects an invalid default now.
+        parse(shape, text); // Rejects an invalid default now.
         return new Part(name, shape, () -> parse(shape, text)); // The value may be mutable.
       }
       if (declared != null) {

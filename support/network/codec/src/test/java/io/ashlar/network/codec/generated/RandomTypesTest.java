@@ -101,7 +101,7 @@ class RandomTypesTest {
       assertThat(types).as("types needed to draw everything").hasSizeLessThan(20 * TYPES);
       RandomType type = generator.type(Kind.values()[types.size() / 2 % Kind.values().length], 3);
       types.addAll(List.of(type, generator.changed(type)));
-      Object unused = generator.value(type);
+      generator.value(type);
     }
 
     types.addAll(generator.rarePairs());
