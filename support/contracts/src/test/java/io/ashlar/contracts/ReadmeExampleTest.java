@@ -24,6 +24,7 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimiter;
@@ -102,6 +103,7 @@ class ReadmeExampleTest {
         Pipeline.builder()
             .retry(Retry.ofDefaults("stock"))
             .breaker(CircuitBreaker.ofDefaults("stock"))
+            .bulkhead(Bulkhead.builder(100).build()) // bounds the calls that hang
             .timeLimiter(TimeLimiter.of(Duration.ofSeconds(5)))
             .build();
     int left = stock.call(() -> warehouse.count("tea"));
