@@ -266,11 +266,10 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Sets the executor that refreshes values, starts the asynchronous loads of callers that have
-   * waited in vain for another one, and reports removals if the {@link RemovalListener} falls
-   * behind. Default: daemon threads that all caches share, one per processor but at least 16, with
-   * the caller's context class loader. It must run each task or reject it with an exception. The
-   * cache never shuts the executor down.
+   * Sets the executor that refreshes values, takes over cancelled asynchronous loads, and reports
+   * removals if the {@link RemovalListener} falls behind. Default: daemon threads that all caches
+   * share, one per processor but at least 16, with the caller's context class loader. It must run
+   * each task or reject it with an exception. The cache never shuts the executor down.
    *
    * @param executor runs these tasks. If it runs them in the calling thread, a {@code getAll}
    *     refreshes its stale keys before it loads its absent ones, and listeners must not request

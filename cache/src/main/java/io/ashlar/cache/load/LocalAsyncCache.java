@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -118,12 +119,12 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     Claim<K, V> claim =
         ticket.own() != null ? ticket.own() : Objects.requireNonNull(ticket.other());
     CompletableFuture<Claim<K, V>> ended = store.withLock(() -> claim.futureFor(caller));
+    Executor next = claim.kind == Claim.Kind.UPDATE ? Runnable::run : loads.executor();
     return ended.thenCompose(same ->
         ticket.own() != null || claim.isShared()
             ? ended.thenApply(Claim::outcome)
             : ended.thenComposeAsync(
-                unshared -> serve(loads.claim(key, claim.hash), key, loader, caller),
-                loads.executor()));
+                unshared -> serve(loads.claim(key, claim.hash), key, loader, caller), next));
   }
 
   /** Calls a loader, and completes its loads when its stage completes. Throws nothing. */
