@@ -78,6 +78,6 @@ class BackoffTest {
         .hasMessageStartingWith("initialDelay=");
     assertThatThrownBy(() -> Backoff.fullJitter(MOST, FIRST))
         .hasMessage("maxDelay=PT0.000001S, must be >= initialDelay=PT0.00002S");
-    assertThatThrownBy(() -> Backoff.equalJitter(FIRST, null)).hasMessage("most");
+    assertThatThrownBy(() -> Backoff.equalJitter(FIRST, null)).hasMessage("maxDelay");
   }
 }
