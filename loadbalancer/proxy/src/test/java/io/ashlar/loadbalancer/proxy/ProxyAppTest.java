@@ -68,7 +68,8 @@ class ProxyAppTest {
 
     Files.writeString(file, "listen: here");
     assertThat(run("--config", file.toString(), "--check")).isEqualTo(1);
-    assertThat(err.toString()).contains("lb.yaml: listen[0].address: here is not host:port");
+    assertThat(err.toString())
+        .contains("lb.yaml: listen[0].address at line 1, column 9: the value is not host:port");
   }
 
   @Test
