@@ -76,7 +76,7 @@ class ResultsTest {
   }
 
   @Test
-  void summaryHasTheFirstPeerOfTheFirstCaseAndTheLowestRatioOfAll() {
+  void summaryHasTheFirstPeerOfTheFirstCase() {
     List<Comparison> rows =
         List.of(
             row("kv/mixed", "Slow", 400),
@@ -87,7 +87,7 @@ class ResultsTest {
             row("capacity/servers", "", 100));
 
     assertThat(LibrarySummary.of(rows))
-        .containsExactly(new LibrarySummary("distributed-kv", rows.get(0), rows.get(2)));
+        .containsExactly(new LibrarySummary("distributed-kv", rows.get(0)));
   }
 
   @Test

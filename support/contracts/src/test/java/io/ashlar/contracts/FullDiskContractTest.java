@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * procedure. The runs take place in a child process, which mounts a small tmpfs in a namespace of
  * its own.
  */
+@Tag("ci")
 class FullDiskContractTest {
   enum Engine {
     BTREE,
