@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -338,5 +339,24 @@ class AsyncCacheTest {
 
   private static Object request(LocalCache<Integer, Object> cache, int key) {
     return cache.async().get(key, any -> CompletableFuture.completedFuture(new Object())).join();
+  }
+
+  @Test
+  void waiterTakesOverACancelledLoadEvenIfTheExecutorIsFull() {
+    LocalCache<String, String> busy =
+        Cache.builder()
+            .maximumSize(10)
+            .executor(task -> {
+              throw new RejectedExecutionException();
+            })
+            .build();
+    CompletableFuture<String> firstLoad = new CompletableFuture<>();
+    busy.async().get("k", key -> firstLoad);
+    CompletableFuture<String> waiter =
+        busy.async().get("k", key -> CompletableFuture.completedFuture("v"));
+
+    firstLoad.cancel(false);
+
+    assertThat(waiter).isCompletedWithValue("v");
   }
 }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -395,8 +396,15 @@ public final class LoadCoordinator<K, V> {
     return caller;
   }
 
-  Executor executor() {
-    return executor;
+  /**
+   * Runs a waiter's takeover of a load on the executor, or in this thread if the executor is full.
+   */
+  void takeOver(Runnable loading) {
+    try {
+      executor.execute(loading);
+    } catch (RejectedExecutionException full) {
+      loading.run();
+    }
   }
 
   private void submitRefresh(Claim<K, V> refresh, CacheLoader<? super K, V> loader) {

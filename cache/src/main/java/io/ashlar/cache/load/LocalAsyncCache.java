@@ -119,7 +119,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     Claim<K, V> claim =
         ticket.own() != null ? ticket.own() : Objects.requireNonNull(ticket.other());
     CompletableFuture<Claim<K, V>> ended = store.withLock(() -> claim.futureFor(caller));
-    Executor next = claim.kind == Claim.Kind.UPDATE ? Runnable::run : loads.executor();
+    Executor next = claim.kind == Claim.Kind.UPDATE ? Runnable::run : loads::takeOver;
     return ended.thenCompose(same ->
         ticket.own() != null || claim.isShared()
             ? ended.thenApply(Claim::outcome)
