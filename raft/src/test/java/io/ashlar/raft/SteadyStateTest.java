@@ -37,6 +37,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SteadyStateTest {
   private static final int SCALE = Tier.select(1, 1, 64);
   private static final int LOG_BYTES = SCALE << 20;
+
+  /**
+   * The log keeps up to four old segments for reuse, and may need them only late in the run. A
+   * segment exceeds its size by a step of 1 MiB.
+   */
+  private static final long MAX_SPARE_BYTES = 4L * (LOG_BYTES + (1 << 20));
+
   private static final int MAX_CLOSING_CLIENTS = 4;
   private static final int CALLS_PER_CLIENT = 768 * SCALE;
   private static final int LIVE_KEYS = 100;
@@ -124,7 +131,7 @@ class SteadyStateTest {
           .gauge(
               "disk bytes",
               () -> ResourceUsage.diskBytes(directory.resolve("alpha")),
-              3L * LOG_BYTES)
+              MAX_SPARE_BYTES + LOG_BYTES)
           .gauge("meters", () -> meters.getMeters().size(), 0)
           .verify(round -> {
             RaftClient client =
@@ -155,5 +162,8 @@ class SteadyStateTest {
     impatient.interrupt();
     calls.forEach(CompletableFuture::join);
     impatient.join();
+    // A session keeps its last results for a minute, which is longer than this test may run. The
+    // next command tells the group that they have arrived.
+    client.call(TYPES, note);
   }
 }
