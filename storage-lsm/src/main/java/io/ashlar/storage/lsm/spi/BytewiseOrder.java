@@ -53,6 +53,11 @@ final class BytewiseOrder implements KeyComparator {
     if (length >= Long.BYTES) {
       return (long) LONG.get(key, offset);
     }
+    if (length > 0 && offset + length >= Long.BYTES) {
+      // The rest of a key after a prefix: loads the word that ends with it, and shifts the prefix
+      // out.
+      return (long) LONG.get(key, offset + length - Long.BYTES) << (Long.SIZE - Byte.SIZE * length);
+    }
     long head = 0;
     for (int i = 0; i < length; i++) {
       head |= (key[offset + i] & 0xFFL) << (56 - 8 * i);

@@ -19,7 +19,7 @@ public final class BlockCache {
   private static final long SMALLEST_SHARD_BYTES = 4 << 20;
 
   private final CacheShard[] shards;
-  private final AtomicLong nextBlockNumber = new AtomicLong(1);
+  private final AtomicLong nextId = new AtomicLong(1);
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -33,7 +33,7 @@ public final class BlockCache {
     long wanted = Math.min(MAXIMUM_SHARDS, capacityBytes / SMALLEST_SHARD_BYTES);
     shards = new CacheShard[(int) Math.max(1, Long.highestOneBit(wanted))];
     for (int i = 0; i < shards.length; i++) {
-      shards[i] = new CacheShard(capacityBytes / shards.length);
+      shards[i] = new CacheShard(capacityBytes / shards.length, shards.length);
     }
   }
 
@@ -75,7 +75,7 @@ public final class BlockCache {
   }
 
   <T extends CacheEntry> CachedBlocks<T> open(int blocks) {
-    return new CachedBlocks<>(this, nextBlockNumber.getAndAdd(blocks), blocks);
+    return new CachedBlocks<>(this, nextId.getAndAdd(blocks), blocks);
   }
 
   void countHit() {

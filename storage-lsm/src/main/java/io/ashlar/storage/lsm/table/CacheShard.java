@@ -29,6 +29,9 @@ final class CacheShard {
 
   private static final VarHandle BUCKET = MethodHandles.arrayElementVarHandle(CacheEntry[].class);
 
+  /** So many of the lowest bits of an id select the shard, and are the same for all its blocks. */
+  private final int shardBits;
+
   /** A power of two, and at least twice as many as there are blocks. Written under the lock. */
   private volatile CacheEntry[] buckets = new CacheEntry[INITIAL_BUCKETS];
 
@@ -50,7 +53,8 @@ final class CacheShard {
   @GuardedBy("this")
   private int drops;
 
-  CacheShard(long capacityBytes) {
+  CacheShard(long capacityBytes, int shardCount) {
+    shardBits = Integer.numberOfTrailingZeros(shardCount);
     this.capacityBytes = capacityBytes;
   }
 
@@ -73,8 +77,12 @@ final class CacheShard {
     return block;
   }
 
-  private static int bucket(long id, int bucketCount) {
-    return (int) (((id >>> 32) * bucketCount) >>> 32);
+  /**
+   * Consecutive ids get consecutive buckets. The blocks of a table then do not collide with each
+   * other, and the buckets of its index share a few lines of the processor's cache.
+   */
+  private int bucket(long id, int bucketCount) {
+    return (int) (id >>> shardBits) & (bucketCount - 1);
   }
 
   /** Adds a block, unless it is larger than the shard or another thread has already added it. */
@@ -110,7 +118,7 @@ final class CacheShard {
     buckets = larger;
   }
 
-  private static void link(CacheEntry block, CacheEntry[] table) {
+  private void link(CacheEntry block, CacheEntry[] table) {
     int bucket = bucket(block.id, table.length);
     block.nextInBucket = table[bucket];
     BUCKET.setRelease(table, bucket, block);

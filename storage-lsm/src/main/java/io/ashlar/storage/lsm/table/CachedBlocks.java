@@ -12,17 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the kind of block
  */
 final class CachedBlocks<T extends CacheEntry> {
-  /** Spreads consecutive numbers evenly, and keeps them distinct (Knuth's Fibonacci hashing). */
-  private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
-
   private final BlockCache cache;
-  private final long firstNumber;
+  private final long firstId;
   private final int count;
   private volatile boolean closed;
 
-  CachedBlocks(BlockCache cache, long firstNumber, int count) {
+  CachedBlocks(BlockCache cache, long firstId, int count) {
     this.cache = cache;
-    this.firstNumber = firstNumber;
+    this.firstId = firstId;
     this.count = count;
   }
 
@@ -71,6 +68,6 @@ final class CachedBlocks<T extends CacheEntry> {
   }
 
   private long id(int index) {
-    return (firstNumber + index) * SPREAD;
+    return firstId + index;
   }
 }

@@ -100,13 +100,7 @@ final class FenceIndex extends CacheEntry {
     long head = keyHead;
     if (prefixLength > 0) {
       int side =
-          Arrays.compareUnsigned(
-              key,
-              offset,
-              offset + Math.min(length, prefixLength),
-              fences,
-              ends[0],
-              ends[0] + prefixLength);
+          order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
       if (side != 0) {
         return side < 0 ? 0 : blocks() - 1;
       }

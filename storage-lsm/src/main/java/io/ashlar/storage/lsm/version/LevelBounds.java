@@ -87,9 +87,8 @@ final class LevelBounds {
   int firstNotBefore(byte[] key, int offset, int length, long head) {
     long rest = head >>> 1;
     if (prefixLength > 0) {
-      int compared = offset + Math.min(length, prefixLength);
-      int side =
-          Arrays.compareUnsigned(key, offset, compared, files.get(0).largest(), 0, prefixLength);
+      int compared = Math.min(length, prefixLength);
+      int side = order.compare(key, offset, compared, files.get(0).largest(), 0, prefixLength);
       if (side != 0) {
         return side < 0 ? 0 : ends.length;
       }

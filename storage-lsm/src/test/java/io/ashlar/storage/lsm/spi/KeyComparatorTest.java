@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,12 @@ class KeyComparatorTest {
       int expected = Integer.signum(Arrays.compareUnsigned(a, b));
       assertThat(Integer.signum(order.compare(a, 0, a.length, b, 0, b.length))).isEqualTo(expected);
       assertThat(byHead).isIn(0, expected);
+
+      int from = random.nextInt(a.length + 1);
+      byte[] part = Arrays.copyOfRange(a, from, random.nextInt(from, a.length + 1));
+      assertThat(order.head(a, from, part.length))
+          .as("the head of a key inside a larger array")
+          .isEqualTo(ByteBuffer.wrap(Arrays.copyOf(part, Long.BYTES)).getLong());
     }
   }
 
