@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Levels may be skipped.</b> If a portion would make a level exceed its size, most of the
  * data would soon have to move on. It is therefore merged into the next level immediately, together
  * with everything it overlaps on the way. The exception is a next level so large that rewriting it
- * in parts is cheaper.
+ * in parts is cheaper. The merge also stays small if the keys are skewed. A time series, for
+ * example, deletes its oldest keys and writes its newest, and the files between them need no copy.
  *
  * <p><b>Compaction in parts.</b> A level that is too large passes one file down, which is merged
  * with the files that it overlaps. The strategy picks the file that moves the most data for the
@@ -276,7 +277,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       KeyRange keys = KeyRange.of(files, version.order());
       SortedRun next = SortedRun.of(output + 1, version.overlapping(output + 1, keys));
       boolean isBetterDoneInParts = next.bytes() > bytes * shape.ratio() / 2;
-      if (isBetterDoneInParts || next.files().stream().anyMatch(busy)) {
+      boolean isSkewed =
+          next.bytes() < version.bytes(output + 1)
+              || files.stream().anyMatch(file -> file.rangeTombstones() > 0);
+      boolean isLarge = bytes + next.bytes() > LARGEST_MERGE_FILES * shape.fileBytes();
+      if (isBetterDoneInParts || (isSkewed && isLarge) || next.files().stream().anyMatch(busy)) {
         break;
       }
       inputs.add(next);

@@ -244,6 +244,25 @@ class StrategyTest {
     return Version.empty(4, Entry.ORDER).apply(edit.build());
   }
 
+  /** Each deletion of an old window made a store of Kafka Streams copy all its other windows. */
+  @ParameterizedTest
+  @CsvSource({"a, 0, 3", "a, 1, 2", "n, 0, 2"})
+  void aLargeMergeSkipsALevelOnlyIfItsKeysAreSpreadEvenly(
+      String smallest, int rangeTombstones, int outputLevel) {
+    VersionEdit.Builder edit =
+        VersionEdit.builder()
+            .added(3, file(1, 5 * FLUSH, "a", "m"))
+            .added(3, file(2, 20 * FLUSH, "n", "z"))
+            .added(2, file(3, 8 * FLUSH, smallest, "z"));
+    for (int number = 4; number < 4 + SHAPE.runs(); number++) {
+      edit.added(0, file(number, FLUSH, file(number, smallest, "z").keys(), 0, rangeTombstones));
+    }
+    Version version = Version.empty(4, Entry.ORDER).apply(edit.build());
+
+    assertThat(new Leveled(SHAPE).pick(version, file -> false).outputLevel())
+        .isEqualTo(outputLevel);
+  }
+
   @Test
   void skipsBusyFiles() {
     Version version =
