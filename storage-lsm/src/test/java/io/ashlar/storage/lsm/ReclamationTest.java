@@ -31,20 +31,6 @@ class ReclamationTest extends InMemoryStoreFixture {
     }
   }
 
-  @Test
-  void aStoreThatIsOnlyOpenForMomentsStaysBounded() {
-    LsmOptions options = LsmOptions.builder().memoryBytes(1 << 20).clock(() -> now).build();
-    for (int run = 0; run < 50; run++) {
-      now = now.plusSeconds(1);
-      try (LsmStore store = LsmStore.open(directory, options)) {
-        assertThat(store.stats().tableBytes()).isLessThan(2 * 500_000 + (1 << 19));
-        for (int i = 100 * run; i < 100 * (run + 1); i++) {
-          store.put(key((i % 7) << 24 | i), noise(i, 1000), Duration.ofSeconds(5));
-        }
-      }
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void deletionsThatHideMuchAreFlushedEarly(boolean asRanges) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
+import io.ashlar.storage.lsm.LsmStats;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.LsmView;
 import io.ashlar.storage.lsm.Snapshot;
@@ -21,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -38,6 +41,9 @@ class DiskSpaceTest {
   /** An upper bound for what an entry takes in a table apart from its value. */
   private static final int OVERHEAD_BYTES = 30;
 
+  private static final long TABLE_HEAP_BYTES = 2560;
+  private static final long RANGE_TOMBSTONE_HEAP_BYTES = 80;
+
   private enum Removal {
     RANGE,
     KEY_BY_KEY,
@@ -45,20 +51,42 @@ class DiskSpaceTest {
     EMPTY_VALUE
   }
 
+  /** How long the store stays open. */
+  private enum Lifetime {
+    /** For many memtables. The writer does the background work, so a seed repeats exactly. */
+    LONG,
+    /** For about one memtable, with the store's own threads, as in a job that runs every minute. */
+    BRIEF
+  }
+
   @Seeds(value = 20, ci = 1, quick = 1)
   void aSeriesStaysInProportionToWhatItRetains(SeededRandom random) {
-    forEachKind(random, Run::retainASeries);
+    forEachKind(random, Lifetime.LONG, Run::retainASeries);
+  }
+
+  /** Closing used to end the background work before it had looked for dead data. */
+  @Seeds(value = 20, ci = 1, quick = 1)
+  void aSeriesStaysInProportionIfTheStoreIsOnlyOpenForMoments(SeededRandom random) {
+    forEachKind(random, Lifetime.BRIEF, Run::retainASeries);
+  }
+
+  /** Range tombstones that reached the last level under a snapshot used to stay on the heap. */
+  @Seeds(value = 20, ci = 2, quick = 1)
+  void rangeTombstonesLeaveTheHeapWhileSnapshotsComeAndGo(SeededRandom random) {
+    try (Run run = new Run(random, CompactionStyle.LEVELED, Removal.RANGE, Lifetime.LONG)) {
+      run.replaceDocuments();
+    }
   }
 
   @Seeds(value = 20, ci = 1, quick = 1)
   void aMassDeletionFreesItsSpaceOnceNoSnapshotNeedsIt(SeededRandom random) {
-    forEachKind(random, Run::deleteMostKeys);
+    forEachKind(random, Lifetime.LONG, Run::deleteMostKeys);
   }
 
-  private static void forEachKind(SeededRandom random, Consumer<Run> workload) {
+  private static void forEachKind(SeededRandom random, Lifetime lifetime, Consumer<Run> workload) {
     for (CompactionStyle style : CompactionStyle.values()) {
       for (Removal removal : Removal.values()) {
-        try (Run run = new Run(random, style, removal)) {
+        try (Run run = new Run(random, style, removal, lifetime)) {
           workload.accept(run);
         }
       }
@@ -70,31 +98,60 @@ class DiskSpaceTest {
     private final SeededRandom random;
     private final CompactionStyle style;
     private final Removal removal;
+    private final Lifetime lifetime;
     private final int valueBytes;
     private final int sensors;
     private LsmStore store;
-    private long nowMillis;
+    private final AtomicLong nowMillis = new AtomicLong();
 
-    Run(SeededRandom random, CompactionStyle style, Removal removal) {
+    Run(SeededRandom random, CompactionStyle style, Removal removal, Lifetime lifetime) {
       this.random = random;
       this.style = style;
       this.removal = removal;
+      this.lifetime = lifetime;
       valueBytes = random.nextInt(300, 2000);
       sensors = List.of(1, 1, 7, 100).get(random.nextInt(4));
       store = open();
     }
 
     private LsmStore open() {
-      return LsmStore.open(
-          directory,
+      LsmOptionsBuilder options =
           LsmOptions.builder()
               .memoryBytes(BUDGET)
               .compactionStyle(style)
-              .clock(() -> Instant.ofEpochMilli(nowMillis))
-              .ticker(() -> nowMillis * 1_000_000)
-              .random(SeededRandom.of(random.nextLong()))
-              .executor(Runnable::run)
-              .build());
+              .clock(() -> Instant.ofEpochMilli(nowMillis.get()))
+              .random(SeededRandom.of(random.nextLong()));
+      if (lifetime == Lifetime.LONG) {
+        options.ticker(() -> nowMillis.get() * 1_000_000).executor(Runnable::run);
+      }
+      return LsmStore.open(directory, options.build());
+    }
+
+    private void reopen() {
+      store.close();
+      store = open();
+    }
+
+    /**
+     * Clears the key range of each document before writing it, under one snapshot after another.
+     */
+    void replaceDocuments() {
+      int perSnapshot = random.nextInt(BUDGET, 2 * BUDGET) / valueBytes;
+      int documents = 5 * perSnapshot;
+      for (int first = 0; first < documents; first += perSnapshot) {
+        try (Snapshot snapshot = store.snapshot()) {
+          for (int document = first; document < first + perSnapshot; document++) {
+            store.deleteRange(key(document, 0), key(document, 9));
+            store.put(key(document, 0), value(document));
+          }
+          assertThat(snapshot.get(key(first, 0))).isNull();
+        }
+      }
+      overwriteOtherKeys();
+      LsmStats stats = store.stats();
+      long tables = stats.levels().stream().mapToLong(LsmStats.Level::tables).sum();
+      assertThat(stats.indexBytes())
+          .isLessThan(tables * TABLE_HEAP_BYTES + documents / 3 * RANGE_TOMBSTONE_HEAP_BYTES);
     }
 
     void retainASeries() {
@@ -102,7 +159,7 @@ class DiskSpaceTest {
       int interval = removal == Removal.RANGE ? retained / random.nextInt(1, 10) : 1;
       int end = 10 * retained;
       for (int time = 0; time < end; time++) {
-        nowMillis = time;
+        nowMillis.set(time);
         if (removal == Removal.EXPIRY) {
           store.put(key(time), value(time), Duration.ofMillis(retained));
         } else {
@@ -111,12 +168,14 @@ class DiskSpaceTest {
             remove(time - retained);
           }
         }
-        if (time % 100 == 0) {
+        if (time % (BUDGET / 16 / valueBytes) == 0) {
+          if (lifetime == Lifetime.BRIEF) {
+            reopen();
+          }
           assertBounded(retained + interval, time);
         }
         if (random.nextInt(3 * retained) == 0) {
-          store.close();
-          store = open();
+          reopen();
         }
       }
       assertHas(store, IntStream.range(end - retained, end));
@@ -147,8 +206,7 @@ class DiskSpaceTest {
         }
       }
       if (random.nextBoolean()) {
-        store.close();
-        store = open();
+        reopen();
       }
 
       overwriteOtherKeys();
@@ -160,8 +218,8 @@ class DiskSpaceTest {
 
     private void overwriteOtherKeys() {
       for (int i = 0; i < BUDGET / valueBytes; i++) {
-        nowMillis++;
-        store.put(key(sensors, i % 50), value(i));
+        nowMillis.incrementAndGet();
+        store.put(key(Integer.MAX_VALUE, i % 50), value(i));
       }
     }
 
