@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
  * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a
  * partition can: the write may then have taken effect, or take effect later, but never over a write
- * that began after that exception. For this reason, a write in flight whose connection ends fails
- * only after its whole timeout.
+ * that began after that exception, unless this store was closed first. For this reason, a write in
+ * flight whose connection ends fails only after its whole timeout, or at the caller's earlier
+ * {@code Deadline}. See that exception for abandoned writes and the assumption about clocks.
  *
  * <p>Two values match if they are equal, or if this release encodes them to the same bytes.
  *

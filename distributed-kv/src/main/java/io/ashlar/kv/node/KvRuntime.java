@@ -164,9 +164,11 @@ public final class KvRuntime {
     KvStats stats = engine.coordinator.stats;
     boolean isTimed = stats.hasTimers();
     long start = settings.nanos();
-    submit(operation, start, isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED);
+    // Read only once, because it shrinks when the startup ends. The wait must outlast the call.
+    long left = timeLeftNanos(start, timeoutNanos);
+    submit(operation, start, left, isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED);
     try {
-      return await(operation.future, timeLeftNanos(start, timeoutNanos), operation.kind());
+      return await(operation.future, left, operation.kind());
     } finally {
       if (isTimed) {
         stats.time(operation.kind(), settings.nanos() - start);
@@ -183,20 +185,20 @@ public final class KvRuntime {
 
   private void submitOrFail(Operation<?> operation, Delivery delivery) {
     try {
-      submit(operation, settings.nanos(), delivery);
+      long now = settings.nanos();
+      submit(operation, now, timeLeftNanos(now, timeoutNanos), delivery);
     } catch (RuntimeException rejection) {
       operation.future.completeExceptionally(rejection);
     }
   }
 
   /** Hands a call to the event loop, or throws the reason why it cannot begin. */
-  private void submit(Operation<?> operation, long now, Delivery delivery) {
+  private void submit(Operation<?> operation, long now, long leftNanos, Delivery delivery) {
     requireOpen();
-    long left = timeLeftNanos(now, timeoutNanos);
-    if (left <= 0) {
+    if (leftNanos <= 0) {
       throw new DeadlineExceededException(settings.name());
     }
-    OverloadedException overload = operation.admit(now, now + left, delivery);
+    OverloadedException overload = operation.admit(now, now + leftNanos, delivery);
     if (overload != null) {
       engine.coordinator.stats.addRejected(operation.kind());
       throw overload;
