@@ -590,7 +590,7 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.startup.argLine}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.startup.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <!-- At its exit, a test JVM deletes the databases of its servers, which can take over 30 s. -->
             <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>
