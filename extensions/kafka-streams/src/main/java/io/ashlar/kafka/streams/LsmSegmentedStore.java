@@ -65,7 +65,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   /** Decodes one of Kafka's binary keys. */
   abstract Windowed<Bytes> decode(byte[] binaryKey);
 
-  /** Lets Kafka skip the expired part of the changelog when it restores the store. */
+  /** During a restore, Kafka skips the records of the changelog that are older than this period. */
   @Override
   public final long retentionPeriod() {
     return retentionMillis;

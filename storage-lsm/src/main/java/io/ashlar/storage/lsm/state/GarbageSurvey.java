@@ -145,7 +145,7 @@ final class GarbageSurvey {
         && older.stream().noneMatch(run -> run.sorted.mayHold(file.keys(), version.order()));
   }
 
-  /** Looks for writes that hide the sampled entries, among those since the table's last survey. */
+  /** Checks whether a write since the table's last survey hides one of its sampled entries. */
   private void lookUpSample(OpenTable table, List<Run> ownAndNewer) {
     List<SampledEntry> sample = table.reader.sample();
     long surveyed = table.surveyedSequence;

@@ -68,15 +68,6 @@ public record TableOptions(
   }
 
   /**
-   * {@return options with another restart interval}
-   *
-   * @param interval see {@link #restartInterval}
-   */
-  public TableOptions withRestartInterval(int interval) {
-    return new TableOptions(order, blockBytes, interval, codec, filterBitsPerKey, uniqueId);
-  }
-
-  /**
    * {@return options with another codec}
    *
    * @param other see {@link #codec}

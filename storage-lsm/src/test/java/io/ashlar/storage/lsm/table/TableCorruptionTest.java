@@ -129,7 +129,15 @@ class TableCorruptionTest {
       entries.add(put(String.format("key%03d", i), 1, "0123456789"));
     }
     Files.delete(path);
-    SampleTable.write(path, OPTIONS.withCodec(Codecs.none()).withRestartInterval(1), entries);
+    TableOptions wholeKeys =
+        new TableOptions(
+            OPTIONS.order(),
+            OPTIONS.blockBytes(),
+            1,
+            Codecs.none(),
+            OPTIONS.filterBitsPerKey(),
+            OPTIONS.uniqueId());
+    SampleTable.write(path, wholeKeys, entries);
     byte[] file = Files.readAllBytes(path);
     int first = TableLayout.HEADER_BYTES;
     int length =

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Lets tests that are compiled for Java 17 use virtual threads on a newer JDK. Thread-safe. */
+/**
+ * Creates virtual threads through reflection, because the tests are compiled for Java 17.
+ * Thread-safe.
+ */
 public final class VirtualThreads {
   private VirtualThreads() {}
 
