@@ -42,6 +42,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
 
   private static final StorageCodec<Long> TIMES = StorageCodec.longs();
   private static final byte[] FIRST_KEY = TIMES.encode(Long.MIN_VALUE);
+  private static final ReadOptions ALL_DATA = ReadOptions.ofDefaults().to(ReservedKey.endOfData());
 
   private final KeySchema schema;
   private final long retentionMillis;
@@ -52,6 +53,9 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
 
   /** The segments that start before this time have been deleted. Used by the writer alone. */
   private long firstLiveSegment = Long.MIN_VALUE;
+
+  /** The start of the last segment that had entries when the files were opened. */
+  private volatile long lastRecoveredSegment;
 
   private @Nullable Sensor droppedRecords;
 
@@ -97,6 +101,10 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
     if (!Arrays.equals(files.get(SEGMENT_LENGTH_KEY), TIMES.encode(segmentMillis))) {
       moveToCurrentSegments(files);
     }
+    try (LsmIterator entries = files.iterator(ALL_DATA)) {
+      entries.seekToLast();
+      lastRecoveredSegment = entries.isValid() ? segmentIn(entries.key()) : 0;
+    }
   }
 
   /**
@@ -106,8 +114,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
    */
   private void moveToCurrentSegments(LsmStore store) {
     WriteBatch batch = new WriteBatch().delete(SEGMENT_LENGTH_KEY);
-    try (LsmIterator entries =
-        store.iterator(ReadOptions.ofDefaults().to(ReservedKey.endOfData()))) {
+    try (LsmIterator entries = store.iterator(ALL_DATA)) {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         byte[] old = entries.key();
         batch.delete(old).put(storedKey(Bytes.wrap(binaryKey(old))), entries.value());
@@ -145,6 +152,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   private boolean advanceStreamTime(Bytes binaryKey, WriteBatch batch) {
     long time = schema.segmentTimestamp(binaryKey);
     streamTime = Math.max(streamTime, time);
+
     long firstLive = segmentOf(Math.max(streamTime, retentionMillis) - retentionMillis);
     if (firstLive > firstLiveSegment) {
       batch.deleteRange(FIRST_KEY, TIMES.encode(firstLive));
@@ -237,11 +245,13 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
       }
       while (source.isValid()) {
         byte[] stored = source.key();
-        long segment = TIMES.decode(Arrays.copyOf(stored, Long.BYTES));
+        long segment = segmentIn(stored);
         byte[] key = binaryKey(stored);
         boolean isBelow = Arrays.compareUnsigned(key, lower) < 0;
         boolean isAbove = upper != null && Arrays.compareUnsigned(key, upper) > 0;
-        if (isBelow || isAbove) {
+        if (isAbove && direction == Direction.FORWARD && isLast(segment)) {
+          break; // Each record of a join or a session would otherwise seek into the future.
+        } else if (isBelow || isAbove) {
           skip(segment, isBelow, isAbove);
         } else {
           Windowed<Bytes> entry = decode(key);
@@ -266,6 +276,15 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
         source.seekForPrev(concat(segment, upper));
       }
     }
+  }
+
+  /** Returns whether no later segment has entries. The stream time advances before each write. */
+  private boolean isLast(long segment) {
+    return segment >= Math.max(lastRecoveredSegment, segmentOf(streamTime));
+  }
+
+  private static long segmentIn(byte[] storedKey) {
+    return TIMES.decode(Arrays.copyOf(storedKey, Long.BYTES));
   }
 
   private long segmentOf(long time) {

@@ -129,6 +129,22 @@ class StoreLifeCycleTest {
     after.close();
   }
 
+  /** A scan ends in the last segment, which a reopened store cannot tell from its stream time. */
+  @Test
+  void aScanOfOneKeyReachesTheLastSegmentAfterARestart() {
+    WindowStore<Bytes, byte[]> before = open(windows(ASHLAR, "windows", 10));
+    before.put(Bytes.wrap(new byte[] {9}), VALUE, minutes(0));
+    before.put(KEY, VALUE, minutes(9));
+    before.close();
+
+    WindowStore<Bytes, byte[]> after = open(windows(ASHLAR, "windows", 10));
+
+    try (var found = after.fetch(KEY, 0, minutes(10))) {
+      assertThat(found).toIterable().hasSize(1);
+    }
+    after.close();
+  }
+
   @Test
   void restoredWindowsExpireAndLeaveTheStore() {
     InternalMockProcessorContext<?, ?> context = Contexts.create(directory, Map.of());
