@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Engine implements AutoCloseable {
-  private static final int RESTART_INTERVAL = 16;
 
   /**
    * The limits for the step by which a log segment grows. The space after its records is filled
@@ -231,13 +230,10 @@ final class Engine implements AutoCloseable {
   }
 
   private TableOptions tableOptions() {
-    return new TableOptions(
-        options.comparator,
-        options.blockBytes,
-        RESTART_INTERVAL,
-        options.compression,
-        options.filterBitsPerKey,
-        0);
+    return TableOptions.of(options.comparator)
+        .withBlockBytes(options.blockBytes)
+        .withCodec(options.compression)
+        .withFilterBitsPerKey(options.filterBitsPerKey);
   }
 
   private WriteAheadLog openLog(Manifest manifest) {

@@ -203,11 +203,9 @@ public final class Compactions implements Maintenance.Work {
     CompactionStrategy strategy = strategies.get();
     // Only regular samples tell a lasting step of the clock from two brief errors.
     sampleClock.run();
-    CompactionPlan plan = reclamation.pick(version, strategy, busy::contains);
-    if (plan == null && idle) {
-      plan = reclamation.pickIdle(version, strategy, busy::contains);
-    }
-    CompactionPlan picked = plan;
+    CompactionPlan urgent = reclamation.pick(version, strategy, busy::contains);
+    CompactionPlan picked =
+        urgent == null && idle ? reclamation.pickIdle(version, strategy, busy::contains) : urgent;
     if (picked == null || meetsAnother(version, picked)) {
       return reclamation.nextSurvey(version);
     }

@@ -92,16 +92,8 @@ public final class Maintenance {
   /**
    * Creates the scheduler. It does nothing before {@link #wake} is called.
    *
-   * @param kinds the kinds of work, most urgent first
-   */
-  public Maintenance(Executor executor, Health health, Work... kinds) {
-    this(List.of(executor), health, kinds);
-  }
-
-  /**
-   * Creates the scheduler.
-   *
    * @param executors one for all kinds of work, or a shared one for each kind
+   * @param kinds the kinds of work, most urgent first
    */
   public Maintenance(List<Executor> executors, Health health, Work... kinds) {
     this.health = health;

@@ -55,6 +55,9 @@ final class Block extends CacheEntry {
   private byte[] data = NO_DATA;
   private int count;
 
+  /** Stored here, so that an eviction need not fetch both arrays from main memory. */
+  private int memoryBytes;
+
   /** There is a restart every 2^shift entries. */
   private int restartShift;
 
@@ -150,6 +153,7 @@ final class Block extends CacheEntry {
       found[restart] = order.head(data, at, suffixLength(restart << restartShift));
     }
     restarts = found;
+    memoryBytes = (int) Math.min(Integer.MAX_VALUE, OBJECT_BYTES + 8L * found.length + data.length);
   }
 
   /** Reads the places at which a search begins, so that they are in the processor's cache. */
@@ -318,6 +322,6 @@ final class Block extends CacheEntry {
 
   @Override
   int memoryBytes() {
-    return (int) Math.min(Integer.MAX_VALUE, OBJECT_BYTES + 8L * restarts.length + data.length);
+    return memoryBytes;
   }
 }

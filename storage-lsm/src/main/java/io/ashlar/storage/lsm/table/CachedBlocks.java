@@ -38,7 +38,7 @@ final class CachedBlocks<T extends CacheEntry> {
   /** Returns a block if it is cached, without recording a use. */
   @SuppressWarnings("unchecked") // Only this object adds entries with its ids.
   @Nullable T peek(int index) {
-    long id = id(index);
+    long id = firstId + index;
     return (T) cache.shard(id).find(id);
   }
 
@@ -47,7 +47,7 @@ final class CachedBlocks<T extends CacheEntry> {
     if (block instanceof Block) {
       cache.countMiss();
     }
-    block.id = id(index);
+    block.id = firstId + index;
     cache.shard(block.id).add(block);
     if (closed) {
       remove(index); // The file was closed meanwhile, and the close may have missed this block.
@@ -63,11 +63,7 @@ final class CachedBlocks<T extends CacheEntry> {
   }
 
   private void remove(int index) {
-    long id = id(index);
+    long id = firstId + index;
     cache.shard(id).remove(id);
-  }
-
-  private long id(int index) {
-    return firstId + index;
   }
 }

@@ -45,6 +45,9 @@ final class FenceIndex extends CacheEntry {
   /** The length of the common prefix of all fences. */
   private final int prefixLength;
 
+  /** The head of that prefix. If it is all of the prefix, a search need not touch the fences. */
+  private final long prefixHead;
+
   private FenceIndex(
       KeyComparator order, long[] positions, byte[] fences, int[] ends, boolean[] continued) {
     this.order = order;
@@ -54,6 +57,7 @@ final class FenceIndex extends CacheEntry {
     this.continued = continued;
     int blocks = ends.length;
     prefixLength = KeyComparator.bytewise().equals(order) && blocks > 1 ? commonPrefix() : 0;
+    prefixHead = KeyComparator.bytewise().head(fences, 0, prefixLength);
     heads = new long[blocks];
     for (int block = 1; block < blocks; block++) {
       int from = ends[block - 1] + prefixLength;
@@ -100,7 +104,10 @@ final class FenceIndex extends CacheEntry {
     long head = keyHead;
     if (prefixLength > 0) {
       int side =
-          order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
+          prefixLength <= Math.min(length, Long.BYTES)
+              ? Long.compareUnsigned(
+                  keyHead & (-1L << (Long.SIZE - Byte.SIZE * prefixLength)), prefixHead)
+              : order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
       if (side != 0) {
         return side < 0 ? 0 : blocks() - 1;
       }
@@ -138,7 +145,7 @@ final class FenceIndex extends CacheEntry {
 
   @Override
   int memoryBytes() {
-    return 208 + 21 * ends.length + fences.length;
+    return 216 + 21 * ends.length + fences.length;
   }
 
   static FenceIndex read(ByteSource in, long firstPosition, KeyComparator order) {

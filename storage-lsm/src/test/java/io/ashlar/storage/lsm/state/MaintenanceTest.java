@@ -21,7 +21,8 @@ class MaintenanceTest {
   private final List<String> done = new ArrayList<>();
   private final Jobs urgent = new Jobs("urgent");
   private final Jobs later = new Jobs("later");
-  private final Maintenance maintenance = new Maintenance(executor::add, health, urgent, later);
+  private final Maintenance maintenance =
+      new Maintenance(List.of(executor::add), health, urgent, later);
 
   private final class Jobs implements Maintenance.Work {
     private final String name;
@@ -121,7 +122,7 @@ class MaintenanceTest {
           }
           running[0]--;
         };
-    Maintenance several = new Maintenance(executor::add, health, urgent, later);
+    Maintenance several = new Maintenance(List.of(executor::add), health, urgent, later);
     several.wake();
     runTasks();
 
@@ -180,9 +181,9 @@ class MaintenanceTest {
   void failsTheStoreIfTheExecutorRejects() {
     Maintenance rejected =
         new Maintenance(
-            task -> {
+            List.of(task -> {
               throw new RejectedExecutionException("shut down");
-            },
+            }),
             health,
             urgent);
     rejected.wake();
