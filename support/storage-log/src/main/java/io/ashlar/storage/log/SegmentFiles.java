@@ -6,6 +6,7 @@ import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -61,9 +62,24 @@ final class SegmentFiles {
         return new Segment(number, directory, again, spare.windows, options, gathered);
       }
     }
-    UninterruptibleChannel created = UninterruptibleChannel.create(file);
+    UninterruptibleChannel created = create(file);
     MappedWindows windows = new MappedWindows(options.stepBytes());
     return new Segment(number, directory, created, windows, options, gathered);
+  }
+
+  /**
+   * Replaces the file of a prepared segment, which an I/O error may have kept from being deleted.
+   */
+  private static UninterruptibleChannel create(Path file) {
+    try {
+      return UninterruptibleChannel.create(file);
+    } catch (StorageException e) {
+      if (!(e.getCause() instanceof FileAlreadyExistsException)) {
+        throw e;
+      }
+      delete(file);
+      return UninterruptibleChannel.create(file);
+    }
   }
 
   /**

@@ -372,6 +372,19 @@ class WriteAheadLogTest {
     }
   }
 
+  /** The file that was left behind made the next roll fail, although the disk had recovered. */
+  @Test
+  void rollsAfterAPreparedSegmentCouldNotBeDeleted() {
+    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+      log.prepare();
+      disk.failLookups(anyPath -> true);
+      assertThatThrownBy(log::deleteSpares).isInstanceOf(StorageException.class);
+      disk.failLookups(anyPath -> false);
+
+      assertThat(log.roll()).isEqualTo(2);
+    }
+  }
+
   @Test
   void preparedSegmentIsNotPartOfTheLog() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
