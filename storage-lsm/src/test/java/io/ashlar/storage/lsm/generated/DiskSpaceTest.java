@@ -155,7 +155,8 @@ class DiskSpaceTest {
     }
 
     void retainASeries() {
-      int retained = random.nextInt(BUDGET / 3, 3 * BUDGET) / valueBytes;
+      int maxLiveBytes = lifetime == Lifetime.BRIEF ? BUDGET : 3 * BUDGET;
+      int retained = random.nextInt(BUDGET / 3, maxLiveBytes) / valueBytes;
       int interval = removal == Removal.RANGE ? retained / random.nextInt(1, 10) : 1;
       int end = 10 * retained;
       for (int time = 0; time < end; time++) {
@@ -170,9 +171,16 @@ class DiskSpaceTest {
         }
         if (time % (BUDGET / 16 / valueBytes) == 0) {
           if (lifetime == Lifetime.BRIEF) {
-            reopen();
+            // Measures what closing has left behind, while no compaction is running.
+            store.close();
+            store =
+                LsmStore.open(
+                    directory, LsmOptions.builder().memoryBytes(BUDGET).readOnly(true).build());
           }
           assertBounded(retained + interval, time);
+          if (lifetime == Lifetime.BRIEF) {
+            reopen();
+          }
         }
         if (random.nextInt(3 * retained) == 0) {
           reopen();

@@ -74,8 +74,10 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
   private final List<Map.Entry<Snapshot, NavigableMap<String, String>>> snapshots =
       new ArrayList<>();
 
-  /** Each reading is a minute later, so failed background work is retried at once. */
   private final AtomicLong ticker = new AtomicLong();
+
+  /** Each reading is usually a minute later, so failed background work is retried at once. */
+  private Duration tick = Duration.ofMinutes(1);
 
   private final HeldExecutor executor = new HeldExecutor();
   private LsmOptionsBuilder options;
@@ -229,10 +231,16 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     long flushedBefore = store.stats().tableBytesWritten();
     Supplier<MemTableQuota.Usage> stuck = () -> new MemTableQuota.Usage(budget.bytes(), 0, false);
     MemTableQuota quota = Internals.quotaOf(budget);
+    // A full disk lasts until this step ends, so without its pause the flush would be retried
+    // forever.
+    Duration usualTick = tick;
+    tick = Duration.ofMillis(1);
     try (MemTableQuota.Account one = quota.new Account(stuck, () -> {});
         MemTableQuota.Account other = quota.new Account(stuck, () -> {})) {
       one.open();
       other.open();
+    } finally {
+      tick = usualTick;
     }
     if (store.stats().tableBytesWritten() > flushedBefore) {
       count("flush that the budget requests");
@@ -425,7 +433,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
             .mergeOperator(StoreModel.APPEND)
             .executor(executor)
             .clock(() -> Instant.ofEpochMilli(nowMillis))
-            .ticker(() -> ticker.addAndGet(Duration.ofMinutes(1).toNanos()))
+            .ticker(() -> ticker.addAndGet(tick.toNanos()))
             .random(SeededRandom.of(random().nextLong()));
     budget =
         option("memory is shared", List.of(false, true)) ? MemoryBudget.ofBytes(1 << 20) : null;
