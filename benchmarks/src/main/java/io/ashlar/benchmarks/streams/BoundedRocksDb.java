@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.streams;
 
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LRUCache;
@@ -12,6 +13,9 @@ import org.rocksdb.WriteBufferManager;
  * share one cache, which is also charged for their memtables, indexes and filters.
  */
 public final class BoundedRocksDb implements RocksDBConfigSetter {
+  /** The setting with the number of stores that share the memory. */
+  static final String STORES_CONFIG = "benchmark.stores";
+
   private static final long BYTES = RetentionBenchmark.MEMORY_BYTES;
 
   /** It has a single shard, so that the index of a large table fits. */
@@ -27,7 +31,10 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
     tables.setCacheIndexAndFilterBlocksWithHighPriority(true);
     options.setTableFormatConfig(tables);
     options.setWriteBufferManager(MEMTABLES);
-    options.setWriteBufferSize(BYTES / 4); // Each of three live segments keeps a memtable.
+    // Each store has three live segments, whose memtables must all fit. Otherwise RocksDB flushes
+    // after every few writes.
+    int stores = (int) Objects.requireNonNull(configuration.get(STORES_CONFIG));
+    options.setWriteBufferSize(BYTES / 4 / stores);
   }
 
   @Override

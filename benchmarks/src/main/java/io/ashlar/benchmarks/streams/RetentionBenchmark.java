@@ -135,6 +135,8 @@ public class RetentionBenchmark {
             0,
             StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG,
             BoundedRocksDb.class,
+            BoundedRocksDb.STORES_CONFIG,
+            state.equals("join") ? 2 : 1,
             "ashlar.memory.bytes",
             MEMORY_BYTES);
     partition = new Partition(library, this::operator, folder.path(), settings, (key, value) -> {});
