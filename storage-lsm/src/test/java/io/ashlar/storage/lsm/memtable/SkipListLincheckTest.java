@@ -64,6 +64,7 @@ public class SkipListLincheckTest {
         .threads(2)
         .actorsPerThread(3)
         .addGuarantee(forClasses(EntryBytes.class.getName()).allMethods().ignore())
+        .addGuarantee(forClasses(list.order().getClass().getName()).allMethods().ignore())
         .check(getClass());
   }
 }
