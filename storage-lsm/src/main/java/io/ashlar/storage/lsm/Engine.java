@@ -55,7 +55,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Engine implements AutoCloseable {
-
   /**
    * The limits for the step by which a log segment grows. The space after its records is filled
    * with zeros.

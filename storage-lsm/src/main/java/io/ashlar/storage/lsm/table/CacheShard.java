@@ -78,8 +78,8 @@ final class CacheShard {
   }
 
   /**
-   * Consecutive ids get consecutive buckets. The blocks of a table then do not collide with each
-   * other, and the buckets of its index share a few lines of the processor's cache.
+   * Consecutive ids get consecutive buckets. Adjacent blocks then do not collide with each other,
+   * and the buckets of a table's index share a few lines of the processor's cache.
    */
   private int bucket(long id, int bucketCount) {
     return (int) (id >>> shardBits) & (bucketCount - 1);
