@@ -18,6 +18,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.steady.SteadyState;
 import io.ashlar.testkit.steady.VirtualThreads;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -85,7 +86,7 @@ class SteadyStateTest {
     new RpcMetrics(lasting).bindTo(registry);
 
     SteadyState.ofProcess(1 << 20)
-        .gauge("meters", () -> registry.getMeters().size(), 0)
+        .gauge("meters", () -> countMetersWithoutCodes(registry), 0)
         .verify(round -> {
           try (RpcServer passing = newServer();
               RpcClient visitor = Resources.clientOf(lasting).build()) {
@@ -101,6 +102,17 @@ class SteadyStateTest {
         });
 
     VirtualThreads.assertSchedulable();
+  }
+
+  /**
+   * The counter of a status code appears with its first call, which can come in any round. There
+   * are only a few codes, so meters that differ in nothing else count as one.
+   */
+  private static long countMetersWithoutCodes(SimpleMeterRegistry registry) {
+    return registry.getMeters().stream()
+        .map(meter -> MeterFilter.ignoreTags("code").map(meter.getId()))
+        .distinct()
+        .count();
   }
 
   private static RpcServer newServer() {
