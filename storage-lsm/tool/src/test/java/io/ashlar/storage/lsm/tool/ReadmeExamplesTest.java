@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.tool;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
@@ -106,9 +107,10 @@ class ReadmeExamplesTest {
                 System.getProperty("java.class.path"),
                 file)
             .directory(temporary.toFile())
-            .inheritIO()
+            .redirectErrorStream(true)
             .start();
-    assertThat(java.waitFor()).isZero();
+    String output = new String(java.getInputStream().readAllBytes(), UTF_8);
+    assertThat(java.waitFor()).as(output).isZero();
   }
 
   private static String tool(String... arguments) {
