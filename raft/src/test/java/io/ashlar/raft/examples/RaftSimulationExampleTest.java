@@ -3,6 +3,9 @@ package io.ashlar.raft.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.ashlar.raft.CommandTypes;
+import io.ashlar.raft.Snapshotter;
+import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.raft.simulation.RaftSimulation;
 import io.ashlar.testkit.simulation.SimulationFailedError;
 import io.ashlar.testkit.simulation.SweepResult;
@@ -11,6 +14,25 @@ import org.junit.jupiter.api.Test;
 
 /** How to test a state machine of your own. */
 class RaftSimulationExampleTest {
+  static class Counter extends TypedStateMachine<Long, Long> {
+    static final CommandTypes<Long, Long> TYPES = CommandTypes.of(Long.class, Long.class);
+    private long sum;
+
+    Counter() {
+      super(TYPES);
+    }
+
+    @Override
+    protected Long execute(long index, Long amount) {
+      return sum += amount;
+    }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
+    }
+  }
+
   // snippet: counter
   static RaftSimulation counter() {
     return RaftSimulation.of(
