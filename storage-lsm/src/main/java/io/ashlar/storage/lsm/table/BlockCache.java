@@ -86,7 +86,7 @@ public final class BlockCache {
     misses.increment();
   }
 
-  /** Chooses by the lowest bits of an id, because the shard's hash table uses the highest. */
+  /** Chooses by the lowest bits of an id. The shard's hash table uses the next ones. */
   CacheShard shard(long id) {
     return shards[(int) id & (shards.length - 1)];
   }
