@@ -7,6 +7,8 @@
 module io.ashlar.rpc.grpc {
   requires transitive io.ashlar.rpc;
   requires transitive io.grpc;
+  // gRPC needs Guava, but its jars are automatic modules, which cannot declare that.
+  requires com.google.common;
   requires com.google.protobuf;
   requires io.grpc.netty.shaded;
   requires io.grpc.protobuf;
