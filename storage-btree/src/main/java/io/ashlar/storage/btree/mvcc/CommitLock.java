@@ -93,8 +93,13 @@ final class CommitLock {
   /** The lock is unfair, so a loop that takes it again immediately would starve other threads. */
   void yieldToWaiters() {
     if (lock.hasQueuedThreads()) {
-      boolean interrupted = Thread.interrupted(); // An interrupted thread would not park.
-      LockSupport.parkNanos(HAND_OVER_NANOS);
+      boolean interrupted = false;
+      long end = System.nanoTime() + HAND_OVER_NANOS;
+      // An interrupted thread does not park. Even a cleared interrupt ends the next park at once.
+      for (long left = HAND_OVER_NANOS; left > 0; left = end - System.nanoTime()) {
+        interrupted |= Thread.interrupted();
+        LockSupport.parkNanos(left);
+      }
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
