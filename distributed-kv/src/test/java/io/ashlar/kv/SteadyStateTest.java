@@ -37,6 +37,7 @@ class SteadyStateTest {
   private static final int BATCHES_PER_ROUND = 10 * SCALE;
   private static final int KEYS_PER_BATCH = 25;
   private static final int BUCKETS = 4;
+  private static final int WARM_UP_ROUNDS = 6;
   private static final int KEYS_PER_ROUND = BATCHES_PER_ROUND * KEYS_PER_BATCH * BUCKETS;
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(100);
 
@@ -76,6 +77,8 @@ class SteadyStateTest {
         cyd.kill();
       } else if (third == ThirdNode.FROZEN) {
         cyd.suspend();
+      } else {
+        warmUp();
       }
 
       List<CompletableFuture<Void>> closing = new ArrayList<>();
@@ -87,8 +90,7 @@ class SteadyStateTest {
           .gauge("tombstones", Internals.runtimeOf(ada).server()::tombstones, 12L * KEYS_PER_ROUND)
           .gauge("meters", () -> meters.getMeters().size(), 0)
           .verify(round -> {
-            KvClient client =
-                KvClient.builder(Cluster.ofClient(members)).timeout(LocalCluster.PATIENCE).build();
+            KvClient client = newClient();
             visit(client, third == ThirdNode.HEALTHY ? "round " + round : "each round");
             // Closing waits a few seconds for a frozen node, while the next client already works.
             closing.add(
@@ -97,6 +99,19 @@ class SteadyStateTest {
 
       closing.forEach(CompletableFuture::join);
       VirtualThreads.assertSchedulable();
+    }
+  }
+
+  private KvClient newClient() {
+    return KvClient.builder(Cluster.ofClient(members)).timeout(LocalCluster.PATIENCE).build();
+  }
+
+  /** With new keys in every round, the stores need longer to reach their usual number of tables. */
+  private void warmUp() throws InterruptedException {
+    try (KvClient client = newClient()) {
+      for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+        visit(client, "warm-up " + round);
+      }
     }
   }
 
