@@ -12,6 +12,7 @@ import io.ashlar.testkit.steady.SteadyState;
 import io.ashlar.testkit.steady.VirtualThreads;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,6 @@ class SteadyStateTest {
   private static final int BATCHES_PER_ROUND = 10 * SCALE;
   private static final int KEYS_PER_BATCH = 25;
   private static final int BUCKETS = 4;
-  private static final int WARM_UP_ROUNDS = 6;
   private static final int KEYS_PER_ROUND = BATCHES_PER_ROUND * KEYS_PER_BATCH * BUCKETS;
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(100);
 
@@ -77,12 +78,13 @@ class SteadyStateTest {
         cyd.kill();
       } else if (third == ThirdNode.FROZEN) {
         cyd.suspend();
-      } else {
-        warmUp();
       }
 
       List<CompletableFuture<Void>> closing = new ArrayList<>();
       SteadyState.ofProcess(SCALE * (8L << 20))
+          // Compactions make the tables vary by about 25, which would hide a leak of other files.
+          .gauge("open files", () -> ResourceUsage.openFiles() - countTables(), 16)
+          .gauge("tables", this::countTables, 40)
           .gauge(
               "disk bytes",
               () -> ResourceUsage.diskBytes(directory.resolve("ada")),
@@ -90,7 +92,8 @@ class SteadyStateTest {
           .gauge("tombstones", Internals.runtimeOf(ada).server()::tombstones, 12L * KEYS_PER_ROUND)
           .gauge("meters", () -> meters.getMeters().size(), 0)
           .verify(round -> {
-            KvClient client = newClient();
+            KvClient client =
+                KvClient.builder(Cluster.ofClient(members)).timeout(LocalCluster.PATIENCE).build();
             visit(client, third == ThirdNode.HEALTHY ? "round " + round : "each round");
             // Closing waits a few seconds for a frozen node, while the next client already works.
             closing.add(
@@ -102,17 +105,18 @@ class SteadyStateTest {
     }
   }
 
-  private KvClient newClient() {
-    return KvClient.builder(Cluster.ofClient(members)).timeout(LocalCluster.PATIENCE).build();
+  /** Counts the tables of the two nodes in this process, each of which is an open file. */
+  private long countTables() {
+    return countTables(directory.resolve("ada").toFile())
+        + countTables(directory.resolve("bob").toFile());
   }
 
-  /** With new keys in every round, the stores need longer to reach their usual number of tables. */
-  private void warmUp() throws InterruptedException {
-    try (KvClient client = newClient()) {
-      for (int round = 0; round < WARM_UP_ROUNDS; round++) {
-        visit(client, "warm-up " + round);
-      }
+  private static long countTables(File file) {
+    File[] children = file.listFiles();
+    if (children == null) {
+      return file.getName().endsWith(".sst") ? 1 : 0;
     }
+    return Stream.of(children).mapToLong(child -> countTables(child)).sum();
   }
 
   private void visit(KvClient client, String prefix) throws InterruptedException {

@@ -65,7 +65,8 @@ public final class SteadyState {
   }
 
   /**
-   * Adds a quantity that must not grow, such as disk space or the number of meters.
+   * Adds a quantity that must not grow, such as disk space or the number of meters. It replaces an
+   * earlier gauge of the same name, including {@code "open files"} and {@code "threads"}.
    *
    * @param name names the quantity and its unit in the report
    * @param value returns the current value, which is not negative; called between rounds
@@ -73,7 +74,11 @@ public final class SteadyState {
    * @return this check
    */
   public SteadyState gauge(String name, LongSupplier value, long tolerance) {
-    gauges.add(new Gauge(name, value, tolerance));
+    Gauge gauge = new Gauge(name, value, tolerance);
+    gauges.replaceAll(earlier -> earlier.name().equals(name) ? gauge : earlier);
+    if (!gauges.contains(gauge)) {
+      gauges.add(gauge);
+    }
     return this;
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,5 +67,19 @@ class SteadyStateTest {
     assertThat(thread.toString().startsWith("VirtualThread"))
         .isEqualTo(Runtime.version().feature() >= 21);
     VirtualThreads.assertSchedulable();
+  }
+
+  @Test
+  void aGaugeReplacesAnEarlierOneOfTheSameName() throws Exception {
+    AtomicLong replacedReads = new AtomicLong();
+    AtomicLong reads = new AtomicLong();
+
+    SteadyState.ofProcess(Long.MAX_VALUE)
+        .gauge("reads", replacedReads::incrementAndGet, 0)
+        .gauge("reads", reads::incrementAndGet, SteadyState.ROUNDS)
+        .verify(round -> {});
+
+    assertThat(replacedReads).hasValue(0);
+    assertThat(reads).hasPositiveValue();
   }
 }
