@@ -1,13 +1,12 @@
 package io.ashlar.benchmarks.raft;
 
 import io.ashlar.benchmarks.remote.ServerProcesses;
+import io.ashlar.benchmarks.storage.TemporaryFolder;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -22,26 +21,25 @@ final class CounterGroup implements Closeable {
   private static final int COMMAND_BYTES = 256;
 
   private final byte[] command = new byte[COMMAND_BYTES];
-  private final Path folder;
+  private final TemporaryFolder folder;
   private final ServerProcesses followers;
   private final CounterMember leader;
   private long proposed;
 
   CounterGroup(String library) throws IOException {
     new Random(1).nextBytes(command);
-    // The system's temporary folder may be in memory, where an fsync costs nothing.
-    folder = Files.createTempDirectory(Path.of("").toAbsolutePath(), "raft-benchmark");
+    folder = new TemporaryFolder();
     int members = library.equals("fsync") ? 1 : MEMBERS;
     List<Integer> ports = Stream.generate(FreePorts::next).limit(members).toList();
     List<List<String>> arguments = new ArrayList<>();
     for (int index = CounterMember.LEADER + 1; index < members; index++) {
       List<String> words =
-          new ArrayList<>(List.of(library, Integer.toString(index), folder.toString()));
+          new ArrayList<>(List.of(library, Integer.toString(index), folder.path().toString()));
       ports.forEach(port -> words.add(port.toString()));
       arguments.add(words);
     }
     followers = ServerProcesses.start(CounterGroup.class, arguments);
-    leader = CounterMember.start(library, CounterMember.LEADER, ports, folder);
+    leader = CounterMember.start(library, CounterMember.LEADER, ports, folder.path());
     leader.becomeLeader();
   }
 
@@ -61,17 +59,12 @@ final class CounterGroup implements Closeable {
   /** Checks that every command was applied once, stops all members and deletes their files. */
   @Override
   public void close() throws IOException {
-    try (followers;
+    try (folder;
+        followers;
         leader) {
       long applied = increment().join();
       if (applied != proposed) {
         throw new IllegalStateException(applied + " of " + proposed + " commands were applied");
-      }
-    } finally {
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
       }
     }
   }

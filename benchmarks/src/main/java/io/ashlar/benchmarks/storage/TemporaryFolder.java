@@ -7,14 +7,15 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A new folder that is deleted when it is closed. It is in the working directory, because /tmp is
- * often in memory, where an fsync costs nothing.
+ * A new folder that is deleted when it is closed. It is under {@code target} in the working
+ * directory, because /tmp is often in memory, where an fsync costs nothing.
  */
 public final class TemporaryFolder implements AutoCloseable {
   private final Path path;
 
   public TemporaryFolder() throws IOException {
-    path = Files.createTempDirectory(Path.of("").toAbsolutePath(), "benchmark-store-");
+    Path target = Files.createDirectories(Path.of("target").toAbsolutePath());
+    path = Files.createTempDirectory(target, "benchmark-store-");
   }
 
   public Path path() {

@@ -60,7 +60,8 @@ public final class FailoverComparison {
       System.exit(new ProcessBuilder(command).inheritIO().start().waitFor());
     }
     // The system's temporary folder may be in memory, where an fsync costs nothing.
-    Path folder = Files.createTempDirectory(Path.of("").toAbsolutePath(), "failover");
+    Path target = Files.createDirectories(Path.of("target").toAbsolutePath());
+    Path folder = Files.createTempDirectory(target, "failover");
     try (Hosts hosts = new Hosts()) {
       System.out.println(
           "| system | the leader is | median pause | shortest | longest | failed writes |");
