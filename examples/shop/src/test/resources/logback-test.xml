@@ -1,4 +1,5 @@
 <configuration>
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d %-5level [%thread] %logger{0} - %msg%n</pattern>

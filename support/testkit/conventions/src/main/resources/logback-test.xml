@@ -1,3 +1,4 @@
+<!-- The default for the tests of all modules. A file of this name in a module's test resources replaces it. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
