@@ -1,6 +1,5 @@
 package io.ashlar.testkit.history;
 
-import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.testkit.history.RegisterModel.CompareAndSet;
 import io.ashlar.testkit.history.RegisterModel.Read;
 import io.ashlar.testkit.history.RegisterModel.Write;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,17 +31,6 @@ final class RecordedHistories {
   private static final Pattern PAIR = Pattern.compile("\\[(\\d+) (\\d+)]");
 
   private RecordedHistories() {}
-
-  /** The folder of the recorded histories, if this machine has it. */
-  static Optional<Path> folder() {
-    String configured = System.getProperty("ashlar.histories");
-    Path repository = MarkdownSnippets.moduleDirectory().resolve("../..");
-    Path folder =
-        configured != null
-            ? Path.of(configured)
-            : repository.resolve("../shared/data/linearizability").normalize();
-    return Optional.of(folder).filter(Files::isDirectory);
-  }
 
   static History<KeyValueModel.Input, Reply<String>> keyValue(Path file) {
     List<Operation<KeyValueModel.Input, Reply<String>>> operations = new ArrayList<>();

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -16,7 +15,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The verdicts on histories of real systems, which others have judged before us. */
+/**
+ * The verdicts on histories of real systems, which others have judged before us. The repository has
+ * only samples. To check the full collection, set {@code -Dashlar.histories} to a folder with the
+ * subfolders {@code register} and {@code kv}.
+ */
 @Tag("jdk")
 class RecordedHistoriesTest {
   private static final Set<String> LINEARIZABLE_REGISTERS =
@@ -31,6 +34,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
+  @Tag("ci")
   void matchesTheKnownVerdictsOfRecordedRegisterHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();
@@ -46,6 +50,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
+  @Tag("ci")
   void matchesTheKnownVerdictsOfRecordedKeyValueHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();
@@ -76,12 +81,10 @@ class RecordedHistoriesTest {
   }
 
   private static List<Path> filesIn(String subfolder) throws IOException {
-    Optional<Path> folder = RecordedHistories.folder();
+    String folder = System.getProperty("ashlar.histories");
     Assumptions.assumeTrue(
-        folder.isPresent(),
-        "skipped: the recorded histories are not at ../shared/data/linearizability,"
-            + " nor where -Dashlar.histories says");
-    try (Stream<Path> files = Files.list(folder.orElseThrow().resolve(subfolder))) {
+        folder != null, "-Dashlar.histories does not name a folder of histories");
+    try (Stream<Path> files = Files.list(Path.of(folder, subfolder))) {
       return files.sorted().toList();
     }
   }

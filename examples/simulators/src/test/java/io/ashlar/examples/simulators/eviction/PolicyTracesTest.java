@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.cache.policy.EvictionPolicy;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.examples.simulators.trace.Trace;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Published traces, against the results of an independent simulator: hit ratios in percent of
- * requests; a result that is missing was not published. Skipped if the traces are not here.
+ * requests; a result that is missing was not published. Skipped unless {@code -Dashlar.traces}
+ * names their folder.
  */
 @Tag("ci")
 class PolicyTracesTest {
@@ -57,9 +57,9 @@ class PolicyTracesTest {
   private static void compare(ArgumentsAccessor cell) throws Exception {
     String name = cell.get(0, String.class);
     int size = cell.get(1, Integer.class);
-    Path file = folder().resolve(name);
-    assumeTrue(Files.exists(file), "no trace " + file + "; name the folder by -Dashlar.traces");
-    long[] trace = Trace.of(file).toArray(Integer.MAX_VALUE);
+    String folder = System.getProperty("ashlar.traces");
+    assumeTrue(folder != null, "-Dashlar.traces does not name a folder of traces");
+    long[] trace = Trace.of(Path.of(folder, name)).toArray(Integer.MAX_VALUE);
 
     agree(cell.getDouble(2), 0.02, trace, PolicyFactory.LRU.create(size), size);
     agree(cell.getDouble(3), 0.02, trace, PolicyFactory.ARC.create(size), size);
@@ -76,13 +76,6 @@ class PolicyTracesTest {
           .as(policy.name())
           .isCloseTo(expected, within(tolerance));
     }
-  }
-
-  private static Path folder() {
-    String named = System.getProperty("ashlar.traces");
-    return named != null
-        ? Path.of(named)
-        : Path.of("").toAbsolutePath().resolve("../../../shared/data/traces").normalize();
   }
 
   private static double percent(long[] trace, EvictionPolicy policy, int size) {
