@@ -1,6 +1,6 @@
 package io.ashlar.examples.simulators.balancing;
 
-import io.ashlar.testkit.svg.Svg;
+import io.ashlar.examples.simulators.svg.Svg;
 import java.util.List;
 
 /**

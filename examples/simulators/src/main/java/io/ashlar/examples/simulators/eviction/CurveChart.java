@@ -1,7 +1,7 @@
 package io.ashlar.examples.simulators.eviction;
 
 import io.ashlar.examples.simulators.eviction.HitRatios.Curve;
-import io.ashlar.testkit.svg.Svg;
+import io.ashlar.examples.simulators.svg.Svg;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

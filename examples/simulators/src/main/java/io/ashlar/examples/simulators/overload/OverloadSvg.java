@@ -1,6 +1,6 @@
 package io.ashlar.examples.simulators.overload;
 
-import io.ashlar.testkit.svg.Svg;
+import io.ashlar.examples.simulators.svg.Svg;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntToDoubleFunction;

@@ -1,4 +1,4 @@
-package io.ashlar.testkit.svg;
+package io.ashlar.examples.simulators.svg;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.ashlar.testkit.svg;
+package io.ashlar.examples.simulators.svg;
 
 import java.util.Locale;
 import java.util.StringJoiner;

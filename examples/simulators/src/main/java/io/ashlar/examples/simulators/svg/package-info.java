@@ -1,5 +1,5 @@
 /** The SVG writer and the theme of all charts. */
 @NullMarked
-package io.ashlar.testkit.svg;
+package io.ashlar.examples.simulators.svg;
 
 import org.jspecify.annotations.NullMarked;
