@@ -77,6 +77,7 @@ enum Backend {
       return ServerProcess.start(
           new ServerProcess.Launch(
               List.of("consul", "agent", "-dev", "-log-level", "warn", "-hcl", settings),
+              ServerProcess.C_LOCALE,
               Files.createTempDirectory("consul"),
               () -> request(port, "GET", "catalog/nodes", new byte[0]).contains("Address"),
               Duration.ofMinutes(1),

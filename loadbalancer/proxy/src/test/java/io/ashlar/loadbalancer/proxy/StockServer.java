@@ -137,6 +137,7 @@ record StockServer(int port, Runnable stop) implements AutoCloseable {
         ServerProcess.start(
             new ServerProcess.Launch(
                 List.of(program.toString(), "-p", home.toString(), "-c", "nginx.conf"),
+                ServerProcess.C_LOCALE,
                 home,
                 () -> Files.exists(home.resolve("pid")),
                 Duration.ofMinutes(1),

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -41,6 +43,9 @@ public final class KafkaServer implements AutoCloseable {
   /** Short tests end before the optimizing compiler pays off. */
   private static final List<String> QUICK_START =
       List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+  /** Kafka converts its settings to upper case in the default locale, which fails in Turkish. */
+  private static final List<String> ENGLISH = List.of("-Duser.language=en", "-Duser.country=US");
 
   /** An ApiVersions request of version 0: length, API key, version, correlation id, no client. */
   private static final byte[] API_VERSIONS = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, -1, -1};
@@ -151,14 +156,17 @@ public final class KafkaServer implements AutoCloseable {
   public static List<KafkaServer> startCluster(int size) {
     List<Integer> controllerPorts = Stream.generate(FreePorts::next).limit(size).toList();
     String replication =
-        """
-        default.replication.factor=%1$d
-        offsets.topic.replication.factor=%1$d
-        transaction.state.log.replication.factor=%1$d
-        min.insync.replicas=%2$d
-        transaction.state.log.min.isr=%2$d
-        """
-            .formatted(size, size / 2 + 1);
+        String.format(
+            Locale.ROOT,
+            """
+            default.replication.factor=%1$d
+            offsets.topic.replication.factor=%1$d
+            transaction.state.log.replication.factor=%1$d
+            min.insync.replicas=%2$d
+            transaction.state.log.min.isr=%2$d
+            """,
+            size,
+            size / 2 + 1);
     // No broker responds before a majority of the controllers runs, so all start at once.
     List<CompletableFuture<KafkaServer>> starting =
         IntStream.rangeClosed(1, size)
@@ -183,11 +191,13 @@ public final class KafkaServer implements AutoCloseable {
 
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(ENGLISH);
     command.addAll(jvmOptions);
     command.add("-Dlogback.configurationFile=" + folder.resolve("logback.xml"));
     command.addAll(List.of("@classpath", "kafka.Kafka", "server.properties"));
     ServerProcess.Launch launch =
-        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL");
+        new ServerProcess.Launch(
+            command, Map.of(), folder, () -> responds(port), TIME_LIMIT, "KILL");
     return new KafkaServer(port, ServerProcess.start(launch));
   }
 
@@ -199,12 +209,17 @@ public final class KafkaServer implements AutoCloseable {
             .mapToObj(i -> (i + 1) + "@127.0.0.1:" + controllerPorts.get(i))
             .collect(Collectors.joining(","));
     String addresses =
-        """
-        node.id=%d
-        listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d
-        controller.quorum.voters=%s
-        """
-            .formatted(node, port, controllerPorts.get(node - 1), voters);
+        String.format(
+            Locale.ROOT,
+            """
+            node.id=%d
+            listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d
+            controller.quorum.voters=%s
+            """,
+            node,
+            port,
+            controllerPorts.get(node - 1),
+            voters);
     Files.writeString(
         folder.resolve("server.properties"), addresses + SETTINGS + String.join("\n", settings));
     Files.writeString(folder.resolve("logback.xml"), LOGGING);

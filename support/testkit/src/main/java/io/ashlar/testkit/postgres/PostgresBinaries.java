@@ -129,8 +129,10 @@ final class PostgresBinaries {
 
   /** Runs a program to its end, and throws its output if it fails. */
   static void run(List<String> command, Path directory, InputStream input) throws IOException {
-    Process process =
-        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+    builder.environment().putAll(ServerProcess.C_LOCALE);
+    Process process = builder.start();
     try (OutputStream sink = process.getOutputStream()) {
       input.transferTo(sink);
     }

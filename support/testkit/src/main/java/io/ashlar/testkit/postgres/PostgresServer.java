@@ -282,6 +282,7 @@ public final class PostgresServer implements AutoCloseable {
     // SIGQUIT is an immediate shutdown. Unlike SIGKILL, it frees the shared memory.
     return new ServerProcess.Launch(
         command,
+        ServerProcess.C_LOCALE,
         folder,
         () -> responds(url(port, "postgres", readPassword(Path.of(data)))),
         TIME_LIMIT,

@@ -127,7 +127,8 @@ public final class RedisServer implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of(binary));
     command.addAll(unchecked(() -> arguments.of(port, folder)));
     ServerProcess.Launch launch =
-        new ServerProcess.Launch(command, folder, () -> responds(port), TIME_LIMIT, "KILL");
+        new ServerProcess.Launch(
+            command, ServerProcess.C_LOCALE, folder, () -> responds(port), TIME_LIMIT, "KILL");
     return new RedisServer(port, ServerProcess.start(launch));
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * Unix, this happens even if this JVM is killed. Used by one thread at a time.
  */
 public final class ServerProcess implements AutoCloseable {
+  /**
+   * The environment that makes a native program ignore the machine's locale. Some servers do not
+   * start if the configured locale is not installed. A JVM needs system properties instead, because
+   * it could not open a file with a non-ASCII name in this environment.
+   */
+  public static final Map<String, String> C_LOCALE = Map.of("LC_ALL", "C");
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** Servers to be closed when this JVM shuts down. */
@@ -42,6 +50,7 @@ public final class ServerProcess implements AutoCloseable {
    * How a server is started and ended.
    *
    * @param command the program and its arguments
+   * @param environment the variables to set in addition to those of this process
    * @param folder its working directory, which is deleted in the end
    * @param ready returns whether the server accepts requests
    * @param timeLimit the longest wait for it to become ready
@@ -49,6 +58,7 @@ public final class ServerProcess implements AutoCloseable {
    */
   public record Launch(
       List<String> command,
+      Map<String, String> environment,
       Path folder,
       BooleanSupplier ready,
       Duration timeLimit,
@@ -98,13 +108,13 @@ public final class ServerProcess implements AutoCloseable {
       throw new IllegalStateException("already running, or closed: " + launch.folder());
     }
     Path log = launch.folder().resolve("log");
-    Process started =
-        unchecked(
-            new ProcessBuilder(launch.command())
-                    .directory(launch.folder().toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                ::start);
+    ProcessBuilder builder =
+        new ProcessBuilder(launch.command())
+            .directory(launch.folder().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
+    builder.environment().putAll(launch.environment());
+    Process started = unchecked(builder::start);
     process = started;
     dismissal = guard(started);
     long begin = System.nanoTime();

@@ -26,7 +26,8 @@ class ServerProcessTest {
       throws IOException {
     Path folder = Files.createDirectory(parent.resolve("server"));
     return ServerProcess.start(
-        new ServerProcess.Launch(List.of("sh", "-c", script), folder, ready, limit, "KILL"));
+        new ServerProcess.Launch(
+            List.of("sh", "-c", script), ServerProcess.C_LOCALE, folder, ready, limit, "KILL"));
   }
 
   @Test

@@ -46,11 +46,20 @@ public final class Server implements AutoCloseable {
         .findFirst();
   }
 
-  /** Returns the command of a JVM that leaves the processors to the shop. */
+  /**
+   * Returns the command of a JVM that leaves the processors to the shop, and ignores the machine's
+   * locale.
+   */
   static List<String> java(String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return Stream.concat(
-            Stream.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"),
+            Stream.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "-Duser.language=en",
+                "-Duser.country=US"),
             Stream.of(arguments))
         .toList();
   }
