@@ -187,7 +187,8 @@ class AdmissionTest {
   @Test
   void interfaceWithoutParameterNamesIsRejectedOnBothSides() {
     assertThatThrownBy(() -> RpcServer.builder().service(IntBinaryOperator.class, Math::max))
-        .hasMessageContainingAll("maven.compiler.parameters", "Gradle");
+        .hasMessageContainingAll(
+            "maven-compiler-plugin", "<version>", "<parameters>true", "Gradle");
     assertThatThrownBy(() -> start(RpcServer.builder()).service(IntBinaryOperator.class))
         .hasMessageContaining("no parameter names");
   }

@@ -144,7 +144,12 @@ public record MethodSignature(
           """
           %s has no parameter names, which are needed to match the arguments of other versions. \
           Give each parameter an @RpcName, or compile the interface with -parameters:
-            Maven:  <maven.compiler.parameters>true</maven.compiler.parameters>
+            Maven:  add this to <build><plugins>, and then run "mvn clean":
+                    <plugin>
+                      <artifactId>maven-compiler-plugin</artifactId>
+                      <version>3.16.0</version>
+                      <configuration><parameters>true</parameters></configuration>
+                    </plugin>
             Gradle: tasks.withType<JavaCompile> { options.compilerArgs.add("-parameters") }
             Kotlin: kotlin { compilerOptions { javaParameters = true } }
           """
