@@ -24,7 +24,7 @@ import org.openjdk.jmh.infra.ThreadParams;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 400, timeUnit = TimeUnit.MILLISECONDS)
 @Fork(
-    value = 1,
+    value = 6,
     jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class CacheBenchmark {
