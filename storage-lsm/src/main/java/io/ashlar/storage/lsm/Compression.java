@@ -1,7 +1,7 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
-import io.ashlar.storage.lsm.table.Codecs;
 
 /**
  * The codecs for the blocks of new tables. A store can read tables written with any of them, so the

@@ -1,11 +1,11 @@
 package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.lsm.background.DiskReserve;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
-import io.ashlar.storage.lsm.state.DiskReserve;
-import io.ashlar.storage.lsm.table.Codecs;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;

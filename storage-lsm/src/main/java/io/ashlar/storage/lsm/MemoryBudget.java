@@ -1,10 +1,10 @@
 package io.ashlar.storage.lsm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.ashlar.storage.lsm.state.BackgroundThreads;
-import io.ashlar.storage.lsm.state.MemTableQuota;
+import io.ashlar.storage.lsm.background.BackgroundThreads;
+import io.ashlar.storage.lsm.background.MemTableQuota;
+import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.state.WorkBuffers;
-import io.ashlar.storage.lsm.table.BlockCache;
 
 /**
  * A memory limit and a set of background threads that any number of stores share. The limit covers

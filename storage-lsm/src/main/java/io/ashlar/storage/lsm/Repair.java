@@ -20,7 +20,6 @@ import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.Replay;
 import io.ashlar.storage.lsm.state.ResourceStack;
-import io.ashlar.storage.lsm.table.BlockCache;
 import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
@@ -207,7 +206,7 @@ final class Repair {
   }
 
   private TableReader open(Path file) {
-    return TableReader.open(ReadableFile.open(file), new BlockCache(0), tableOptions);
+    return TableReader.openUncached(ReadableFile.open(file), tableOptions);
   }
 
   private void take(TableReader table) {

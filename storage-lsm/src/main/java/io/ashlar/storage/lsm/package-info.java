@@ -8,8 +8,8 @@
  *
  * <p>The package also contains the classes that connect the engine's parts: {@code Engine} shows
  * how. The parts are in subpackages, none of which depends on this one: {@code state}, {@code
- * memtable}, {@code table}, {@code version}, {@code compaction}, and {@code entry}, which defines
- * the terms that all of them share.
+ * background}, {@code compaction}, {@code version}, {@code memtable}, {@code table}, {@code cache},
+ * {@code compression}, and {@code entry}, which defines the terms that all of them share.
  */
 @NullMarked
 package io.ashlar.storage.lsm;

@@ -1,6 +1,6 @@
 package io.ashlar.storage.lsm;
 
-import io.ashlar.storage.lsm.state.MemTableQuota;
+import io.ashlar.storage.lsm.background.MemTableQuota;
 
 /** Gives the generated tests access to package-private state. */
 public final class Internals {

@@ -1,6 +1,6 @@
 package io.ashlar.storage.lsm.state;
 
-import io.ashlar.storage.lsm.table.ObjectPool;
+import io.ashlar.storage.lsm.cache.ObjectPool;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -72,7 +72,7 @@ public final class MemorySource {
   }
 
   /** Returns whether the memtable overwrites or deletes a key. */
-  boolean hides(byte[] key, KeyComparator order) {
+  public boolean hides(byte[] key, KeyComparator order) {
     long head = order.head(key, 0, key.length);
     FoundEntry found = new FoundEntry();
     return rangeTombstones().newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE) >= 0

@@ -2,9 +2,9 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.lsm.cache.ObjectPool;
 import io.ashlar.storage.lsm.compaction.TableOutput;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
-import io.ashlar.storage.lsm.table.ObjectPool;
 import io.ashlar.storage.lsm.table.TableBuffers;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableSummary;

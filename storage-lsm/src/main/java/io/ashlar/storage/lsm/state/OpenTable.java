@@ -15,13 +15,13 @@ public final class OpenTable {
   public final RangeTombstones rangeTombstones;
 
   /**
-   * For each sampled entry, the sequence number of a write that hides it, or 0. Owned by the {@link
-   * GarbageSurvey} in progress.
+   * For each sampled entry, the sequence number of a write that hides it, or 0. Owned by the survey
+   * of dead data in progress.
    */
-  final long[] hiddenAt;
+  public final long[] hiddenAt;
 
   /** The sample has been compared with all writes up to this number. Owned by the same survey. */
-  long surveyedSequence;
+  public long surveyedSequence;
 
   /** The number of table sets that contain the table. */
   private final AtomicInteger uses = new AtomicInteger();

@@ -7,12 +7,12 @@ import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.OpenFiles;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.compaction.TableAccess;
 import io.ashlar.storage.lsm.compaction.TableInput;
 import io.ashlar.storage.lsm.compaction.TableOutput;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
-import io.ashlar.storage.lsm.table.BlockCache;
 import io.ashlar.storage.lsm.table.ReadBuffer;
 import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.table.TableOptions;
@@ -199,7 +199,7 @@ public final class TableFiles implements TableAccess {
    * Reads a whole table and verifies it. Returns the corruption, or null. A table that cannot be
    * opened at the moment is not corrupted.
    */
-  @Nullable CorruptionException corruptionOf(FileMetadata file) {
+  public @Nullable CorruptionException corruptionOf(FileMetadata file) {
     try {
       table(file.number()).reader.verify();
       return null;

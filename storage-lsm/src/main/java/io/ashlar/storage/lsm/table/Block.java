@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.lsm.cache.CacheEntry;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.lang.invoke.MethodHandles;
@@ -321,7 +322,7 @@ final class Block extends CacheEntry {
   }
 
   @Override
-  int memoryBytes() {
+  public int memoryBytes() {
     return memoryBytes;
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.table;
 
+import io.ashlar.storage.lsm.cache.CachedBlocks;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.lsm.cache.CacheEntry;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import java.util.Arrays;
 
@@ -104,7 +105,7 @@ public final class BloomFilter extends CacheEntry {
   }
 
   @Override
-  int memoryBytes() {
+  public int memoryBytes() {
     return OBJECT_BYTES + Long.BYTES * words.length;
   }
 

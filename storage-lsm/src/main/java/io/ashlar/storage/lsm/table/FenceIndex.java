@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.lsm.cache.CacheEntry;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 
@@ -144,7 +145,7 @@ final class FenceIndex extends CacheEntry {
   }
 
   @Override
-  int memoryBytes() {
+  public int memoryBytes() {
     return 216 + 21 * ends.length + fences.length;
   }
 

@@ -1,6 +1,8 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.cache.BlockCache;
+import io.ashlar.storage.lsm.cache.CachedBlocks;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,8 +58,8 @@ final class TableIndex {
       pagesBefore[i + 1] = pagesBefore[i] + BloomFilter.pages(filterLines[i]);
     }
     topLevel = FenceIndex.read(in, TableLayout.HEADER_BYTES, order);
-    cachedIndexes = cache.open(partitions);
-    cachedPages = cache.open(pagesBefore[partitions]);
+    cachedIndexes = cache.openForIndex(partitions);
+    cachedPages = cache.openForIndex(pagesBefore[partitions]);
   }
 
   /** Returns the number of data blocks. */

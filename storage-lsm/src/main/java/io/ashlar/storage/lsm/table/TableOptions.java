@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.table;
 
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 

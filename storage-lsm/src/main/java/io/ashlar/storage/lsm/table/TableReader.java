@@ -3,6 +3,10 @@ package io.ashlar.storage.lsm.table;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.lsm.cache.BlockCache;
+import io.ashlar.storage.lsm.cache.CachedBlocks;
+import io.ashlar.storage.lsm.cache.ObjectPool;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
@@ -62,7 +66,7 @@ public final class TableReader implements AutoCloseable {
     sample = EntrySampler.read(read(TableLayout.SAMPLE, footer.sample(), buffer));
     ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
     rangeTombstones = ranges == null ? List.of() : TombstoneBlock.read(ranges);
-    cached = cache.open(index.blocks());
+    cached = cache.openForData(index.blocks());
     memoryBytes =
         TABLE_OBJECT_BYTES
             + index.memoryBytes()
@@ -108,6 +112,11 @@ public final class TableReader implements AutoCloseable {
       file.close();
       throw e;
     }
+  }
+
+  /** Opens a table without a cache, for tools that read it once from beginning to end. */
+  public static TableReader openUncached(ReadableFile file, TableOptions options) {
+    return open(file, new BlockCache(0), options);
   }
 
   private static TableFooter readFooter(ReadableFile file, long uniqueId) {
@@ -286,7 +295,7 @@ public final class TableReader implements AutoCloseable {
       throw new CorruptionException(
           String.format("%s begins with uniqueId=%x, ends with %x", file, id, uniqueId()));
     }
-    CachedBlocks<Block> none = new BlockCache(0).open(index.blocks());
+    CachedBlocks<Block> none = new BlockCache(0).openForData(index.blocks());
     ReadBuffer buffer = new ReadBuffer(bytes -> {});
     BlockReader reader = new BlockReader(file, index, none, order, ReadPurpose.COMPACTION, buffer);
     for (int block = 0; block < index.blocks(); block++) {

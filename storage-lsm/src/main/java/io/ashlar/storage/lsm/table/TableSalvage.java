@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm.table;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;

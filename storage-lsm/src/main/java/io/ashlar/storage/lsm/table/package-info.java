@@ -4,7 +4,7 @@
  * <p>{@link io.ashlar.storage.lsm.table.TableWriter} writes a table, and {@link
  * io.ashlar.storage.lsm.table.TableReader} reads it. A lookup uses, in this order, a {@code
  * BloomFilter} to check whether the key may exist, the two levels of a {@code TableIndex} to find
- * the block that may contain it, the {@link io.ashlar.storage.lsm.table.BlockCache} to obtain that
+ * the block that may contain it, the {@link io.ashlar.storage.lsm.cache.BlockCache} to obtain that
  * block, and the {@code Block} to find the entry. The documentation of these classes explains how
  * each works, and {@code docs/formats/lsm-table.md} describes the file format.
  *

@@ -14,7 +14,7 @@ import io.ashlar.storage.lsm.MemoryBudget;
 import io.ashlar.storage.lsm.StallPolicy;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
-import io.ashlar.storage.lsm.state.MemTableQuota;
+import io.ashlar.storage.lsm.background.MemTableQuota;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;

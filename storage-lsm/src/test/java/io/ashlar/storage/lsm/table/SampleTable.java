@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;

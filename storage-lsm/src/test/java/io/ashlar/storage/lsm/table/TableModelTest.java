@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ashlar.storage.lsm.cache.BlockCache;
+import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;

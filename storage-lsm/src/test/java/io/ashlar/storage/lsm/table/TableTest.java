@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
@@ -296,5 +297,29 @@ class TableTest {
     byte[] key = text.getBytes(StandardCharsets.UTF_8);
     return table.mayContain(
         key, KeyComparator.bytewise().head(key, 0, key.length), KeyHash.of(key, 0, key.length));
+  }
+
+  /**
+   * Pitfall: a file's number is used again, after a crash or by another store, and the cache
+   * returns the old file's block. Here the same path holds another table while the first is still
+   * open.
+   */
+  @Test
+  void doesNotConfuseBlocksOfFilesWithTheSameName() throws Exception {
+    BlockCache cache = new BlockCache(1 << 20);
+    Path path = directory.resolve("000007.table");
+    TableOptions options = SampleTable.options();
+    byte[] key = {'k'};
+    SampleTable.write(path, options, List.of(put("k", 1, "old")));
+    try (TableReader old = SampleTable.open(path, options, cache)) {
+      assertThat(SampleTable.get(old, ORDER, key, 1)).isEqualTo(put("k", 1, "old"));
+      Files.delete(path);
+      SampleTable.write(path, options, List.of(put("k", 1, "new")));
+
+      try (TableReader table = SampleTable.open(path, options, cache)) {
+        assertThat(SampleTable.get(table, ORDER, key, 1)).isEqualTo(put("k", 1, "new"));
+        assertThat(SampleTable.get(old, ORDER, key, 1)).isEqualTo(put("k", 1, "old"));
+      }
+    }
   }
 }

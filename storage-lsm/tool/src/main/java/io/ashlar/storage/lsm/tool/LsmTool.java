@@ -25,7 +25,6 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
-import io.ashlar.storage.lsm.table.BlockCache;
 import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
@@ -313,8 +312,7 @@ public final class LsmTool implements Runnable {
               description = "Show as many entries at most; default: ${DEFAULT-VALUE}.")
           int entries) {
     TableOptions options = TableOptions.of(order()).withCodec(codec());
-    try (TableReader table =
-        TableReader.open(ReadableFile.open(file), new BlockCache(0), options)) {
+    try (TableReader table = TableReader.openUncached(ReadableFile.open(file), options)) {
       out()
           .println(
               table.properties().entries()

@@ -1,0 +1,156 @@
+package io.ashlar.storage.lsm.background;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.storage.log.WriteAheadLog;
+import io.ashlar.storage.log.file.SpaceReserve;
+import io.ashlar.storage.lsm.state.ReadState;
+import io.ashlar.storage.lsm.state.Tree;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides how large the store's {@link SpaceReserve} is, and when the store may grow. Thread-safe.
+ *
+ * <p>A deletion needs space before it frees any: in the log, and for the tables that a compaction
+ * writes. The first flush, compaction or deletion that finds the disk full frees the reserve, and
+ * is retried. From then on the store accepts only deletions, until the reserve has been restored.
+ *
+ * <p>By default the reserve is as large as the data, up to a limit, because a compaction may have
+ * to copy that much. It exists only while the disk is nearly full, so most stores never write it.
+ */
+public final class DiskReserve {
+  /** The configured size that selects the default behavior. */
+  public static final long AUTOMATIC = -1;
+
+  /** Writers call {@link #hold} each time they have written this many bytes. */
+  public static final int CHECK_INTERVAL_BYTES = 1 << 20;
+
+  /** The limit of the automatic size, in memtables: enough to merge level 0 into the next level. */
+  private static final int MAX_MEMTABLES = 16;
+
+  /** The limit in tables, if that is more: enough for one step of a stepwise compaction. */
+  private static final int MAX_TABLES = 8;
+
+  /** Covers the log of the deletions, and the writes until the next check. */
+  private static final int SLACK_BYTES = 4 * CHECK_INTERVAL_BYTES;
+
+  /** A disk is nearly full if the reserve would leave less than this. */
+  private static final long AMPLE_BYTES = 2L << 30;
+
+  /** The time for which freed space is left to the work that needed it. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final SpaceReserve space;
+  private final WriteAheadLog log;
+  private final Tree tree;
+  private final long configuredBytes;
+  private final long memTableBytes;
+
+  /** Returns the size of a table, which grows with the store. */
+  private final LongSupplier tableBytes;
+
+  private final LongSupplier nanoTime;
+
+  /** Also guards the writes of {@link #isShort}. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private long pausedUntilNanos;
+
+  private volatile boolean isShort;
+
+  public DiskReserve(
+      SpaceReserve space,
+      WriteAheadLog log,
+      Tree tree,
+      long configuredBytes,
+      long memTableBytes,
+      LongSupplier tableBytes,
+      LongSupplier nanoTime) {
+    this.space = space;
+    this.log = log;
+    this.tree = tree;
+    this.configuredBytes = configuredBytes;
+    this.nanoTime = nanoTime;
+    this.memTableBytes = memTableBytes;
+    this.tableBytes = tableBytes;
+    pausedUntilNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Reserves the space for the data and a write of some bytes. Returns whether the store may grow.
+   */
+  public boolean hold(long addedBytes) {
+    lock.lock();
+    try {
+      if (isShort && nanoTime.getAsLong() - pausedUntilNanos < 0) {
+        return false;
+      }
+      setShort(
+          !space.hold(configuredBytes == AUTOMATIC ? automaticBytes(addedBytes) : configuredBytes));
+      return !isShort;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long automaticBytes(long addedBytes) {
+    long largestTable = Math.min(tableBytes.getAsLong(), tree.version().bytes());
+    long maxAutomaticBytes = Math.max(MAX_MEMTABLES * memTableBytes, MAX_TABLES * largestTable);
+    if (space.usableBytes() > AMPLE_BYTES + maxAutomaticBytes) {
+      return 0;
+    }
+    ReadState state = tree.enter();
+    try {
+      long dataBytes =
+          addedBytes
+              + state.memTables().mapToLong(table -> table.entries.bytes()).sum()
+              + state.tables.all().stream().mapToLong(table -> table.file.sizeBytes()).sum();
+      return Math.min(dataBytes, maxAutomaticBytes) + SLACK_BYTES;
+    } finally {
+      state.leave();
+    }
+  }
+
+  /** Frees the space. Returns false if it is free already, or there is no reserve. */
+  public boolean free() {
+    lock.lock();
+    try {
+      if (!space.release()) {
+        return false;
+      }
+      pausedUntilNanos = nanoTime.getAsLong() + PAUSE_NANOS;
+      setShort(true);
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Allows the reserve to be taken again immediately, because the work that needed its space is
+   * done.
+   */
+  public void endPause() {
+    lock.lock();
+    try {
+      pausedUntilNanos = nanoTime.getAsLong();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns whether the store lacked its reserve at the last attempt. */
+  public boolean isShort() {
+    return isShort;
+  }
+
+  @GuardedBy("lock")
+  private void setShort(boolean value) {
+    if (isShort != value) {
+      isShort = value;
+      log.setConservingSpace(value);
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.ashlar.storage.lsm.background;
+
+import io.ashlar.storage.lsm.compaction.CompactionPlan;
+import io.ashlar.storage.lsm.compaction.CompactionStrategy;
+import io.ashlar.storage.lsm.compaction.Garbage;
+import io.ashlar.storage.lsm.state.OpenTable;
+import io.ashlar.storage.lsm.state.ReadState;
+import io.ashlar.storage.lsm.state.SnapshotList;
+import io.ashlar.storage.lsm.state.TableSet;
+import io.ashlar.storage.lsm.state.Tree;
+import io.ashlar.storage.lsm.table.SampledEntry;
+import io.ashlar.storage.lsm.version.FileMetadata;
+import io.ashlar.storage.lsm.version.Version;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the estimate of a store's dead data current, and decides when to free it. Thread-safe.
+ *
+ * <p>Obsolete tables go first, because dropping them costs nothing. Other dead data competes with
+ * the compactions that keep the tree in shape. A busy store always has some of those to do, and a
+ * mass deletion can take minutes to clean up, so neither may have priority. They take turns, with
+ * about the same number of bytes for each.
+ */
+public final class Reclamation {
+  /** An idle store tolerates one part in this many of the dead data that a busy one does. */
+  private static final int IDLE_PART = 3;
+
+  /** The active memtable may hide one part in this many of the tables. */
+  private static final int UNFLUSHED_PART = 10;
+
+  private final Tree tree;
+  private final SnapshotList snapshots;
+  private final LongSupplier clockMillis;
+
+  /** Held during a survey. */
+  private final ReentrantLock surveying = new ReentrantLock();
+
+  /** The version that needs no further survey, or null. Opening a store does not cause one. */
+  private volatile @Nullable Version surveyed;
+
+  /** Written by the survey in progress, and when the store closes. */
+  private volatile Garbage garbage = Garbage.NONE;
+
+  /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
+  private long turnBytes;
+
+  public Reclamation(Tree tree, SnapshotList snapshots, LongSupplier clockMillis) {
+    this.tree = tree;
+    this.snapshots = snapshots;
+    this.clockMillis = clockMillis;
+    surveyed = tree.version();
+  }
+
+  /** Requests a survey, because values expire and snapshots end although no table changes. */
+  public void requestSurvey() {
+    surveyed = null;
+  }
+
+  /** Requests a survey, and counts as {@linkplain #isBehind behind} until one has ended. */
+  public void discardEstimate() {
+    garbage = Garbage.NONE;
+    requestSurvey();
+  }
+
+  /** Returns a job that updates the estimate, or null if it is current or being updated. */
+  Maintenance.@Nullable Job nextSurvey(Version version) {
+    if (version.equals(surveyed)) {
+      return null;
+    }
+    surveyed = version;
+    return this::survey;
+  }
+
+  /** Updates the estimate, which may read some blocks. */
+  void survey(BooleanSupplier cancelled) {
+    surveying.lock();
+    try {
+      TableSet tables = tree.retainTables();
+      try {
+        surveyed = tables.version;
+        garbage =
+            new GarbageSurvey(tables, snapshots.sequences(), clockMillis.getAsLong())
+                .run(cancelled);
+      } catch (OutOfMemoryError e) {
+        garbage = Garbage.NONE; // Nothing else has changed, and the next survey tries again.
+      } finally {
+        tables.release();
+      }
+    } finally {
+      surveying.unlock();
+    }
+  }
+
+  /** Picks the next compaction of a busy store: one that frees dead data, or the strategy's own. */
+  @Nullable CompactionPlan pick(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    CompactionPlan drop =
+        CompactionPlan.drop(version, busy.negate().and(garbage.obsolete()::contains));
+    if (drop != null) {
+      return drop;
+    }
+    CompactionPlan shaping = strategy.pick(version, busy);
+    if (shaping == null || turnBytes > 0) {
+      CompactionPlan freeing = reclaim(version, strategy, busy);
+      if (freeing != null) {
+        turnBytes -= freeing.bytes();
+        return freeing;
+      }
+    }
+    turnBytes = shaping == null ? 0 : shaping.bytes();
+    return shaping;
+  }
+
+  private @Nullable CompactionPlan reclaim(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    // About three flushes, so that a small store is not rewritten after each one.
+    long slackBytes = strategy.shape().baseBytes() / 3;
+    return garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
+  }
+
+  /** Picks a compaction that is only worthwhile while the store is idle. */
+  @Nullable CompactionPlan pickIdle(
+      Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
+    CompactionPlan freeing =
+        garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction() / IDLE_PART, 0);
+    return freeing != null ? freeing : strategy.pickIdle(version, busy);
+  }
+
+  /** Returns whether the store has too much dead data, or no estimate. */
+  @SuppressWarnings("ReferenceEquality") // The result of a survey may be just as empty.
+  public boolean isBehind(CompactionStrategy strategy) {
+    return garbage == Garbage.NONE
+        || !garbage.obsolete().isEmpty()
+        || reclaim(tree.version(), strategy, file -> false) != null;
+  }
+
+  /**
+   * Returns whether the active memtable hides so much that it should be flushed early. Surveys see
+   * only tables, and a few small writes may take days to fill it.
+   */
+  public boolean needsFlush(long memTableBytes) {
+    ReadState state = tree.enter();
+    try {
+      long hiddenBytes = 0;
+      for (OpenTable table : state.tables.all()) {
+        for (SampledEntry entry : table.reader.sample()) {
+          if (state.active.hides(entry.key(), state.tables.version.order())) {
+            hiddenBytes += table.file.sizeBytes() / table.reader.sample().size();
+          }
+        }
+      }
+      long tolerated = memTableBytes + state.tables.version.bytes() / UNFLUSHED_PART;
+      return state.frozen.isEmpty() && hiddenBytes > tolerated;
+    } finally {
+      state.leave();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.ashlar.storage.lsm.background;
+
+import io.ashlar.storage.log.StorageException;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the retry of a flush or compaction that failed with a transient error, such as a full disk
+ * or a shortage of file descriptors or memory. Retrying is safe because the failed attempt changed
+ * nothing. Thread-safe.
+ */
+final class RetryDelay {
+  private static final Logger LOG = LoggerFactory.getLogger(RetryDelay.class);
+
+  private record FailedAttempt(StorageException error, long atNanos) {}
+
+  private final String work;
+  private final long nanos;
+  private final LongSupplier nanoTime;
+  private final DiskReserve reserve;
+
+  /** Null if the work may begin. */
+  private volatile @Nullable FailedAttempt last;
+
+  /**
+   * Creates a pause that has not begun.
+   *
+   * @param work the name of the work for messages
+   * @param nanos the length of the pause
+   * @param reserve freed if the disk is full. There is no pause then
+   */
+  RetryDelay(String work, long nanos, LongSupplier nanoTime, DiskReserve reserve) {
+    this.work = work;
+    this.nanos = nanos;
+    this.nanoTime = nanoTime;
+    this.reserve = reserve;
+  }
+
+  /**
+   * Begins the pause.
+   *
+   * @param met the exception or error that ended the work
+   * @return a description of the error
+   * @throws StorageException {@code met} itself, if repeating the work would not help
+   */
+  StorageException begin(Throwable met) {
+    StorageException error =
+        met instanceof StorageException failure
+            ? failure
+            : new StorageException("needs more memory", met);
+    Throwable cause = error.getCause();
+    if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
+      throw error;
+    }
+    LOG.warn("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
+    boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
+    last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
+    return error;
+  }
+
+  /** Returns whether the work must wait. */
+  boolean isOn() {
+    FailedAttempt attempt = last;
+    return attempt != null && nanoTime.getAsLong() - attempt.atNanos < nanos;
+  }
+
+  /** Ends the pause, so that the work can begin immediately. */
+  void end() {
+    last = null;
+  }
+
+  /** Returns the error of the last attempt, or null if there was none or the pause was ended. */
+  @Nullable StorageException lastError() {
+    FailedAttempt attempt = last;
+    return attempt == null ? null : attempt.error;
+  }
+}
