@@ -377,7 +377,7 @@ final class CommitPipeline {
    * become visible.
    */
   private void reviveRanges(WriteBatch batch) {
-    DeadRanges dead = tree.dead;
+    DeadRanges dead = tree.deadRanges;
     if (dead.isEmpty()) {
       return;
     }

@@ -64,7 +64,7 @@ final class Engine implements AutoCloseable {
   private static final int MAX_LOG_STEP = 1 << 20;
 
   /** The interval at which the store checks whether it is idle. */
-  private static final long TIDY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   final LsmOptions options;
   final StoreDirectory directory;
@@ -162,7 +162,7 @@ final class Engine implements AutoCloseable {
       if (writeSide == null) {
         divideMemory();
       } else if (threads != null) {
-        threads.repeat(writeSide::tidy, TIDY_NANOS);
+        threads.repeat(writeSide::runPeriodicCheck, CHECK_INTERVAL_NANOS);
       }
       if (writeSide != null && options.recoveryMode == RecoveryMode.SKIP_CORRUPT) {
         writeSide.flush(); // Releases the corrupt segments, which other modes would reject.
@@ -313,8 +313,8 @@ final class Engine implements AutoCloseable {
           memory.cacheCapacityBytes(),
           memory.cache().hits(),
           memory.cache().misses(),
-          reads.filters.spared(),
-          reads.filters.readInVain(),
+          reads.filters.negatives(),
+          reads.filters.falsePositives(),
           counts.writtenBytes(),
           counts.tableBytesWritten(),
           counts.debtBytes(),

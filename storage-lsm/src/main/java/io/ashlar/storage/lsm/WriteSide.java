@@ -48,7 +48,7 @@ final class WriteSide implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LsmStore.class);
 
   /** The number of files in level 0, or of runs of similar size, that triggers a compaction. */
-  private static final int RUNS = 4;
+  private static final int COMPACTION_TRIGGER = 4;
 
   /** The default size of the smallest worthwhile level, in flushes. */
   private static final int BASE_FLUSHES = 10;
@@ -100,8 +100,8 @@ final class WriteSide implements AutoCloseable {
 
   private final LongAdder tableBytesWritten = new LongAdder();
 
-  /** Written by {@link #tidy}, and negative before its first call. */
-  private volatile long writtenWhenTidied = -1;
+  /** Written by {@link #runPeriodicCheck}, and negative before its first call. */
+  private volatile long writtenAtLastCheck = -1;
 
   /**
    * Creates the write side from the components that the engine has opened, and flushes what was
@@ -152,7 +152,7 @@ final class WriteSide implements AutoCloseable {
             reclamation);
     flushes =
         new Flushes(
-            engine.tree, flush, engine.publication, log, options.ticker, reserve, this::flushed);
+            engine.tree, flush, engine.publication, log, options.ticker, reserve, this::onFlushed);
     maintenance =
         new Maintenance(background, engine.health, measured(flushWork()), measured(compactions));
     account = engine.memory.quota().new Account(this::usage, maintenance::wake);
@@ -169,13 +169,13 @@ final class WriteSide implements AutoCloseable {
             flushes,
             reserve,
             stalls,
-            this::frozen,
+            this::onMemTableFrozen,
             this::flushUnlogged);
     keyCheck =
         options.comparator instanceof GuardedComparator order ? new KeyCheck(order.order()) : null;
     engine.closeWithStore(account);
     account.open();
-    treeChanged();
+    onTreeChanged();
   }
 
   /**
@@ -253,7 +253,8 @@ final class WriteSide implements AutoCloseable {
   }
 
   private static CompactionStrategy strategy(LsmOptions options, long baseBytes) {
-    TreeShape shape = new TreeShape(RUNS, baseBytes, options.levelRatio, options.tableBytes);
+    TreeShape shape =
+        new TreeShape(COMPACTION_TRIGGER, baseBytes, options.levelRatio, options.tableBytes);
     return switch (options.compactionStyle) {
       case LEVELED -> new Leveled(shape);
       case SIZE_TIERED -> new SizeTiered(shape);
@@ -265,7 +266,7 @@ final class WriteSide implements AutoCloseable {
    * compression. Small changes are ignored, so that levels are not created and abandoned
    * repeatedly.
    */
-  private void flushed(long memoryBytes, long tableBytes) {
+  private void onFlushed(long memoryBytes, long tableBytes) {
     throttle.flushed(memoryBytes);
     LsmOptions options = engine.options;
     // Among many busy stores, the budget flushes memtables long before they are full.
@@ -273,11 +274,11 @@ final class WriteSide implements AutoCloseable {
         Math.min(options.memTableBytes, Math.max(memoryBytes, engine.memory.quota().fairBytes()));
     boolean isTypical = tableBytes > 0 && 2 * memoryBytes >= usualBytes;
     if (options.baseLevelBytes == 0 && isTypical) {
-      double packed = (double) tableBytes / memoryBytes;
-      long latest = Math.max(1, (long) (packed * BASE_FLUSHES * usualBytes));
-      if (Math.abs(latest - baseBytes) > baseBytes / LARGE_CHANGE) {
-        baseBytes = latest;
-        strategy = strategy(options, latest);
+      double compressionRatio = (double) tableBytes / memoryBytes;
+      long newBaseBytes = Math.max(1, (long) (compressionRatio * BASE_FLUSHES * usualBytes));
+      if (Math.abs(newBaseBytes - baseBytes) > baseBytes / LARGE_CHANGE) {
+        baseBytes = newBaseBytes;
+        strategy = strategy(options, newBaseBytes);
       }
     }
   }
@@ -294,8 +295,8 @@ final class WriteSide implements AutoCloseable {
       }
 
       @Override
-      public int mostAtOnce() {
-        return work.mostAtOnce();
+      public int maxConcurrentJobs() {
+        return work.maxConcurrentJobs();
       }
 
       @Override
@@ -307,13 +308,13 @@ final class WriteSide implements AutoCloseable {
               throttle.begin();
               try {
                 job.run(() -> {
-                  giveWay();
+                  yieldToForeground();
                   return cancelled.getAsBoolean();
                 });
               } finally {
                 throttle.end();
               }
-              adapt();
+              updateLimits();
             };
       }
     };
@@ -327,39 +328,39 @@ final class WriteSide implements AutoCloseable {
    * work.
    */
   @SuppressWarnings("ThreadPriorityCheck") // Only a hint: nothing depends on it.
-  private void giveWay() {
+  private void yieldToForeground() {
     if (!isBehind && !throttle.isDelaying()) {
       Thread.yield();
     }
   }
 
-  /** Adapts the throttling and the size of the cache to the current tree. */
-  private void adapt() {
+  /** Adapts the disk reserve, the throttling and the size of the cache to the current tree. */
+  private void updateLimits() {
     reserve.hold(0);
-    press();
+    updatePressure();
     engine.divideMemory();
   }
 
-  private void press() {
+  private void updatePressure() {
     ReadState state = engine.tree.enter();
     try {
-      throttle.press(pressure.of(state));
-      isBehind = state.tables.version.level(0).size() > 2 * RUNS;
+      throttle.setPressure(pressure.of(state));
+      isBehind = state.tables.version.level(0).size() > 2 * COMPACTION_TRIGGER;
     } finally {
       state.leave();
     }
   }
 
   /** Called by writers, so it must be quick. */
-  private void frozen() {
-    press();
+  private void onMemTableFrozen() {
+    updatePressure();
     account.update();
     maintenance.wake();
   }
 
-  private void treeChanged() {
+  private void onTreeChanged() {
     account.update();
-    adapt();
+    updateLimits();
     maintenance.wake();
   }
 
@@ -368,15 +369,15 @@ final class WriteSide implements AutoCloseable {
    * that is only worthwhile on an idle store. Also accounts for the memory of iterators, which are
    * created and closed without notification.
    */
-  void tidy() {
+  void runPeriodicCheck() {
     long written = pipeline.writtenBytes();
-    compactions.setIdle(written == writtenWhenTidied);
-    writtenWhenTidied = written;
+    compactions.setIdle(written == writtenAtLastCheck);
+    writtenAtLastCheck = written;
     reclamation.requestSurvey();
     if (engine.tree.needsEarlyFlush() || reclamation.needsFlush(engine.options.memTableBytes)) {
       pipeline.freeze();
     }
-    treeChanged();
+    onTreeChanged();
   }
 
   /** Writes a batch. */
@@ -401,7 +402,8 @@ final class WriteSide implements AutoCloseable {
     try {
       throttle.await(batch.sizeBytes(), options.onStall());
     } catch (WriteStallException e) {
-      frozen(); // With an executor, only writes retry the failed work that causes the pressure.
+      // With an executor, only writes retry the failed work that causes the pressure.
+      onMemTableFrozen();
       throw e;
     }
     // On a full disk, only deletions can end the wait of the other stores.
@@ -550,12 +552,13 @@ final class WriteSide implements AutoCloseable {
    */
   private boolean hasManySmallTables() {
     Version version = engine.tree.version();
-    return version.level(0).size() > 2 * RUNS && version.bytes(0) < engine.options.memTableBytes;
+    return version.level(0).size() > 2 * COMPACTION_TRIGGER
+        && version.bytes(0) < engine.options.memTableBytes;
   }
 
   /** Without this, a store that is only ever written for a moment would never free dead data. */
   private void reclaimBeforeClosing(long maxWaitNanos) {
-    if (writtenWhenTidied <= 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
+    if (writtenAtLastCheck <= 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
       reclamation.discardEstimate();
       maintenance.wake();
       try {
@@ -573,7 +576,7 @@ final class WriteSide implements AutoCloseable {
    */
   @Override
   public void close() {
-    long longestWait = engine.options.closeTimeout.toNanos();
+    long maxWaitNanos = engine.options.closeTimeout.toNanos();
     try {
       pipeline.close();
       if (pipeline.hasUnloggedAfter(0)) {
@@ -586,18 +589,18 @@ final class WriteSide implements AutoCloseable {
         flushes.endPause();
         maintenance.wake();
         BooleanSupplier done = flushes.unlessStuck(() -> engine.tree.frozen().isEmpty());
-        if (!maintenance.await(done, longestWait)) {
+        if (!maintenance.await(done, maxWaitNanos)) {
           throw new StorageException(
               engine.directory + " is closed before all writes of Durability.NONE were flushed",
               null);
         }
       }
-      reclaimBeforeClosing(Math.min(longestWait, CLOSING_RECLAMATION_NANOS));
+      reclaimBeforeClosing(Math.min(maxWaitNanos, CLOSING_RECLAMATION_NANOS));
     } finally {
-      if (!maintenance.stop(this::hasManySmallTables, longestWait)) {
+      if (!maintenance.stop(this::hasManySmallTables, maxWaitNanos)) {
         LOG.warn("{} is closed although a flush or compaction has not ended", engine.directory);
       }
-      throttle.press(0); // Wakes delayed writers, which then find the store closed.
+      throttle.setPressure(0); // Wakes delayed writers, which then find the store closed.
     }
   }
 }

@@ -35,15 +35,15 @@ final class WriteThrottle {
   private static final long CREDIT_NANOS = 1_000_000;
 
   /** The weight of the newest measurement in the cost of a byte. */
-  private static final double NEWEST = 0.3;
+  private static final double NEWEST_WEIGHT = 0.3;
 
   /**
    * The maximum ratio of a measurement to the current cost. Work that was done while there were no
    * writes should not be charged to the next write.
    */
-  private static final double STEEPEST = 4;
+  private static final double MAX_COST_GROWTH = 4;
 
-  private static final double GREATEST_PRESSURE = 0.98;
+  private static final double MAX_PRESSURE = 0.98;
 
   /** The interval at which a waiting thread checks whether it still has to wait. */
   private static final long MAX_SLEEP_NANOS = 10_000_000;
@@ -117,9 +117,10 @@ final class WriteThrottle {
   synchronized void flushed(long bytes) {
     count();
     if (bytes > 0) {
-      double latest = Math.min((double) workNanos / bytes, STEEPEST * Math.max(1, costNanos));
+      double latest =
+          Math.min((double) workNanos / bytes, MAX_COST_GROWTH * Math.max(1, costNanos));
       workNanos = 0;
-      costNanos = NEWEST * latest + (1 - NEWEST) * costNanos;
+      costNanos = NEWEST_WEIGHT * latest + (1 - NEWEST_WEIGHT) * costNanos;
     }
   }
 
@@ -128,8 +129,8 @@ final class WriteThrottle {
    *
    * @param pressure 0 for none. At 1 and above, writers are throttled most
    */
-  void press(double pressure) {
-    double p = Math.min(Math.max(pressure, 0), GREATEST_PRESSURE);
+  void setPressure(double pressure) {
+    double p = Math.min(Math.max(pressure, 0), MAX_PRESSURE);
     double before = delayNanos;
     double next = costNanos * p / (1 - p);
     delayNanos = next;
@@ -180,12 +181,12 @@ final class WriteThrottle {
     }
   }
 
-  private long reserve(long now, long length, long longestWait) {
+  private long reserve(long now, long length, long maxWaitNanos) {
     while (true) {
       long last = reserved.get();
       long begin = Math.max(last - now, -CREDIT_NANOS) + now;
       long wait = begin + length - now;
-      if (wait >= GRAIN_NANOS && wait > longestWait) {
+      if (wait >= GRAIN_NANOS && wait > maxWaitNanos) {
         throw new WriteStallException(
             "flushes and compactions cannot keep up", Duration.ofNanos(wait));
       }

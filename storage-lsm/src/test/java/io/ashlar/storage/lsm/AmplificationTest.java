@@ -50,8 +50,8 @@ class AmplificationTest {
     }
     writeSide.flush();
     LsmStats stats = engine.stats();
-    writeSide.tidy();
-    writeSide.tidy();
+    writeSide.runPeriodicCheck();
+    writeSide.runPeriodicCheck();
     long idle = engine.stats().tableBytes();
     writeSide.compact(null);
     double alive = engine.stats().tableBytes();

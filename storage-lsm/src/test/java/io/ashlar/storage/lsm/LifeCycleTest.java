@@ -420,10 +420,10 @@ class LifeCycleTest {
       writeSide.write(new WriteBatch().delete(new byte[] {(byte) i}), WriteOptions.ofDefaults());
     }
     writeSide.flush();
-    writeSide.tidy();
+    writeSide.runPeriodicCheck();
     assertThat(engine.stats().tableBytes()).as("data was written").isPositive();
 
-    writeSide.tidy();
+    writeSide.runPeriodicCheck();
 
     assertThat(engine.stats().tableBytes()).isZero();
     engine.close();

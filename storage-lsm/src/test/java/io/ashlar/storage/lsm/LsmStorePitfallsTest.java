@@ -423,7 +423,7 @@ class LsmStorePitfallsTest {
     if (isWritten) {
       engine.writeSide().write(new WriteBatch().put(key(9_000), NEW), WriteOptions.ofDefaults());
     } else {
-      engine.writeSide().tidy();
+      engine.writeSide().runPeriodicCheck();
     }
 
     order.reset();

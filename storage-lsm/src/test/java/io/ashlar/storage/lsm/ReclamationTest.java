@@ -43,7 +43,7 @@ class ReclamationTest extends InMemoryStoreFixture {
                 asRanges ? batch.deleteRange(key(i), key(i + 1)) : batch.delete(key(i)), DEFAULTS);
       }
 
-      engine.writeSide().tidy();
+      engine.writeSide().runPeriodicCheck();
 
       assertThat(engine.stats().tableBytes()).isLessThan(800_000);
     }
@@ -68,12 +68,12 @@ class ReclamationTest extends InMemoryStoreFixture {
   }
 
   private void assertDroppedOnlyAfterTenMinutes(Engine engine) {
-    engine.writeSide().tidy();
+    engine.writeSide().runPeriodicCheck();
     assertThat(engine.stats().tableBytes()).isGreaterThan(2_000_000);
     long reads = disk.operationCount(OperationKind.READ);
 
     nanos += Duration.ofMinutes(10).toNanos();
-    engine.writeSide().tidy();
+    engine.writeSide().runPeriodicCheck();
 
     assertThat(engine.stats().tableBytes()).isZero();
     assertThat(disk.operationCount(OperationKind.READ)).isEqualTo(reads);

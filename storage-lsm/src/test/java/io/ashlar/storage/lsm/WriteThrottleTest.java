@@ -20,7 +20,7 @@ class WriteThrottleTest {
     for (int i = 0; i < 100; i++) {
       flush(throttle);
     }
-    throttle.press(0.5);
+    throttle.setPressure(0.5);
     throttle.await(MILLISECOND, StallPolicy.block()); // Takes what is left of the time before.
   }
 
@@ -33,7 +33,7 @@ class WriteThrottleTest {
 
   /** How long a large write would have to wait for each of its bytes. */
   private double nanosForAByte() {
-    throttle.press(0.5);
+    throttle.setPressure(0.5);
     int bytes = 1000 * MEGABYTE;
     return catchThrowableOfType(
                 WriteStallException.class, () -> throttle.await(bytes, StallPolicy.failFast()))
@@ -51,7 +51,7 @@ class WriteThrottleTest {
   @Test
   void stallsNoWriterWithoutPressure() {
     learnTheCost();
-    throttle.press(0);
+    throttle.setPressure(0);
 
     assertThat(nanosToWrite(MEGABYTE)).isZero();
   }
@@ -59,7 +59,7 @@ class WriteThrottleTest {
   @Test
   void throttlesWritersToTheBackgroundRateAtHalfPressure() {
     learnTheCost();
-    throttle.press(0.5);
+    throttle.setPressure(0.5);
 
     assertThat((double) nanosToWrite(MEGABYTE)).isCloseTo(MEGABYTE, within(MEGABYTE / 100.0));
   }
@@ -69,7 +69,7 @@ class WriteThrottleTest {
     learnTheCost();
     long last = 0;
     for (double pressure = 0.05; pressure < 1.2; pressure += 0.05) {
-      throttle.press(pressure);
+      throttle.setPressure(pressure);
       long next = nanosToWrite(10 * MEGABYTE);
 
       assertThat(next).isGreaterThanOrEqualTo(last);
@@ -81,7 +81,7 @@ class WriteThrottleTest {
   @Test
   void accumulatesShortDelays() {
     learnTheCost();
-    throttle.press(0.5);
+    throttle.setPressure(0.5);
     long begin = now;
 
     int waited = 0;
@@ -103,15 +103,15 @@ class WriteThrottleTest {
             () -> now,
             nanos -> {
               now += nanos;
-              self[0].press(0);
+              self[0].setPressure(0);
             });
-    self[0].press(0.98);
+    self[0].setPressure(0.98);
     long begin = now;
 
     self[0].await(1 << 30, StallPolicy.block());
 
     assertThat(now - begin).isLessThan(100_000_000);
-    self[0].press(0.5);
+    self[0].setPressure(0.5);
     self[0].await(MEGABYTE, StallPolicy.block());
     assertThat(now - begin).isLessThan(200_000_000);
   }
@@ -122,7 +122,7 @@ class WriteThrottleTest {
     for (int i = 0; i < 100; i++) {
       flush(late);
     }
-    late.press(0.5);
+    late.setPressure(0.5);
     late.await(MILLISECOND, StallPolicy.block());
     long begin = now;
 
@@ -163,7 +163,7 @@ class WriteThrottleTest {
   @Test
   void rejectsAWriteThatWouldWaitTooLong() {
     learnTheCost();
-    throttle.press(0.5);
+    throttle.setPressure(0.5);
     StallPolicy policy = StallPolicy.maxWait(Duration.ofNanos(MEGABYTE / 2));
 
     assertThatThrownBy(() -> throttle.await(MEGABYTE, policy))

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ public final class Compactions implements Maintenance.Work {
   private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** A request to compact a range, or the whole store, into the last level. */
+  /** A request to compact a range, or the whole store, into the bottommost level. */
   public static final class Request {
     private final @Nullable KeyRange range;
 
@@ -88,19 +89,19 @@ public final class Compactions implements Maintenance.Work {
       return done;
     }
 
-    private void end(@Nullable StorageException met) {
-      failure = met;
+    private void end(@Nullable StorageException error) {
+      failure = error;
       done = true;
     }
 
     /** Throws an exception if a corrupted table or an I/O error prevented the compaction. */
     public void requireSuccess() {
-      StorageException met = failure;
-      if (met != null) {
-        String message = "cannot compact: " + met.getMessage();
-        throw met instanceof CorruptionException
-            ? new CorruptionException(message, met)
-            : new StorageException(message, met);
+      StorageException error = failure;
+      if (error != null) {
+        String message = "cannot compact: " + error.getMessage();
+        throw error instanceof CorruptionException
+            ? new CorruptionException(message, error)
+            : new StorageException(message, error);
       }
     }
   }
@@ -110,7 +111,7 @@ public final class Compactions implements Maintenance.Work {
   private final Supplier<CompactionStrategy> strategies;
   private final CompactionJob job;
   private final Runnable sampleClock;
-  private final int mostAtOnce;
+  private final int maxConcurrentJobs;
   private final Reclamation reclamation;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -128,7 +129,7 @@ public final class Compactions implements Maintenance.Work {
   /**
    * Creates the compactions of a store.
    *
-   * @param mostAtOnce the maximum number of concurrent compactions
+   * @param maxConcurrentJobs the maximum number of concurrent compactions
    */
   public Compactions(
       Tree tree,
@@ -138,14 +139,14 @@ public final class Compactions implements Maintenance.Work {
       Runnable sampleClock,
       LongSupplier nanoTime,
       DiskReserve reserve,
-      int mostAtOnce,
+      int maxConcurrentJobs,
       Reclamation reclamation) {
     this.tree = tree;
     this.files = files;
     this.strategies = strategies;
     this.job = job;
     this.sampleClock = sampleClock;
-    this.mostAtOnce = mostAtOnce;
+    this.maxConcurrentJobs = maxConcurrentJobs;
     this.reclamation = reclamation;
     pause = new RetryDelay("a compaction", PAUSE_NANOS, nanoTime, reserve);
   }
@@ -184,8 +185,8 @@ public final class Compactions implements Maintenance.Work {
   }
 
   @Override
-  public int mostAtOnce() {
-    return mostAtOnce;
+  public int maxConcurrentJobs() {
+    return maxConcurrentJobs;
   }
 
   @Override
@@ -203,13 +204,10 @@ public final class Compactions implements Maintenance.Work {
       return null;
     }
     busy.addAll(corrupted.keySet());
-    CompactionStrategy strategy = strategies.get();
     // Only regular samples tell a lasting step of the clock from two brief errors.
     sampleClock.run();
-    CompactionPlan urgent = reclamation.pick(version, strategy, busy::contains);
-    CompactionPlan picked =
-        urgent == null && idle ? reclamation.pickIdle(version, strategy, busy::contains) : urgent;
-    if (picked == null || meetsAnother(version, picked)) {
+    CompactionPlan picked = pick(version, busy::contains);
+    if (picked == null || conflictsWithRunningPlan(version, picked)) {
       return reclamation.nextSurvey(version);
     }
     running.add(picked);
@@ -219,8 +217,17 @@ public final class Compactions implements Maintenance.Work {
     };
   }
 
+  private @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
+    CompactionStrategy strategy = strategies.get();
+    CompactionPlan plan = reclamation.pick(version, strategy, busy);
+    if (plan == null && idle) {
+      return reclamation.pickIdle(version, strategy, busy);
+    }
+    return plan;
+  }
+
   /** Returns whether a plan would write to a key range to which a running plan also writes. */
-  private boolean meetsAnother(Version version, CompactionPlan plan) {
+  private boolean conflictsWithRunningPlan(Version version, CompactionPlan plan) {
     KeyComparator order = version.order();
     KeyRange keys = KeyRange.of(plan.files(), order);
     return plan.outputLevel() > 0
@@ -238,7 +245,7 @@ public final class Compactions implements Maintenance.Work {
     List<FileMetadata> files = plan.files();
     if (files.stream().anyMatch(busy::contains)
         || (request.steps != null && !busy.isEmpty())
-        || (!files.isEmpty() && meetsAnother(version, plan))) {
+        || (!files.isEmpty() && conflictsWithRunningPlan(version, plan))) {
       return null;
     }
     requests.remove();
@@ -254,7 +261,9 @@ public final class Compactions implements Maintenance.Work {
     running.add(plan);
     return cancelled -> {
       StorageException failure = compact(version, plan, cancelled);
-      if (failure != null || request.steps != null || plan.outputLevel() == version.levels() - 1) {
+      if (failure != null
+          || request.steps != null
+          || plan.outputLevel() == version.bottommostLevel()) {
         request.end(failure);
       } else {
         request.level = plan.outputLevel();
@@ -273,7 +282,7 @@ public final class Compactions implements Maintenance.Work {
         edit = job.compact(version, plan, cancelled).build();
         tree.prepare(edit);
       } catch (StorageException e) {
-        return notMade(plan, e);
+        return handleFailure(plan, e);
       } catch (OutOfMemoryError e) {
         return pause.begin(e);
       }
@@ -286,7 +295,7 @@ public final class Compactions implements Maintenance.Work {
   }
 
   /** Determines why a plan failed. Nothing has changed yet. */
-  private StorageException notMade(CompactionPlan plan, StorageException met) {
+  private StorageException handleFailure(CompactionPlan plan, StorageException error) {
     CorruptionException first = null;
     for (FileMetadata file : plan.files()) {
       CorruptionException corruption = files.corruptionOf(file);
@@ -299,7 +308,7 @@ public final class Compactions implements Maintenance.Work {
     if (first != null) {
       return first;
     }
-    return pause.begin(met);
+    return pause.begin(error);
   }
 
   /**
@@ -311,18 +320,18 @@ public final class Compactions implements Maintenance.Work {
     if (request.steps != null) {
       return request.steps.next(version);
     }
-    int last = version.levels() - 1;
+    int bottommost = version.bottommostLevel();
     KeyRange range = request.range;
     return range == null
-        ? merge(version.runs(), last)
-        : nextStep(version, range, request.level, last);
+        ? merge(version.runs(), bottommost)
+        : nextStep(version, range, request.level, bottommost);
   }
 
   /**
    * Merges the part of a range in the uppermost level that has some into the next level that has
    * some.
    */
-  private CompactionPlan nextStep(Version version, KeyRange range, int uppermost, int last) {
+  private CompactionPlan nextStep(Version version, KeyRange range, int uppermost, int bottommost) {
     KeyRange keys = range;
     List<SortedRun> inputs = new ArrayList<>();
     for (SortedRun run : version.runs()) {
@@ -337,7 +346,7 @@ public final class Compactions implements Maintenance.Work {
         }
       }
     }
-    return merge(inputs, last);
+    return merge(inputs, bottommost);
   }
 
   private CompactionPlan merge(List<SortedRun> inputs, int level) {

@@ -6,6 +6,7 @@ import io.ashlar.storage.lsm.compaction.Garbage;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.Trailer;
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.OpenTable;
 import io.ashlar.storage.lsm.state.SnapshotList;
@@ -82,13 +83,27 @@ final class GarbageSurvey {
     this.snapshots = snapshots;
     this.nowMillis = nowMillis;
     for (SortedRun run : version.runs()) {
-      int level = run.level();
-      OpenTable[] open =
-          level > 0 ? tables.level(level) : new OpenTable[] {tables.level(0)[runs.size()]};
-      RangeTombstones deletions =
-          level > 0 ? tables.rangeTombstones(level) : open[0].rangeTombstones;
-      long largest = run.files().stream().mapToLong(FileMetadata::largestSequence).max().orElse(0);
-      runs.add(new Run(run, open, largest, deletions, new HashMap<>()));
+      long largestSequence =
+          run.files().stream().mapToLong(FileMetadata::largestSequence).max().orElse(0);
+      if (run.level() == 0) {
+        OpenTable table =
+            tables.level(0)[runs.size()]; // These runs come first, with one table each.
+        runs.add(
+            new Run(
+                run,
+                new OpenTable[] {table},
+                largestSequence,
+                table.rangeTombstones,
+                new HashMap<>()));
+      } else {
+        runs.add(
+            new Run(
+                run,
+                tables.level(run.level()),
+                largestSequence,
+                tables.rangeTombstones(run.level()),
+                new HashMap<>()));
+      }
     }
   }
 
@@ -116,23 +131,28 @@ final class GarbageSurvey {
       }
     }
     partlyDead.sort(Comparator.comparingDouble(DeadData::fraction).reversed());
-    List<FileMetadata> cluttered =
-        version.level(version.levels() - 1).stream()
-            .filter(file -> file.rangeTombstones() > FEW_RANGE_TOMBSTONES)
-            .filter(file -> isSeenByAll(file.largestSequence()))
-            .toList();
-    return new Garbage(obsolete, partlyDead, cluttered);
+    return new Garbage(obsolete, partlyDead, clutteredTables());
+  }
+
+  /**
+   * Returns the tables that keep many range tombstones on the heap although no reader needs them.
+   */
+  private List<FileMetadata> clutteredTables() {
+    return version.level(version.bottommostLevel()).stream()
+        .filter(file -> file.rangeTombstones() > FEW_RANGE_TOMBSTONES)
+        .filter(file -> isSeenByAll(file.largestSequence()))
+        .toList();
   }
 
   /** Returns whether range tombstones hide a whole table from every reader that sees some of it. */
   private boolean isDeleted(FileMetadata file, List<Run> newer) {
     long reader = oldestReaderOf(file.smallestSequence());
     for (Run run : newer) {
-      if (!run.deletions.isEmpty()
-          && run.deletionsAsOf
-                  .computeIfAbsent(reader, run.deletions::asOf)
-                  .newestCoveringAll(file.keys())
-              > file.largestSequence()) {
+      if (run.deletions.isEmpty()) {
+        continue;
+      }
+      RangeTombstones visible = run.deletionsAsOf.computeIfAbsent(reader, run.deletions::asOf);
+      if (visible.newestCoveringAll(file.keys()) > file.largestSequence()) {
         return true;
       }
     }
@@ -156,7 +176,10 @@ final class GarbageSurvey {
     // The oldest run comes first, because fewer snapshots precede an older write.
     for (int age = ownAndNewer.size() - 1; age >= 0; age--) {
       Run run = ownAndNewer.get(age);
-      for (int i = 0; run.largestSequence > surveyed && i < sample.size(); i++) {
+      if (run.largestSequence <= surveyed) {
+        continue;
+      }
+      for (int i = 0; i < sample.size(); i++) {
         if (table.hiddenAt[i] == 0) {
           table.hiddenAt[i] = findHidingWrite(sample.get(i), table, run);
         }
@@ -194,12 +217,7 @@ final class GarbageSurvey {
     Cursor cursor = table.reader.cursor(ReadPurpose.SCAN);
     try {
       cursor.seek(key, 0, key.length, Trailer.seek(Trailer.MAX_SEQUENCE));
-      while (cursor.isValid()
-          && Trailer.sequence(cursor.trailer()) > entry.sequence()
-          && version
-                  .order()
-                  .compare(key, 0, key.length, cursor.key(), cursor.keyOffset(), cursor.keyLength())
-              == 0) {
+      while (isAt(cursor, key) && Trailer.sequence(cursor.trailer()) > entry.sequence()) {
         if (Trailer.kind(cursor.trailer()) != Trailer.MERGE) { // An operand needs the older value.
           return Trailer.sequence(cursor.trailer());
         }
@@ -209,6 +227,13 @@ final class GarbageSurvey {
       LOG.debug("a sampled key cannot be looked up, so its entry counts as live", e);
     }
     return 0;
+  }
+
+  private boolean isAt(Cursor cursor, byte[] key) {
+    KeyComparator order = version.order();
+    return cursor.isValid()
+        && order.compare(key, 0, key.length, cursor.key(), cursor.keyOffset(), cursor.keyLength())
+            == 0;
   }
 
   private @Nullable DeadData estimate(OpenTable table) {

@@ -33,7 +33,7 @@ public final class Maintenance {
     String name();
 
     /** {@return how many jobs of this kind may run concurrently, at least 1} */
-    default int mostAtOnce() {
+    default int maxConcurrentJobs() {
       return 1;
     }
 
@@ -61,7 +61,7 @@ public final class Maintenance {
     final Executor executor;
     final int first;
     final int last;
-    final int mostTasks;
+    final int maxTasks;
 
     /** The number of tasks submitted to the executor that have not ended. Guarded by the lock. */
     int tasks;
@@ -70,7 +70,7 @@ public final class Maintenance {
       this.executor = executor;
       this.first = first;
       this.last = last;
-      mostTasks = Arrays.stream(kinds, first, last + 1).mapToInt(Work::mostAtOnce).sum();
+      maxTasks = Arrays.stream(kinds, first, last + 1).mapToInt(Work::maxConcurrentJobs).sum();
     }
   }
 
@@ -101,8 +101,10 @@ public final class Maintenance {
     this.kinds = kinds.clone();
     running = new int[kinds.length];
     lanes = new Lane[executors.size()];
-    Arrays.setAll(
-        lanes, i -> new Lane(executors.get(i), i, lanes.length == 1 ? kinds.length - 1 : i));
+    for (int i = 0; i < lanes.length; i++) {
+      int lastKind = lanes.length == 1 ? kinds.length - 1 : i;
+      lanes[i] = new Lane(executors.get(i), i, lastKind);
+    }
   }
 
   /** Returns how many tasks are running jobs or looking for one. */
@@ -125,7 +127,7 @@ public final class Maintenance {
   private void wake(Lane lane) {
     lock.lock();
     try {
-      if (stopped || lane.tasks >= lane.mostTasks) {
+      if (stopped || lane.tasks >= lane.maxTasks) {
         return; // Each running task looks for another job before it ends.
       }
       lane.tasks++;
@@ -148,20 +150,23 @@ public final class Maintenance {
 
   private void work(Lane lane) {
     while (true) {
-      int kind = lane.first - 1;
+      int kind;
       Job job = null;
       boolean isRoomForAnother;
       lock.lock();
       try {
-        while (job == null && ++kind <= lane.last) {
+        for (kind = lane.first; kind <= lane.last; kind++) {
           job = mayBegin(kind) ? kinds[kind].next() : null;
+          if (job != null) {
+            break;
+          }
         }
         if (job == null) {
           end(lane);
           return;
         }
         running[kind]++;
-        isRoomForAnother = running[kind] < kinds[kind].mostAtOnce();
+        isRoomForAnother = running[kind] < kinds[kind].maxConcurrentJobs();
       } catch (RuntimeException | OutOfMemoryError e) {
         end(lane);
         if (e instanceof RuntimeException) {
@@ -185,7 +190,7 @@ public final class Maintenance {
 
   @GuardedBy("lock")
   private boolean mayBegin(int kind) {
-    return running[kind] < kinds[kind].mostAtOnce() && !stopped && health.failure() == null;
+    return running[kind] < kinds[kind].maxConcurrentJobs() && !stopped && health.failure() == null;
   }
 
   private void run(int kind, Job job) {
@@ -222,14 +227,14 @@ public final class Maintenance {
    * Waits until background work has fulfilled a condition.
    *
    * @param done the condition, checked first and then after each job
-   * @param longestWaitNanos the timeout, or {@link Long#MAX_VALUE} for none
+   * @param maxWaitNanos the timeout, or {@link Long#MAX_VALUE} for none
    * @return true if the condition is fulfilled, false on timeout
    * @throws StorageException if the store has failed or the thread was interrupted. The interrupt
    *     status is preserved
    * @throws IllegalStateException if the store was closed meanwhile
    */
-  public boolean await(BooleanSupplier done, long longestWaitNanos) {
-    long left = longestWaitNanos;
+  public boolean await(BooleanSupplier done, long maxWaitNanos) {
+    long left = maxWaitNanos;
     lock.lock();
     try {
       while (!done.getAsBoolean()) {
@@ -271,12 +276,12 @@ public final class Maintenance {
    *
    * @param overdue whether some work must not be put off any longer. As long as this is true, and
    *     there is a task to do the work, jobs still begin
-   * @param longestWaitNanos the timeout for both waits together
+   * @param maxWaitNanos the timeout for both waits together
    * @return false if a job was still running after that time
    */
-  public boolean stop(BooleanSupplier overdue, long longestWaitNanos) {
+  public boolean stop(BooleanSupplier overdue, long maxWaitNanos) {
     boolean interrupted = false;
-    long left = longestWaitNanos;
+    long left = maxWaitNanos;
     lock.lock();
     try {
       while (true) {

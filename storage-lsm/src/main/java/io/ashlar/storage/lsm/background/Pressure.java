@@ -23,26 +23,26 @@ public final class Pressure {
   private final Supplier<CompactionStrategy> strategies;
 
   private final int memTables;
-  private final long mostDebtBytes;
+  private final long maxDebtBytes;
 
   /**
    * Creates a measure.
    *
    * @param memTables the maximum number of memtables, including the active one
    */
-  public Pressure(Supplier<CompactionStrategy> strategies, int memTables, long mostDebtBytes) {
+  public Pressure(Supplier<CompactionStrategy> strategies, int memTables, long maxDebtBytes) {
 
     this.strategies = strategies;
 
     this.memTables = memTables;
-    this.mostDebtBytes = mostDebtBytes;
+    this.maxDebtBytes = maxDebtBytes;
   }
 
   public double of(ReadState state) {
     double frozen = (state.frozen.size() - 1.0) / (memTables - 1);
     double files =
         (state.tables.level(0).length - USUAL_FILES) / (double) (MAX_FILES - USUAL_FILES);
-    double debt = (double) strategies.get().debtBytes(state.tables.version) / mostDebtBytes;
+    double debt = (double) strategies.get().debtBytes(state.tables.version) / maxDebtBytes;
     return Math.max(0, Math.max(frozen, Math.max(files, debt)));
   }
 }

@@ -32,6 +32,12 @@ public final class Reclamation {
   /** The active memtable may hide one part in this many of the tables. */
   private static final int UNFLUSHED_PART = 10;
 
+  /**
+   * A busy store also tolerates one part in this many of the base level's size. That is about three
+   * flushes, so a small store is not rewritten after each one.
+   */
+  private static final int SLACK_PART = 3;
+
   private final Tree tree;
   private final SnapshotList snapshots;
   private final LongSupplier clockMillis;
@@ -99,7 +105,7 @@ public final class Reclamation {
   @Nullable CompactionPlan pick(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
     CompactionPlan drop =
-        CompactionPlan.drop(version, busy.negate().and(garbage.obsolete()::contains));
+        CompactionPlan.deleteOnly(version, busy.negate().and(garbage.obsolete()::contains));
     if (drop != null) {
       return drop;
     }
@@ -117,8 +123,7 @@ public final class Reclamation {
 
   private @Nullable CompactionPlan reclaim(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
-    // About three flushes, so that a small store is not rewritten after each one.
-    long slackBytes = strategy.shape().baseBytes() / 3;
+    long slackBytes = strategy.shape().baseBytes() / SLACK_PART;
     return garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
   }
 

@@ -43,15 +43,15 @@ final class RetryDelay {
   /**
    * Begins the pause.
    *
-   * @param met the exception or error that ended the work
+   * @param failure the exception or error that ended the work
    * @return a description of the error
-   * @throws StorageException {@code met} itself, if repeating the work would not help
+   * @throws StorageException {@code failure} itself, if repeating the work would not help
    */
-  StorageException begin(Throwable met) {
+  StorageException begin(Throwable failure) {
     StorageException error =
-        met instanceof StorageException failure
-            ? failure
-            : new StorageException("needs more memory", met);
+        failure instanceof StorageException storageFailure
+            ? storageFailure
+            : new StorageException("needs more memory", failure);
     Throwable cause = error.getCause();
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
       throw error;

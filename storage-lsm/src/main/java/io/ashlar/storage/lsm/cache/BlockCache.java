@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.LongAdder;
  * each cursor and lookup.
  */
 public final class BlockCache {
-  private static final int MAXIMUM_SHARDS = 16;
+  private static final int MAX_SHARDS = 16;
 
   /** A block must fit into a shard, so small caches have few shards. */
-  private static final long SMALLEST_SHARD_BYTES = 4 << 20;
+  private static final long MIN_SHARD_BYTES = 4 << 20;
 
   private final CacheShard[] shards;
   private final AtomicLong nextId = new AtomicLong(1);
@@ -30,7 +30,7 @@ public final class BlockCache {
    */
   public BlockCache(long capacityBytes) {
     check(capacityBytes);
-    long wanted = Math.min(MAXIMUM_SHARDS, capacityBytes / SMALLEST_SHARD_BYTES);
+    long wanted = Math.min(MAX_SHARDS, capacityBytes / MIN_SHARD_BYTES);
     shards = new CacheShard[(int) Math.max(1, Long.highestOneBit(wanted))];
     for (int i = 0; i < shards.length; i++) {
       shards[i] = new CacheShard(capacityBytes / shards.length, shards.length);

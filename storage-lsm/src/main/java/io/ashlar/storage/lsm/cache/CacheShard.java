@@ -99,9 +99,18 @@ final class CacheShard {
   }
 
   @GuardedBy("this")
+  private void rememberEviction(long id) {
+    drops++;
+    ghosts[bucket(id, ghosts.length)] = id << 32 | Integer.toUnsignedLong(drops);
+  }
+
+  /** As in the paper, an eviction is remembered for as many others as the main queue has blocks. */
+  @GuardedBy("this")
   private boolean wasEvictedRecently(long id) {
     long ghost = ghosts[bucket(id, ghosts.length)];
-    return (int) (ghost >>> 32) == (int) id && drops - (int) ghost < main.size();
+    int ghostId = (int) (ghost >>> 32);
+    int evictionsSince = drops - (int) ghost;
+    return ghostId == (int) id && evictionsSince < main.size();
   }
 
   @GuardedBy("this")
@@ -156,8 +165,7 @@ final class CacheShard {
         continue;
       }
       if (isFromSmall) {
-        drops++;
-        ghosts[bucket(block.id, ghosts.length)] = block.id << 32 | Integer.toUnsignedLong(drops);
+        rememberEviction(block.id);
       }
       remove(block.id);
     }

@@ -43,7 +43,7 @@ public final class CachedBlocks<T extends CacheEntry> {
   /** Returns a block if it is cached, without recording a use. */
   @SuppressWarnings("unchecked") // Only this object adds entries with its ids.
   public @Nullable T peek(int index) {
-    long id = firstId + index;
+    long id = id(index);
     return (T) cache.shard(id).find(id);
   }
 
@@ -52,7 +52,7 @@ public final class CachedBlocks<T extends CacheEntry> {
     if (isCounted) {
       cache.countMiss();
     }
-    block.id = firstId + index;
+    block.id = id(index);
     cache.shard(block.id).add(block);
     if (closed) {
       remove(index); // The file was closed meanwhile, and the close may have missed this block.
@@ -68,7 +68,11 @@ public final class CachedBlocks<T extends CacheEntry> {
   }
 
   private void remove(int index) {
-    long id = firstId + index;
+    long id = id(index);
     cache.shard(id).remove(id);
+  }
+
+  private long id(int index) {
+    return firstId + index;
   }
 }

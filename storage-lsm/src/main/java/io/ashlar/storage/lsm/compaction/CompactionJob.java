@@ -114,10 +114,10 @@ public final class CompactionJob {
             clockMillis.getAsLong(),
             operator);
     int level = plan.outputLevel();
-    boolean isLast = level == version.levels() - 1;
+    boolean isBottommost = level == version.bottommostLevel();
     OutputTables.Target target =
         new OutputTables.Target(
-            level, isLast, plan.targetFileBytes(), plan.cut(), plan.inputs().get(0).level());
+            level, isBottommost, plan.targetFileBytes(), plan.cut(), plan.inputs().get(0).level());
     try (TableInput input = tables.read()) {
       List<Cursor> cursors = cursors(input, plan, deletions, rules);
       return write(plan.edit(), cursors, deletions, rules, target, cancelled);

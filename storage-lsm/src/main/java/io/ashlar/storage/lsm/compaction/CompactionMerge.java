@@ -99,7 +99,7 @@ final class CompactionMerge {
   private static final long NONE = -1;
 
   /** The number of entries between two checks for cancellation. */
-  private static final int PATIENCE = 256;
+  private static final int ENTRIES_PER_CHECK = 256;
 
   private final KeyComparator order;
   private final RangeTombstones deletions;
@@ -129,7 +129,7 @@ final class CompactionMerge {
   private long operandTrailer;
   private int operandStripe;
 
-  private boolean hasComplained;
+  private boolean hasLoggedFailure;
 
   CompactionMerge(KeyComparator order, RangeTombstones deletions, Rules rules, Output output) {
     this.order = order;
@@ -150,18 +150,16 @@ final class CompactionMerge {
       return;
     }
     startKey(input);
-    for (int patience = PATIENCE; input.isValid(); input.next()) {
+    for (long entries = 1; input.isValid(); entries++) {
       if (!isSameKey(input)) {
         endKey();
         startKey(input);
       }
       keepOrDrop(input);
-      if (--patience == 0) {
-        patience = PATIENCE;
-        if (cancelled.getAsBoolean()) {
-          throw new CancellationException("compaction cancelled");
-        }
+      if (entries % ENTRIES_PER_CHECK == 0 && cancelled.getAsBoolean()) {
+        throw new CancellationException("compaction cancelled");
       }
+      input.next();
     }
     endKey();
   }
@@ -277,8 +275,8 @@ final class CompactionMerge {
     } catch (OutOfMemoryError e) {
       throw e; // The whole merge is retried later.
     } catch (Throwable e) { // Kotlin also throws checked exceptions.
-      if (!hasComplained) { // An error in one key may affect a million others.
-        hasComplained = true;
+      if (!hasLoggedFailure) { // An error in one key may affect a million others.
+        hasLoggedFailure = true;
         LOG.warn("the merge operator failed; operands are kept as they are", e);
       }
       return null;

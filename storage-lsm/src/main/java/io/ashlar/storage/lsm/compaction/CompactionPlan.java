@@ -37,19 +37,38 @@ public record CompactionPlan(
     MERGE,
 
     /** Assign them to another level, without reading or writing any data. */
-    MOVE,
+    TRIVIAL_MOVE,
     /** Remove them without reading them, because nothing in them is needed. */
-    DROP
+    DELETE_ONLY
   }
 
   /** Returns a plan that removes those files of a version that match a condition, if any. */
-  public static @Nullable CompactionPlan drop(Version version, Predicate<FileMetadata> isObsolete) {
+  public static @Nullable CompactionPlan deleteOnly(
+      Version version, Predicate<FileMetadata> isObsolete) {
     List<SortedRun> inputs =
         version.runs().stream()
             .map(run -> SortedRun.of(run.level(), run.files().stream().filter(isObsolete).toList()))
             .filter(run -> !run.files().isEmpty())
             .toList();
-    return inputs.isEmpty() ? null : new CompactionPlan(Action.DROP, inputs, 0, 0);
+    return inputs.isEmpty() ? null : new CompactionPlan(Action.DELETE_ONLY, inputs, 0, 0);
+  }
+
+  /** Returns a plan that merges adjacent files into one file of the same level. */
+  static CompactionPlan rewrite(int level, List<FileMetadata> files) {
+    List<SortedRun> inputs =
+        level == 0 ? oneRunEach(0, files) : List.of(SortedRun.of(level, files));
+    return new CompactionPlan(Action.MERGE, inputs, level, Long.MAX_VALUE);
+  }
+
+  /** Returns a plan that assigns files to a lower level, in which they overlap nothing. */
+  static CompactionPlan trivialMove(int level, List<FileMetadata> files, int outputLevel) {
+    return new CompactionPlan(
+        Action.TRIVIAL_MOVE, oneRunEach(level, files), outputLevel, Long.MAX_VALUE);
+  }
+
+  /** Returns each file as a sorted run of its own, as level 0 requires. */
+  static List<SortedRun> oneRunEach(int level, List<FileMetadata> files) {
+    return files.stream().map(file -> SortedRun.of(level, List.of(file))).toList();
   }
 
   /** Returns all files of the plan. */
@@ -73,7 +92,7 @@ public record CompactionPlan(
     for (SortedRun run : inputs) {
       for (FileMetadata file : run.files()) {
         edit.removed(run.level(), file.number());
-        if (action == Action.MOVE) {
+        if (action == Action.TRIVIAL_MOVE) {
           edit.added(outputLevel, file);
         }
       }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param obsolete the tables of which certainly nothing is needed
  * @param partlyDead the other tables with dead data, by descending fraction
- * @param cluttered the tables of the last level with many range tombstones that no snapshot needs
- *     any more. Those take little space, but stay on the heap
+ * @param cluttered the tables of the bottommost level with many range tombstones that no snapshot
+ *     needs any more. Those take little space, but stay on the heap
  */
 public record Garbage(
     Set<FileMetadata> obsolete, List<DeadData> partlyDead, List<FileMetadata> cluttered) {
@@ -38,20 +38,22 @@ public record Garbage(
     Set<FileMetadata> current = new HashSet<>(version.files());
     for (FileMetadata file : cluttered) {
       if (current.contains(file) && !busy.test(file)) {
-        return Leveled.within(version.levels() - 1, List.of(file));
+        return CompactionPlan.rewrite(version.bottommostLevel(), List.of(file));
       }
     }
     List<DeadData> available =
         partlyDead.stream()
             .filter(dead -> current.contains(dead.file()) && !busy.test(dead.file()))
             .toList();
-    if (available.stream().mapToDouble(DeadData::bytes).sum()
-        <= maxFraction * version.bytes() + slackBytes) {
+    double deadBytes = available.stream().mapToDouble(DeadData::bytes).sum();
+    if (deadBytes <= maxFraction * version.bytes() + slackBytes) {
       return null;
     }
     for (DeadData dead : available) {
-      CompactionPlan plan =
-          dead.fraction() > maxFraction ? strategy.reclaim(version, dead, busy) : null;
+      if (dead.fraction() <= maxFraction) {
+        break;
+      }
+      CompactionPlan plan = strategy.reclaim(version, dead, busy);
       if (plan != null) {
         return plan;
       }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Keeps one sorted run per level, with each level T times larger than the one above: low read and
  * space amplification, at the cost of higher write amplification.
  *
- * <p><b>Level sizes are derived from the last level.</b> The last level contains nearly all data.
- * In the worst case, everything above it is a newer version of data below, which makes the older
- * version obsolete. Each level may therefore have 1/T of the size of the level below it, starting
- * from the actual size of the last one. This keeps obsolete data below 1/(T-1) of the live data.
- * With fixed sizes starting at the top, a last level that has just been started may be smaller than
- * the one above it, and half of the store may be obsolete (Dong et al., <i>Optimizing Space
- * Amplification in RocksDB</i>, CIDR 2017).
+ * <p><b>Level sizes are derived from the bottommost level.</b> The bottommost level contains nearly
+ * all data. In the worst case, everything above it is a newer version of data below, which makes
+ * the older version obsolete. Each level may therefore have 1/T of the size of the level below it,
+ * starting from the actual size of the last one. This keeps obsolete data below 1/(T-1) of the live
+ * data. With fixed sizes starting at the top, a bottommost level that has just been started may be
+ * smaller than the one above it, and half of the store may be obsolete (Dong et al., <i>Optimizing
+ * Space Amplification in RocksDB</i>, CIDR 2017).
  *
  * <p><b>A level must be worthwhile.</b> Merging into a level of N bytes in portions of n bytes
  * costs (N + n) / n writes per byte. An intermediate level makes the last step cheaper, but is a
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Compaction in parts.</b> A level that is too large passes one file down, which is merged
  * with the files that it overlaps. The strategy picks the file that moves the most data for the
  * fewest writes, and adds its neighbors if they reduce the cost. A file without overlaps is only
- * moved in the metadata. Keys written in ascending order therefore reach the last level without
- * being rewritten.
+ * moved in the metadata, which is called a trivial move. Keys written in ascending order therefore
+ * reach the bottommost level without being rewritten.
  *
  * <p><b>Files grow with their level:</b> see {@link TreeShape#fileBytesFor}. Moved files keep their
  * size, so once a level has many, they are concatenated. That rewrites ascending keys about once.
@@ -51,62 +51,71 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Small files stay in level 0.</b> Some programs write little and flush often, for example
  * because they are started every minute. As long as the files of level 0 together are smaller than
- * a usual flush, they are only merged with each other, and only into files at least twice as large.
- * Moving them down would leave as many files as there were flushes, and merging them down would
- * rewrite a part of the store for a few entries. Small neighbors that are in another level already
- * are merged within it.
+ * a usual flush, they are only merged with each other (an intra-L0 compaction), and only into files
+ * at least twice as large. Moving them down would leave as many files as there were flushes, and
+ * merging them down would rewrite a part of the store for a few entries. Small neighbors that are
+ * in another level already are merged within it.
  *
  * <p><b>If the way down is blocked,</b> because files below are busy, or corrupted and permanently
  * excluded, files would pile up in level 0, and a lookup would have to search each of them. Once
- * there are twice as many as usual, they are merged above the blocked files. From there, each part
- * moves down as soon as it can.
+ * there are twice as many as usual, they are merged above the blocked files, within level 0 if
+ * necessary. From there, each part moves down as soon as it can.
  *
  * @param shape the target sizes
  */
 public record Leveled(TreeShape shape) implements CompactionStrategy {
   /** The maximum size of a merge of one level into the next, in files of minimum size. */
-  private static final int LARGEST_MERGE_FILES = 25;
+  private static final int MAX_MERGE_FILES = 25;
 
   /** The same in files that have grown, if that is more. Level 0 may have to wait for the merge. */
-  private static final int LARGEST_MERGE_GROWN_FILES = 12;
+  private static final int MAX_MERGE_GROWN_FILES = 12;
 
-  /**
-   * The maximum size of the smallest levels relative to the level below, and the minimum worthwhile
-   * size relative to the base size.
-   */
-  private static final double THIRD = 1 / 3.0;
+  /** The base size counts only up to this fraction of the size of the level below. */
+  private static final double MAX_LEVEL_FRACTION = 1 / 3.0;
+
+  /** A level is worthwhile if its target size is at least this fraction of the base size. */
+  private static final double MIN_LEVEL_FRACTION = 1 / 3.0;
+
+  /** The fraction of a busy store's bytes that may be dead. */
+  private static final double MAX_DEAD_FRACTION = 1 / 3.0;
 
   /** The base size of a level, in usual flushes. */
   private static final int BASE_FLUSHES = 10;
 
   @Override
   public @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
+    // Concatenation comes first, because a busy store always has other work.
     for (int level = 1; level < version.levels(); level++) {
-      // This comes first, because a busy store always has other work.
-      CompactionPlan concatenation = concatenate(version, level, busy);
-      if (concatenation != null) {
-        return concatenation;
-      }
-    }
-    double[] scores = scores(version, busy);
-    List<Integer> mostUrgentFirst =
-        IntStream.range(0, scores.length)
-            .filter(level -> scores[level] >= 1)
-            .boxed()
-            .sorted(Comparator.comparingDouble(level -> -scores[level]))
-            .toList();
-    for (int level : mostUrgentFirst) {
-      boolean isSmall = level == 0 && version.bytes(0) < usualFlushBytes();
-      CompactionPlan plan = isSmall ? join(version, 0, busy) : compact(version, level, busy);
+      CompactionPlan plan = concatenate(version, level, busy);
       if (plan != null) {
         return plan;
       }
     }
-    CompactionPlan joined = null;
-    for (int level = 1; joined == null && level < version.levels(); level++) {
-      joined = join(version, level, busy);
+    for (int level : overfullLevels(version, busy)) {
+      boolean staysInLevel0 = level == 0 && version.bytes(0) < usualFlushBytes();
+      CompactionPlan plan =
+          staysInLevel0 ? mergeSmallFiles(version, 0, busy) : compact(version, level, busy);
+      if (plan != null) {
+        return plan;
+      }
     }
-    return joined;
+    for (int level = 1; level < version.levels(); level++) {
+      CompactionPlan plan = mergeSmallFiles(version, level, busy);
+      if (plan != null) {
+        return plan;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the levels that have reached their limit, the most urgent one first. */
+  private List<Integer> overfullLevels(Version version, Predicate<FileMetadata> busy) {
+    double[] scores = scores(version, busy);
+    return IntStream.range(0, scores.length)
+        .filter(level -> scores[level] >= 1)
+        .boxed()
+        .sorted(Comparator.comparingDouble(level -> -scores[level]))
+        .toList();
   }
 
   private long usualFlushBytes() {
@@ -119,7 +128,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    * in. Only a few files in a row can be left over: their number grows with the logarithm of their
    * size.
    */
-  private @Nullable CompactionPlan join(Version version, int level, Predicate<FileMetadata> busy) {
+  private @Nullable CompactionPlan mergeSmallFiles(
+      Version version, int level, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(level);
     for (int from = 0; from + shape.runs() <= files.size(); from++) {
       int end = from;
@@ -136,7 +146,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         }
       }
       if (end > from) {
-        return within(level, files.subList(from, end));
+        return CompactionPlan.rewrite(level, files.subList(from, end));
       }
     }
     return null;
@@ -152,38 +162,34 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     long fullBytes = shape.fileBytesFor(version.bytes(level));
     Predicate<FileMetadata> isSmall =
         file -> file.sizeBytes() <= fullBytes / shape.runs() && !busy.test(file);
-    for (int from = 0, to = 0; from < files.size(); from = ++to) {
+    // Exceeds the full size, because a few files left between large ones would stay there.
+    long maxBytes = fullBytes + fullBytes / 2;
+    int from = 0;
+    while (from < files.size()) {
+      int to = from;
       long total = 0;
-      // Goes beyond the full size, because a few files left between large ones would stay there.
-      for (; to < files.size() && isSmall.test(files.get(to)) && total / 3 <= fullBytes / 2; to++) {
+      while (to < files.size() && isSmall.test(files.get(to)) && total <= maxBytes) {
         total += files.get(to).sizeBytes();
+        to++;
       }
       if (total >= fullBytes || to - from >= TreeShape.FEW_FILES) {
-        return within(level, files.subList(from, to));
+        return CompactionPlan.rewrite(level, files.subList(from, to));
       }
+      from = to + 1;
     }
     return null;
   }
 
-  /** Merges adjacent files into one file of the same level. */
-  static CompactionPlan within(int level, List<FileMetadata> files) {
-    List<SortedRun> inputs =
-        level > 0
-            ? List.of(SortedRun.of(level, files))
-            : files.stream().map(file -> SortedRun.of(0, List.of(file))).toList();
-    return new CompactionPlan(CompactionPlan.Action.MERGE, inputs, level, Long.MAX_VALUE);
-  }
-
   /**
-   * Returns the ratio of each level's size to its limit, except for the last level. A level needs
-   * compaction from 1 on.
+   * Returns the ratio of each level's size to its limit, except for the bottommost level. A level
+   * needs compaction from 1 on.
    */
   private double[] scores(Version version, Predicate<FileMetadata> busy) {
-    int last = version.levels() - 1;
-    double[] scores = new double[last];
+    int bottommost = version.bottommostLevel();
+    double[] scores = new double[bottommost];
     scores[0] = (double) version.level(0).size() / shape.runs();
-    double[] targets = targets(version);
-    for (int level = last - 1; level > 0; level--) {
+    double[] targets = targetBytes(version);
+    for (int level = bottommost - 1; level > 0; level--) {
       // Data that is already moving down does not count.
       long bytes =
           version.level(level).stream()
@@ -197,23 +203,25 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /** Returns the size limit of each level except level 0, in bytes. */
-  private double[] targets(Version version) {
+  private double[] targetBytes(Version version) {
     double[] targets = new double[version.levels()];
-    double target = largest(version);
-    for (int level = version.levels() - 1; level > 0; level--) {
+    double target = largestLevelBytes(version);
+    for (int level = version.bottommostLevel(); level > 0; level--) {
       targets[level] = target;
       target =
-          Math.max(target / shape.ratio(), Math.min(target * THIRD, (double) shape.baseBytes()));
+          Math.max(
+              target / shape.ratio(),
+              Math.min(target * MAX_LEVEL_FRACTION, (double) shape.baseBytes()));
     }
     return targets;
   }
 
   private boolean isWorthHaving(double targetBytes) {
-    return targetBytes >= shape.baseBytes() * THIRD;
+    return targetBytes >= shape.baseBytes() * MIN_LEVEL_FRACTION;
   }
 
   /** Returns the size of the largest level except level 0. */
-  private static long largest(Version version) {
+  private static long largestLevelBytes(Version version) {
     return IntStream.range(1, version.levels()).mapToLong(version::bytes).max().orElse(0);
   }
 
@@ -221,8 +229,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    * Returns the level into which level 0 is merged: the uppermost one that is worthwhile or has
    * files.
    */
-  private int base(Version version, double[] targets) {
-    int base = version.levels() - 1;
+  private int baseLevel(Version version, double[] targets) {
+    int base = version.bottommostLevel();
     while (base > 1 && isWorthHaving(targets[base - 1])) {
       base--;
     }
@@ -242,24 +250,23 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   private @Nullable CompactionPlan compactLevel0(Version version, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(0);
     if (files.stream().anyMatch(busy)) {
-      return gather(version, busy);
+      return compactIntraL0(version, busy);
     }
-    double[] targets = targets(version);
-    int base = base(version, targets);
-    for (int level : new int[] {version.levels() - 1, base}) {
-      List<FileMetadata> movable = movable(version, level);
+    double[] targets = targetBytes(version);
+    int base = baseLevel(version, targets);
+    for (int level : new int[] {version.bottommostLevel(), base}) {
+      List<FileMetadata> movable = triviallyMovable(version, level);
       if (!movable.isEmpty()) {
-        return move(0, movable, level);
+        return CompactionPlan.trivialMove(0, movable, level);
       }
     }
     List<FileMetadata> below = version.overlapping(base, KeyRange.of(files, version.order()));
     if (below.stream().anyMatch(busy)) {
-      return gather(version, busy);
+      return compactIntraL0(version, busy);
     }
-    List<SortedRun> inputs = new ArrayList<>();
-    files.forEach(file -> inputs.add(SortedRun.of(0, List.of(file))));
+    List<SortedRun> inputs = new ArrayList<>(CompactionPlan.oneRunEach(0, files));
     inputs.add(SortedRun.of(base, below));
-    int output = passOn(version, targets, inputs, busy);
+    int output = extendToLowerLevels(version, targets, inputs, busy);
     return new CompactionPlan(
         CompactionPlan.Action.MERGE, inputs, output, shape.fileBytesFor(version.bytes(output)));
   }
@@ -268,11 +275,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    * Extends a merge to the levels below as long as its result exceeds the size limit of its output
    * level. Returns the final output level.
    */
-  private int passOn(
+  private int extendToLowerLevels(
       Version version, double[] targets, List<SortedRun> inputs, Predicate<FileMetadata> busy) {
     int output = inputs.get(inputs.size() - 1).level();
     double bytes = inputs.stream().mapToLong(SortedRun::bytes).sum();
-    while (bytes > targets[output] && output < version.levels() - 1) {
+    while (bytes > targets[output] && output < version.bottommostLevel()) {
       List<FileMetadata> files = inputs.stream().flatMap(run -> run.files().stream()).toList();
       KeyRange keys = KeyRange.of(files, version.order());
       SortedRun next = SortedRun.of(output + 1, version.overlapping(output + 1, keys));
@@ -280,7 +287,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       boolean isSkewed =
           next.bytes() < version.bytes(output + 1)
               || files.stream().anyMatch(file -> file.rangeTombstones() > 0);
-      boolean isLarge = bytes + next.bytes() > LARGEST_MERGE_FILES * shape.fileBytes();
+      boolean isLarge = bytes + next.bytes() > MAX_MERGE_FILES * shape.fileBytes();
       if (isBetterDoneInParts || (isSkewed && isLarge) || next.files().stream().anyMatch(busy)) {
         break;
       }
@@ -291,8 +298,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     return output;
   }
 
-  /** Merges the newest files of level 0, if there are many, above those that are not free. */
-  private @Nullable CompactionPlan gather(Version version, Predicate<FileMetadata> busy) {
+  /**
+   * Merges the newest files of level 0, if there are many, while the way down is blocked. The
+   * output goes to an empty level above the blocked files if there is one.
+   */
+  private @Nullable CompactionPlan compactIntraL0(Version version, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(0);
     int free = 0;
     while (free < files.size() && !busy.test(files.get(free))) {
@@ -311,13 +321,13 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    * Returns the files of level 0 that can be moved to a level, because they overlap nothing there
    * or on the way.
    */
-  private static List<FileMetadata> movable(Version version, int target) {
+  private static List<FileMetadata> triviallyMovable(Version version, int target) {
     List<FileMetadata> files = version.level(0);
     List<FileMetadata> movable = new ArrayList<>();
     for (int i = files.size() - 1; i >= 0; i--) {
       FileMetadata file = files.get(i);
       boolean isFree =
-          !isWorthReading(version, file, target)
+          !wouldKeepTombstones(version, file, target)
               && IntStream.rangeClosed(1, target)
                   .allMatch(level -> version.overlapping(level, file.keys()).isEmpty())
               && files.subList(i + 1, files.size()).stream()
@@ -330,17 +340,12 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /**
-   * Returns whether a merge could drop tombstones that would remain in the last level if the file
-   * were only moved.
+   * Returns whether a merge could drop tombstones that would remain in the bottommost level if the
+   * file were only moved.
    */
-  private static boolean isWorthReading(Version version, FileMetadata file, int outputLevel) {
-    return file.tombstones() + file.rangeTombstones() > 0 && outputLevel == version.levels() - 1;
-  }
-
-  private CompactionPlan move(int level, List<FileMetadata> files, int outputLevel) {
-    List<SortedRun> inputs =
-        files.stream().map(file -> SortedRun.of(level, List.of(file))).toList();
-    return new CompactionPlan(CompactionPlan.Action.MOVE, inputs, outputLevel, shape.fileBytes());
+  private static boolean wouldKeepTombstones(Version version, FileMetadata file, int outputLevel) {
+    return file.tombstones() + file.rangeTombstones() > 0
+        && outputLevel == version.bottommostLevel();
   }
 
   private @Nullable CompactionPlan compactLevel(
@@ -349,14 +354,19 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     double leastCost = Double.MAX_VALUE;
     for (FileMetadata file : version.level(level)) {
       List<FileMetadata> below = version.overlapping(level + 1, file.keys());
-      // The bytes that are rewritten for each byte that moves down.
-      double cost = (double) SortedRun.of(level + 1, below).bytes() / file.sizeBytes();
+      double cost = overlapRatio(file, below);
       if (cost < leastCost && !busy.test(file) && below.stream().noneMatch(busy)) {
         best = file;
         leastCost = cost;
       }
     }
     return best == null ? null : compactFile(version, level, best, busy);
+  }
+
+  /** Returns the number of bytes rewritten for each byte that moves down. */
+  private static double overlapRatio(FileMetadata file, List<FileMetadata> below) {
+    long rewrittenBytes = below.stream().mapToLong(FileMetadata::sizeBytes).sum();
+    return (double) rewrittenBytes / file.sizeBytes();
   }
 
   /**
@@ -368,29 +378,30 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     List<FileMetadata> files = version.level(level);
     int from = files.indexOf(file);
     int to = from + 1;
-    CompactionPlan plan = down(version, level, files.subList(from, to));
-    while (to < files.size() && isBetter(version, level, files.subList(from, to + 1), plan, busy)) {
+    CompactionPlan plan = intoNextLevel(version, level, files.subList(from, to));
+    while (to < files.size()
+        && isCheaper(version, level, files.subList(from, to + 1), plan, busy)) {
       to++;
-      plan = down(version, level, files.subList(from, to));
+      plan = intoNextLevel(version, level, files.subList(from, to));
     }
-    while (from > 0 && isBetter(version, level, files.subList(from - 1, to), plan, busy)) {
+    while (from > 0 && isCheaper(version, level, files.subList(from - 1, to), plan, busy)) {
       from--;
-      plan = down(version, level, files.subList(from, to));
+      plan = intoNextLevel(version, level, files.subList(from, to));
     }
     return plan;
   }
 
-  private boolean isBetter(
+  private boolean isCheaper(
       Version version,
       int level,
       List<FileMetadata> more,
       CompactionPlan plan,
       Predicate<FileMetadata> busy) {
-    CompactionPlan larger = down(version, level, more);
-    return larger.bytes()
-            <= Math.max(
-                LARGEST_MERGE_FILES * shape.fileBytes(),
-                LARGEST_MERGE_GROWN_FILES * larger.targetFileBytes())
+    CompactionPlan larger = intoNextLevel(version, level, more);
+    long maxBytes =
+        Math.max(
+            MAX_MERGE_FILES * shape.fileBytes(), MAX_MERGE_GROWN_FILES * larger.targetFileBytes());
+    return larger.bytes() <= maxBytes
         && bytesMerged(larger) < bytesMerged(plan)
         && larger.files().stream().noneMatch(busy);
   }
@@ -401,10 +412,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /** Moves adjacent files of a level to the next one. */
-  private CompactionPlan down(Version version, int level, List<FileMetadata> files) {
+  private CompactionPlan intoNextLevel(Version version, int level, List<FileMetadata> files) {
     List<FileMetadata> below = version.overlapping(level + 1, KeyRange.of(files, version.order()));
-    if (below.isEmpty() && files.stream().noneMatch(f -> isWorthReading(version, f, level + 1))) {
-      return move(level, files, level + 1);
+    if (below.isEmpty()
+        && files.stream().noneMatch(f -> wouldKeepTombstones(version, f, level + 1))) {
+      return CompactionPlan.trivialMove(level, files, level + 1);
     }
     return new CompactionPlan(
         CompactionPlan.Action.MERGE,
@@ -415,7 +427,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
 
   @Override
   public double maxDeadFraction() {
-    return THIRD;
+    return MAX_DEAD_FRACTION;
   }
 
   /**
@@ -427,25 +439,36 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   public @Nullable CompactionPlan reclaim(
       Version version, DeadData dead, Predicate<FileMetadata> busy) {
     KeyRange key = KeyRange.closed(dead.key(), dead.key());
-    int level = 0;
-    int newerLevel = -1;
-    for (; !version.overlapping(level, key).contains(dead.file()); level++) {
-      if (dead.cause() == DeadData.Cause.HIDDEN
-          && version.overlapping(level, key).stream()
-              .anyMatch(file -> file.largestSequence() >= dead.hiddenAt())) {
-        newerLevel = level;
+    int level = levelOf(version, dead.file());
+    if (dead.cause() == DeadData.Cause.HIDDEN) {
+      for (int newer = level - 1; newer >= 0; newer--) {
+        if (mayHaveWriteSince(version.overlapping(newer, key), dead.hiddenAt())) {
+          return compactKey(version, newer, key, busy);
+        }
       }
     }
-    if (newerLevel >= 0) {
-      return pushDown(version, newerLevel, key, busy);
+    boolean mustMoveDown =
+        dead.cause() == DeadData.Cause.TOMBSTONE && level < version.bottommostLevel();
+    if (level == 0 || mustMoveDown) {
+      return compactKey(version, level, key, busy);
     }
-    boolean mustSink = dead.cause() == DeadData.Cause.TOMBSTONE && level < version.levels() - 1;
-    return level == 0 || mustSink
-        ? pushDown(version, level, key, busy)
-        : within(level, List.of(dead.file()));
+    return CompactionPlan.rewrite(level, List.of(dead.file()));
   }
 
-  private @Nullable CompactionPlan pushDown(
+  private static int levelOf(Version version, FileMetadata file) {
+    int level = 0;
+    while (!version.overlapping(level, file.keys()).contains(file)) {
+      level++;
+    }
+    return level;
+  }
+
+  private static boolean mayHaveWriteSince(List<FileMetadata> files, long sequence) {
+    return files.stream().anyMatch(file -> file.largestSequence() >= sequence);
+  }
+
+  /** Moves the files of a level that may contain a key one level down. */
+  private @Nullable CompactionPlan compactKey(
       Version version, int level, KeyRange key, Predicate<FileMetadata> busy) {
     if (level == 0) {
       return compactLevel0(version, busy);
@@ -457,19 +480,23 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   /** Merges downwards until the upper levels have at most a T-th of the size of the last one. */
   @Override
   public @Nullable CompactionPlan pickIdle(Version version, Predicate<FileMetadata> busy) {
-    int last = version.levels() - 1;
-    long above = version.bytes() - version.bytes(last);
-    boolean isWasteful = above * shape.ratio() > version.bytes(last);
-    CompactionPlan plan = null;
-    for (int level = 0; isWasteful && plan == null && level < last; level++) {
-      plan = version.bytes(level) > 0 ? compact(version, level, busy) : null;
+    int bottommost = version.bottommostLevel();
+    long above = version.bytes() - version.bytes(bottommost);
+    if (above * shape.ratio() <= version.bytes(bottommost)) {
+      return null;
     }
-    return plan;
+    for (int level = 0; level < bottommost; level++) {
+      CompactionPlan plan = version.bytes(level) > 0 ? compact(version, level, busy) : null;
+      if (plan != null) {
+        return plan;
+      }
+    }
+    return null;
   }
 
   @Override
   public long debtBytes(Version version) {
-    long largest = largest(version);
+    long largest = largestLevelBytes(version);
     long allowed = largest / (shape.ratio() - 1) + 2 * shape.baseBytes();
     return Math.max(0, version.bytes() - largest - allowed);
   }

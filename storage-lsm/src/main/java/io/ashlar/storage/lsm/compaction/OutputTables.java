@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutputTables implements CompactionMerge.Output {
   /** The number of bytes written between two calls of the limiter. */
-  private static final long STEP = 64 << 10;
+  private static final long LIMITER_STEP_BYTES = 64 << 10;
 
   private final KeyComparator order;
   private final TableAccess tables;
@@ -32,14 +32,14 @@ final class OutputTables implements CompactionMerge.Output {
    * The destination of the tables.
    *
    * @param level the level of the tree
-   * @param isLast whether it is the last level
+   * @param isBottommost whether it is the bottommost level
    * @param fileBytes the size at which a new table is begun
    * @param cut null, or the key from which all entries go into one table of another level
    * @param levelAfterCut that level
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Target(
-      int level, boolean isLast, long fileBytes, byte @Nullable [] cut, int levelAfterCut) {}
+      int level, boolean isBottommost, long fileBytes, byte @Nullable [] cut, int levelAfterCut) {}
 
   private boolean isAfterCut;
 
@@ -87,7 +87,7 @@ final class OutputTables implements CompactionMerge.Output {
       byte[] next = Arrays.copyOfRange(key, offset, offset + length);
       endTable(next);
       from = next;
-    } else if (bytes - reportedBytes >= STEP) {
+    } else if (bytes - reportedBytes >= LIMITER_STEP_BYTES) {
       limiter.accept(bytes - reportedBytes);
       reportedBytes = bytes;
     }
@@ -110,7 +110,7 @@ final class OutputTables implements CompactionMerge.Output {
 
   private TableOutput table() {
     if (table == null) {
-      table = tables.create(target.isLast());
+      table = tables.create(target.isBottommost());
       reportedBytes = 0;
     }
     return table;

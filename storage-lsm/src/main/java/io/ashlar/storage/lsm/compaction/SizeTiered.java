@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SizeTiered(TreeShape shape) implements CompactionStrategy {
   /** The maximum total size of the newer runs, relative to the oldest one. */
-  private static final int MAX_DEAD = 2;
+  private static final int MAX_NEWER_RATIO = 2;
 
   @Override
   public @Nullable CompactionPlan pick(Version version, Predicate<FileMetadata> busy) {
@@ -28,13 +28,14 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
     if (runs < shape.runs()) {
       return null;
     }
-    CompactionPlan everything = tiers.newerOverOldest() > MAX_DEAD ? tiers.merge(0, runs) : null;
+    CompactionPlan everything =
+        tiers.newerOverOldest() > MAX_NEWER_RATIO ? tiers.merge(0, runs) : null;
     return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs);
   }
 
   @Override
   public double maxDeadFraction() {
-    return MAX_DEAD / (MAX_DEAD + 1.0);
+    return MAX_NEWER_RATIO / (MAX_NEWER_RATIO + 1.0);
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.util.Set;
  *   <li>One table at a time is merged into the next level. If it overlaps too many tables there, as
  *       a table with scattered deletions does, only its first keys move down and the rest waits for
  *       the next step.
- *   <li>The tables of the last level that no step has touched are rewritten, which drops their
- *       expired entries.
+ *   <li>The tables of the bottommost level that no step has touched are rewritten, which drops
+ *       their expired entries.
  * </ol>
  *
  * <p>This writes several times as much as a single merge. Later writes are ignored, so it always
@@ -40,29 +40,29 @@ public final class StepwiseCompaction {
    * complete.
    */
   public CompactionPlan next(Version version) {
-    int last = version.levels() - 1;
-    for (int level = 0; level < last; level++) {
+    int bottommost = version.bottommostLevel();
+    for (int level = 0; level < bottommost; level++) {
       List<FileMetadata> due =
           version.level(level).stream()
               .filter(file -> file.smallestSequence() <= lastSequence)
               .toList();
       if (!due.isEmpty()) {
         // In level 0, only the oldest table may move below the others.
-        return pushDown(version, level, due.get(due.size() - 1));
+        return compactIntoLowerLevel(version, level, due.get(due.size() - 1));
       }
     }
     List<SortedRun> untouched =
-        version.level(last).stream()
+        version.level(bottommost).stream()
             .filter(original::contains)
             .limit(1)
-            .map(file -> SortedRun.of(last, List.of(file)))
+            .map(file -> SortedRun.of(bottommost, List.of(file)))
             .toList();
-    return new CompactionPlan(CompactionPlan.Action.MERGE, untouched, last, tableBytes);
+    return new CompactionPlan(CompactionPlan.Action.MERGE, untouched, bottommost, tableBytes);
   }
 
-  private CompactionPlan pushDown(Version version, int level, FileMetadata file) {
+  private CompactionPlan compactIntoLowerLevel(Version version, int level, FileMetadata file) {
     int lower = level + 1;
-    while (lower < version.levels() - 1 && version.overlapping(lower, file.keys()).isEmpty()) {
+    while (lower < version.bottommostLevel() && version.overlapping(lower, file.keys()).isEmpty()) {
       lower++;
     }
     List<FileMetadata> overlap = version.overlapping(lower, file.keys());

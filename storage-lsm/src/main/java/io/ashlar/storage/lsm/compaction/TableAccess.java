@@ -15,9 +15,9 @@ public interface TableAccess {
   /**
    * Creates a new table.
    *
-   * @param isLast whether it is for the last level, which has most of the tables
+   * @param isBottommost whether it is for the bottommost level, which has most of the tables
    */
-  TableOutput create(boolean isLast);
+  TableOutput create(boolean isBottommost);
 
   /** Deletes a finished table that will not become part of the store. */
   void discard(FileMetadata file);

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Merges whole runs of adjacent age into one.
  *
  * <p>Runs are worth merging if none of them makes up more than half of the result. Every byte then
- * moves into a run at least twice as large as its previous one, so it is written at most log2(N/M)
- * times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The number of
- * runs that are not worth merging grows only with the logarithm of N/M, whatever their sizes.
+ * moves into a run at least twice as large as its previous one, so it is written at maxFileBytes
+ * log2(N/M) times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The
+ * number of runs that are not worth merging grows only with the logarithm of N/M, whatever their
+ * sizes.
  */
 final class Tiers {
   private final Version version;
@@ -38,12 +39,8 @@ final class Tiers {
    * for its obsolete part.
    */
   double newerOverOldest() {
-    return overOldest(version.bytes()) - 1;
-  }
-
-  /** Returns a size relative to the oldest run. */
-  double overOldest(long bytes) {
-    return (double) bytes / Math.max(1, runs.get(runs.size() - 1).bytes());
+    long oldestBytes = Math.max(1, runs.get(runs.size() - 1).bytes());
+    return (double) version.bytes() / oldestBytes - 1;
   }
 
   /**
@@ -88,12 +85,12 @@ final class Tiers {
 
   /**
    * Returns how much data has accumulated in level 0. A file produced by a merge counts as a few
-   * flushes at most, so that the debt does not jump.
+   * flushes at maxFileBytes, so that the debt does not jump.
    */
   static long debtBytes(Version version, TreeShape shape) {
-    long most = Math.max(1, shape.baseBytes() / shape.runs());
+    long maxFileBytes = Math.max(1, shape.baseBytes() / shape.runs());
     long bytes =
-        version.level(0).stream().mapToLong(file -> Math.min(most, file.sizeBytes())).sum();
+        version.level(0).stream().mapToLong(file -> Math.min(maxFileBytes, file.sizeBytes())).sum();
     return Math.max(0, bytes - 2 * shape.baseBytes());
   }
 

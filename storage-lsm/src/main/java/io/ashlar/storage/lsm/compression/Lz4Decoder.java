@@ -20,7 +20,7 @@ final class Lz4Decoder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final int MAX_IN_TOKEN = 15;
-  private static final int SHORTEST_MATCH = 4;
+  private static final int MIN_MATCH = 4;
   private static final int SHORT_LITERALS = 2 * Long.BYTES;
 
   private Lz4Decoder() {}
@@ -79,7 +79,7 @@ final class Lz4Decoder {
           match += more;
         } while (more == 0xFF);
       }
-      match += SHORTEST_MATCH;
+      match += MIN_MATCH;
       if (distance == 0 || distance > out - to || match > limit - out) {
         break;
       }

@@ -28,14 +28,14 @@ final class Lz4Encoder {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final int TABLE_BITS = 12;
   private static final int MAX_DISTANCE = 0xFFFF;
-  private static final int SHORTEST_MATCH = 4;
+  private static final int MIN_MATCH = 4;
   private static final int MAX_IN_TOKEN = 15;
 
   /**
    * After 2^5 positions without a match only every second one is tried, after as many again every
    * third, and so on.
    */
-  private static final int PATIENCE = 5;
+  private static final int SKIP_SHIFT = 5;
 
   /**
    * The format requires that the last bytes are literals and that no match begins in the last
@@ -73,12 +73,12 @@ final class Lz4Encoder {
       int match = Math.max(offset, seen[slot] - numbers);
       seen[slot] = in + numbers;
       if ((int) INT.get(source, match) != (int) here || in - match > MAX_DISTANCE) {
-        in += 1 + (misses++ >>> PATIENCE);
+        in += 1 + (misses++ >>> SKIP_SHIFT);
         continue;
       }
       misses = 0;
       int distance = in - match;
-      int matchEnd = endOfMatch(source, in + SHORTEST_MATCH, distance, end - LAST_LITERALS);
+      int matchEnd = endOfMatch(source, in + MIN_MATCH, distance, end - LAST_LITERALS);
       while (in > anchor && in - distance > offset && source[in - 1] == source[in - distance - 1]) {
         in--;
       }
@@ -128,7 +128,7 @@ final class Lz4Encoder {
   private static int put(
       byte[] source, int from, int literals, int distance, int matched, byte[] target, int to) {
     int out = to + 1;
-    int match = matched - SHORTEST_MATCH;
+    int match = matched - MIN_MATCH;
     target[to] = (byte) ((Math.min(literals, MAX_IN_TOKEN) << 4) | Math.min(match, MAX_IN_TOKEN));
     if (literals >= MAX_IN_TOKEN) {
       out = putLength(literals - MAX_IN_TOKEN, target, out);

@@ -81,12 +81,12 @@ public final class DeadRun {
 
   /** Returns the recorded range that contains a key, if it has no live keys at present. */
   private DeadRanges.@Nullable Range known(byte[] key, int keyLength) {
-    DeadRanges.Range range = tree.dead.around(key, 0, keyLength, snapshot);
+    DeadRanges.Range range = tree.deadRanges.around(key, 0, keyLength, snapshot);
     if (range == null || clock.isOver(range.expiryMillis())) {
       return range;
     }
     // The clock was ahead when the range was recorded. It ends as if its first key were written.
-    tree.dead.written(range.from(), 0, range.from().length);
+    tree.deadRanges.written(range.from(), 0, range.from().length);
     return null;
   }
 
@@ -116,7 +116,7 @@ public final class DeadRun {
     if (snapshot < state.active.since) {
       return; // Frozen memtables may have newer entries: too many to check.
     }
-    try (DeadRanges.Search search = tree.dead.search(from)) {
+    try (DeadRanges.Search search = tree.deadRanges.search(from)) {
       if (tree.isActive(state.active)) {
         search.end(firstNewValue(from, to), snapshot, expiryMillis);
       }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up one key: in the memtables, then in the tables of level 0 from newest to oldest, then in
- * at most one table of each level below. The first entry found decides the result, unless it is a
- * merge operand, which must be merged into older entries. A newer range tombstone that covers the
- * key hides the entry. The range tombstones of a table therefore count even if its filter excludes
- * the key.
+ * at batchSize one table of each level below. The first entry found decides the result, unless it
+ * is a merge operand, which must be merged into older entries. A newer range tombstone that covers
+ * the key hides the entry. The range tombstones of a table therefore count even if its filter
+ * excludes the key.
  *
  * <p>The value is not copied. Used by one thread at a time: see {@link IdleLookups}.
  */
@@ -27,7 +27,7 @@ public final class Lookup {
   private static final byte[] NOTHING = {};
 
   /** The minimum number of keys for which a {@link BatchSearch} is worth its memory. */
-  private static final int MIN_TOGETHER = 4;
+  private static final int MIN_BATCH_KEYS = 4;
 
   /**
    * After so many hits in a row, lookups skip the filters of the oldest sorted run until one
@@ -61,10 +61,10 @@ public final class Lookup {
   private long expiryMillis;
 
   /** The number of tables that the filters have excluded. */
-  private long spared;
+  private long filterNegatives;
 
   /** The number of tables searched that did not contain the key. */
-  private long readInVain;
+  private long filterFalsePositives;
 
   /** The number of consecutive searches of the oldest sorted run that have found their key. */
   private long oldestRunHits;
@@ -85,7 +85,7 @@ public final class Lookup {
 
   /** Leaves the state. The lookup cannot be used afterwards. */
   public void leave() {
-    filters.count(spared, readInVain);
+    filters.count(filterNegatives, filterFalsePositives);
     state.leave();
   }
 
@@ -120,10 +120,10 @@ public final class Lookup {
   public List<byte @Nullable []> findAll(List<byte[]> wanted, long snapshot) {
     byte[][] keys = wanted.toArray(byte[][]::new);
     List<byte @Nullable []> values = new ArrayList<>(keys.length);
-    boolean together = keys.length >= MIN_TOGETHER && !state.hasRangeTombstones();
-    int most = Math.min(keys.length, BatchSearch.CAPACITY);
-    BatchSearch batch = together ? new BatchSearch(most) : null;
-    long[] excluded = new long[most];
+    boolean usesBatch = keys.length >= MIN_BATCH_KEYS && !state.hasRangeTombstones();
+    int batchSize = Math.min(keys.length, BatchSearch.CAPACITY);
+    BatchSearch batch = usesBatch ? new BatchSearch(batchSize) : null;
+    long[] excluded = new long[batchSize];
     for (int from = 0; from < keys.length; from += BatchSearch.CAPACITY) {
       int to = Math.min(keys.length, from + BatchSearch.CAPACITY);
       if (batch != null) {
@@ -135,7 +135,7 @@ public final class Lookup {
           find(keys[i], snapshot);
           value = copy();
         } else {
-          spared += excluded[i - from];
+          filterNegatives += excluded[i - from];
         }
         values.add(value);
       }
@@ -144,7 +144,7 @@ public final class Lookup {
   }
 
   /**
-   * Searches for some of the keys together.
+   * Searches for some of the keys usesBatch.
    *
    * @param excluded receives for each key the number of tables that the filters have excluded. It
    *     counts only if the key is found, because {@link #find} counts by itself
@@ -152,13 +152,13 @@ public final class Lookup {
   private void search(
       BatchSearch batch, byte[][] keys, int from, int to, long snapshot, long[] excluded) {
     batch.clear();
-    long before = spared;
+    long before = filterNegatives;
     for (int i = from; i < to; i++) {
       byte[] next = keys[i];
       long nextHead = order.head(next, 0, next.length);
       OpenTable table = firstTable(next, nextHead, KeyHash.of(next, 0, next.length));
-      excluded[i - from] = spared - before;
-      spared = before;
+      excluded[i - from] = filterNegatives - before;
+      filterNegatives = before;
       batch.add(table == null ? null : table.reader, next, nextHead);
     }
     batch.run(Trailer.seek(snapshot));
@@ -182,7 +182,7 @@ public final class Lookup {
       if (table.reader.mayContain(next, nextHead, nextHash)) {
         return table;
       }
-      spared++;
+      filterNegatives++;
     }
     for (int level : tables.sortedRuns) {
       int index = tables.version.find(level, next, 0, next.length, nextHead);
@@ -191,7 +191,7 @@ public final class Lookup {
         if (table.reader.mayContain(next, nextHead, nextHash)) {
           return table;
         }
-        spared++;
+        filterNegatives++;
       }
     }
     return null;
@@ -209,18 +209,26 @@ public final class Lookup {
       }
     }
     TableSet tables = state.tables;
-    int olderRuns = tables.level(0).length + tables.sortedRuns.length;
-    for (OpenTable table : tables.level(0)) {
+    OpenTable[] level0 = tables.level(0);
+    int[] levels = tables.sortedRuns;
+    for (int i = 0; i < level0.length; i++) {
+      OpenTable table = level0[i];
       noteDeletions(table.rangeTombstones);
-      if (search(table, --olderRuns)) {
+      boolean isOldestRun = levels.length == 0 && i == level0.length - 1;
+      if (isOldestRun ? searchOldestRun(table) : search(table)) {
         return true;
       }
     }
-    for (int level : tables.sortedRuns) {
+    for (int i = 0; i < levels.length; i++) {
+      int level = levels[i];
       noteDeletions(tables.rangeTombstones(level));
       int index = tables.version.find(level, key, 0, key.length, head);
-      olderRuns--;
-      if (index >= 0 && search(tables.level(level)[index], olderRuns)) {
+      if (index < 0) {
+        continue;
+      }
+      OpenTable table = tables.level(level)[index];
+      boolean isOldestRun = i == levels.length - 1;
+      if (isOldestRun ? searchOldestRun(table) : search(table)) {
         return true;
       }
     }
@@ -242,15 +250,19 @@ public final class Lookup {
     return false;
   }
 
-  private boolean search(OpenTable table, int olderRuns) {
-    boolean expectsHit = olderRuns == 0 && oldestRunHits >= HITS_TO_SKIP_FILTERS;
-    boolean mayContain = expectsHit || table.reader.mayContain(key, head, hash);
-    spared += mayContain ? 0 : 1;
-    boolean isDecided = mayContain && searchBlocks(table);
-    if (olderRuns == 0) {
-      oldestRunHits = isDecided ? oldestRunHits + 1 : 0;
+  private boolean searchOldestRun(OpenTable table) {
+    boolean skipsFilter = oldestRunHits >= HITS_TO_SKIP_FILTERS;
+    boolean isHit = skipsFilter ? searchBlocks(table) : search(table);
+    oldestRunHits = isHit ? oldestRunHits + 1 : 0;
+    return isHit;
+  }
+
+  private boolean search(OpenTable table) {
+    if (!table.reader.mayContain(key, head, hash)) {
+      filterNegatives++;
+      return false;
     }
-    return isDecided;
+    return searchBlocks(table);
   }
 
   private boolean searchBlocks(OpenTable table) {
@@ -263,7 +275,7 @@ public final class Lookup {
       seek = found.trailer() - 1;
     }
     if (seek == newest) {
-      readInVain++;
+      filterFalsePositives++;
     }
     return false;
   }

@@ -82,10 +82,11 @@ public final class TableFiles implements TableAccess {
   // Writing
 
   @Override
-  public TableOutput create(boolean isLast) {
+  public TableOutput create(boolean isBottommost) {
     long number = numbers.getAsLong();
     AppendableFile file = AppendableFile.create(directory.table(number));
-    TableOptions sized = isLast ? options : options.withFilterBitsPerKey(bitsAboveTheLastLevel());
+    TableOptions sized =
+        isBottommost ? options : options.withFilterBitsPerKey(upperLevelFilterBits());
     return new NewTable(number, file, sized.withUniqueId(newId()), directory, buffers.writing);
   }
 
@@ -93,7 +94,7 @@ public final class TableFiles implements TableAccess {
    * Returns 1.5 times the bits of the last level: see {@link
    * io.ashlar.storage.lsm.table.BloomFilter}.
    */
-  private int bitsAboveTheLastLevel() {
+  private int upperLevelFilterBits() {
     return Math.min(options.filterBitsPerKey() * 3 / 2, TableOptions.MAX_FILTER_BITS);
   }
 

@@ -37,7 +37,7 @@ public final class Tree implements AutoCloseable {
   private final TableFiles files;
 
   /** Ranges without live keys that readers have discovered. */
-  public final DeadRanges dead;
+  public final DeadRanges deadRanges;
 
   /**
    * Held while an edit is made durable and takes effect, one at a time. Acquired before {@link
@@ -65,7 +65,7 @@ public final class Tree implements AutoCloseable {
     this.order = order;
     this.manifest = manifest;
     this.files = files;
-    dead = new DeadRanges(order, MAX_DEAD_RANGES);
+    deadRanges = new DeadRanges(order, MAX_DEAD_RANGES);
     try {
       current = state(active, frozen, files.open(manifest.current()));
     } catch (Throwable e) {

@@ -28,10 +28,10 @@ public final class BatchSearch {
   /**
    * Creates a search without keys.
    *
-   * @param most the maximum number of keys, up to {@link #CAPACITY}
+   * @param maxKeys the maximum number of keys, up to {@link #CAPACITY}
    */
-  public BatchSearch(int most) {
-    searches = new Search[most];
+  public BatchSearch(int maxKeys) {
+    searches = new Search[maxKeys];
     Arrays.setAll(searches, index -> new Search());
   }
 

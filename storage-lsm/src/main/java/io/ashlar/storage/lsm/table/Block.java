@@ -154,7 +154,10 @@ final class Block extends CacheEntry {
       found[restart] = order.head(data, at, suffixLength(restart << restartShift));
     }
     restarts = found;
-    memoryBytes = (int) Math.min(Integer.MAX_VALUE, OBJECT_BYTES + 8L * found.length + data.length);
+    memoryBytes =
+        (int)
+            Math.min(
+                Integer.MAX_VALUE, OBJECT_BYTES + (long) Long.BYTES * found.length + data.length);
   }
 
   /** Reads the places at which a search begins, so that they are in the processor's cache. */

@@ -39,9 +39,9 @@ final class BlockBuilder {
     return trailers.count();
   }
 
-  /** Returns the approximate size of the encoded block. */
+  /** Returns the approximate size of the encoded block, with one byte per entry in each column. */
   long bytes() {
-    return (long) keys.size() + values.size() + 4L * count();
+    return (long) keys.size() + values.size() + (long) columns.length * count();
   }
 
   /**

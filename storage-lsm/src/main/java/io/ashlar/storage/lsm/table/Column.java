@@ -12,8 +12,8 @@ final class Column {
 
   private long[] numbers = new long[INITIAL_ENTRIES];
   private int count;
-  private long least = Long.MAX_VALUE;
-  private long most;
+  private long min = Long.MAX_VALUE;
+  private long max;
 
   /** Adds the next entry's number, at least 0. */
   void add(long number) {
@@ -21,8 +21,8 @@ final class Column {
       numbers = Arrays.copyOf(numbers, 2 * count);
     }
     numbers[count++] = number;
-    least = Math.min(least, number);
-    most = Math.max(most, number);
+    min = Math.min(min, number);
+    max = Math.max(max, number);
   }
 
   int count() {
@@ -31,24 +31,24 @@ final class Column {
 
   /** Returns the smallest number. */
   long base() {
-    return least;
+    return min;
   }
 
   /** Returns the number of bytes per entry, which is 0 if all numbers are equal. */
   int width() {
-    return (Long.SIZE - Long.numberOfLeadingZeros(most - least) + 7) >>> 3;
+    return (Long.SIZE - Long.numberOfLeadingZeros(max - min) + 7) >>> 3;
   }
 
   void write(ByteSink out) {
     int width = width();
     for (int i = 0; width > 0 && i < count; i++) {
-      out.putLowest(numbers[i] - least, width);
+      out.putLowest(numbers[i] - min, width);
     }
   }
 
   void clear() {
     count = 0;
-    least = Long.MAX_VALUE;
-    most = 0;
+    min = Long.MAX_VALUE;
+    max = 0;
   }
 }

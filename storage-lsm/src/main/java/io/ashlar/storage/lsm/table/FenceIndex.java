@@ -25,6 +25,12 @@ final class FenceIndex extends CacheEntry {
   /** The encoded size of a block's entry without its fence. */
   private static final int MIN_ENTRY_BYTES = 3;
 
+  /** The approximate size of this object, of its arrays' headers, and of its place in the cache. */
+  private static final int OBJECT_BYTES = 216;
+
+  /** The memory for each block: its position, its head, the end of its fence, and one flag. */
+  private static final int BYTES_PER_BLOCK = Long.BYTES + Long.BYTES + Integer.BYTES + 1;
+
   private final KeyComparator order;
 
   /** The position of each block in the file, and the end of the last one. */
@@ -104,29 +110,54 @@ final class FenceIndex extends CacheEntry {
   int find(byte[] key, int offset, int length, long keyHead) {
     long head = keyHead;
     if (prefixLength > 0) {
-      int side =
-          prefixLength <= Math.min(length, Long.BYTES)
-              ? Long.compareUnsigned(
-                  keyHead & (-1L << (Long.SIZE - Byte.SIZE * prefixLength)), prefixHead)
-              : order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
+      int side = compareWithPrefix(key, offset, length, keyHead);
       if (side != 0) {
         return side < 0 ? 0 : blocks() - 1;
       }
       head = order.head(key, offset + prefixLength, length - prefixLength);
     }
-    // The sign of a difference replaces a branch that would be mispredicted half of the time.
+    int block = lastFenceNotAfter(key, offset, length, head);
+    while (heads[block] == head && continues(block, key, offset, length)) {
+      block--;
+    }
+    return block;
+  }
+
+  /**
+   * Returns 0 if a key begins with the common prefix, or else on which side of all fences it lies.
+   */
+  private int compareWithPrefix(byte[] key, int offset, int length, long keyHead) {
+    if (prefixLength <= Math.min(length, Long.BYTES)) {
+      // A head has the first bytes of its key in its highest bits.
+      long prefixMask = -1L << (Long.SIZE - Byte.SIZE * prefixLength);
+      return Long.compareUnsigned(keyHead & prefixMask, prefixHead);
+    }
+    return order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
+  }
+
+  /**
+   * Returns the last block whose fence is not greater than a key, by binary search.
+   *
+   * <p>A branch on the result of each comparison would be mispredicted half of the time, so the
+   * search calculates instead. Heads are unsigned. Without their lowest bit they are positive
+   * numbers, whose difference cannot overflow. Shifting that difference right by 63 bits gives a
+   * mask of ones if the fence is less than the key, and zero otherwise. If the remaining bits are
+   * equal, which is rare, the keys are compared in full.
+   */
+  private int lastFenceNotAfter(byte[] key, int offset, int length, long head) {
+    long keyBits = head >>> 1;
     int block = 0;
-    for (int left = heads.length; left > 1; left -= left >>> 1) {
-      int half = left >>> 1;
-      long own = heads[block + half];
-      if (own >>> 1 != head >>> 1) {
-        block += half & (int) (((own >>> 1) - (head >>> 1)) >> 63);
+    int candidates = heads.length;
+    while (candidates > 1) {
+      int half = candidates >>> 1;
+      long fenceBits = heads[block + half] >>> 1;
+      if (fenceBits != keyBits) {
+        int onesIfFenceIsLess = (int) ((fenceBits - keyBits) >> 63);
+        block += half & onesIfFenceIsLess;
       } else if (compare(block + half, key, offset, length) <= 0) {
         block += half;
       }
-    }
-    while (heads[block] == head && continues(block, key, offset, length)) {
-      block--;
+      candidates -= half;
     }
     return block;
   }
@@ -146,7 +177,7 @@ final class FenceIndex extends CacheEntry {
 
   @Override
   public int memoryBytes() {
-    return 216 + 21 * ends.length + fences.length;
+    return OBJECT_BYTES + BYTES_PER_BLOCK * blocks() + fences.length;
   }
 
   static FenceIndex read(ByteSource in, long firstPosition, KeyComparator order) {

@@ -156,7 +156,8 @@ final class TableIndex {
 
   /** Returns the memory of the top level. */
   long memoryBytes() {
-    return topLevel.memoryBytes() + 3L * Integer.BYTES * topLevel.blocks();
+    long numbers = (long) indexLengths.length + filterLines.length + pagesBefore.length;
+    return topLevel.memoryBytes() + Integer.BYTES * numbers;
   }
 
   /** Removes the partitions from the cache. */

@@ -27,6 +27,11 @@ public record TableOptions(
   /** The maximum number of filter bits per key. */
   public static final int MAX_FILTER_BITS = 64;
 
+  private static final int MAX_PARTITION_BLOCKS = 128;
+
+  /** The typical size of one block's entry in the index of its partition. */
+  private static final int INDEX_ENTRY_BYTES = 16;
+
   /** Checks the ranges of the options. */
   public TableOptions {
     check(blockBytes >= 64 && blockBytes <= 16 << 20, "blockBytes", blockBytes, "64 to 16777216");
@@ -110,6 +115,7 @@ public record TableOptions(
    * or less if the partition's index would be much larger than a data block.
    */
   int partitionShift() {
-    return Integer.numberOfTrailingZeros(Integer.highestOneBit(Math.min(128, blockBytes / 16)));
+    int blocks = Math.min(MAX_PARTITION_BLOCKS, blockBytes / INDEX_ENTRY_BYTES);
+    return Integer.numberOfTrailingZeros(Integer.highestOneBit(blocks));
   }
 }

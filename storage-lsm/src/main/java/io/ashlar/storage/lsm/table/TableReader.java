@@ -67,13 +67,18 @@ public final class TableReader implements AutoCloseable {
     ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
     rangeTombstones = ranges == null ? List.of() : TombstoneBlock.read(ranges);
     cached = cache.openForData(index.blocks());
-    memoryBytes =
-        TABLE_OBJECT_BYTES
-            + index.memoryBytes()
-            + sample.stream().mapToLong(entry -> ENTRY_OBJECT_BYTES + entry.key().length).sum()
-            + rangeTombstones.stream()
-                .mapToLong(range -> ENTRY_OBJECT_BYTES + range.from().length + range.to().length)
-                .sum();
+    memoryBytes = estimateMemoryBytes();
+  }
+
+  private long estimateMemoryBytes() {
+    long bytes = TABLE_OBJECT_BYTES + index.memoryBytes();
+    for (SampledEntry entry : sample) {
+      bytes += ENTRY_OBJECT_BYTES + entry.key().length;
+    }
+    for (RangeTombstone range : rangeTombstones) {
+      bytes += ENTRY_OBJECT_BYTES + range.from().length + range.to().length;
+    }
+    return bytes;
   }
 
   /**
@@ -183,22 +188,39 @@ public final class TableReader implements AutoCloseable {
       return false;
     }
     int partition = index.findPartition(key, offset, length, head);
-    do { // Entries of the key that are too new may fill whole blocks, and even partitions.
-      FenceIndex fences = index.fences(partition, ReadPurpose.QUERY);
-      int inPartition = fences.find(key, offset, length, head);
-      do {
-        int number = index.firstBlockOf(partition) + inPartition;
-        Block block = cached.get(number);
-        if (block == null) {
-          block = load(number, fences.position(inPartition), fences.length(inPartition));
-        }
-        int entry = block.find(key, offset, length, head, seekTrailer);
-        if (entry >= 0) {
-          block.read(entry, found);
-          return true;
-        }
-      } while (fences.continues(++inPartition, key, offset, length));
-    } while (index.continues(++partition, key, offset, length));
+    // Entries of the key that are too new may fill whole blocks, and even partitions.
+    while (!getInPartition(partition, key, offset, length, head, seekTrailer, found)) {
+      partition++;
+      if (!index.continues(partition, key, offset, length)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean getInPartition(
+      int partition,
+      byte[] key,
+      int offset,
+      int length,
+      long head,
+      long seekTrailer,
+      FoundEntry found) {
+    FenceIndex fences = index.fences(partition, ReadPurpose.QUERY);
+    int inPartition = fences.find(key, offset, length, head);
+    do {
+      int number = index.firstBlockOf(partition) + inPartition;
+      Block block = cached.get(number);
+      if (block == null) {
+        block = load(number, fences.position(inPartition), fences.length(inPartition));
+      }
+      int entry = block.find(key, offset, length, head, seekTrailer);
+      if (entry >= 0) {
+        block.read(entry, found);
+        return true;
+      }
+      inPartition++;
+    } while (fences.continues(inPartition, key, offset, length));
     return false;
   }
 

@@ -74,6 +74,11 @@ public final class Version {
     return levels.size();
   }
 
+  /** Returns the last level, which has the oldest data and most of the bytes. */
+  public int bottommostLevel() {
+    return levels.size() - 1;
+  }
+
   /** Returns the store's comparator. */
   public KeyComparator order() {
     return order;

@@ -29,7 +29,7 @@ class MaintenanceTest {
     private final String name;
     private int left;
     private int shortages;
-    private int mostAtOnce = 1;
+    private int maxConcurrentJobs = 1;
     private Runnable action = () -> {};
 
     Jobs(String name) {
@@ -42,8 +42,8 @@ class MaintenanceTest {
     }
 
     @Override
-    public int mostAtOnce() {
-      return mostAtOnce;
+    public int maxConcurrentJobs() {
+      return maxConcurrentJobs;
     }
 
     @Override
@@ -112,7 +112,7 @@ class MaintenanceTest {
   @Test
   void runsAsManyConcurrentJobsOfAKindAsItAllows() {
     later.left = 5;
-    later.mostAtOnce = 3;
+    later.maxConcurrentJobs = 3;
     int[] running = {0, 0};
     later.action =
         () -> {

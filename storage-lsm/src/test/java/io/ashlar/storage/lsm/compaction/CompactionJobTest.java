@@ -192,7 +192,8 @@ class CompactionJobTest {
     FileMetadata file = tables.add(List.of(put("a", 1, "")));
     add(0, file);
     tables.tables.clear();
-    CompactionPlan move = new CompactionPlan(CompactionPlan.Action.MOVE, version.runs(), 2, 1);
+    CompactionPlan move =
+        new CompactionPlan(CompactionPlan.Action.TRIVIAL_MOVE, version.runs(), 2, 1);
     version = version.apply(job.compact(version, move, () -> false).build());
 
     assertThat(version.level(2)).containsExactly(file);

@@ -128,7 +128,7 @@ final class SimulatedTree {
       }
     }
     apply(edit);
-    if (plan.action() != CompactionPlan.Action.MOVE) {
+    if (plan.action() != CompactionPlan.Action.TRIVIAL_MOVE) {
       plan.files().forEach(file -> keys.remove(file.number()));
     }
   }

@@ -301,7 +301,7 @@ class StrategyTest {
     assertThat(leveled.pickIdle(version(2, deletes), file -> false).action())
         .isEqualTo(CompactionPlan.Action.MERGE);
     assertThat(leveled.pickIdle(version(1, deletes), file -> false).action())
-        .isEqualTo(CompactionPlan.Action.MOVE);
+        .isEqualTo(CompactionPlan.Action.TRIVIAL_MOVE);
     assertThat(leveled.pickIdle(version(3, deletes), file -> false)).isNull();
   }
 
