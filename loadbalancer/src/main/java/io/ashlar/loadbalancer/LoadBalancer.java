@@ -112,6 +112,35 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   /**
+   * Chooses among some of the endpoints without counting a call. This suits a framework that
+   * chooses a server first and reports the start of the call later, which then becomes a {@link
+   * #leaseEndpoint}. Like a lease, it avoids an endpoint whose circuit would reject the call, as
+   * long as there is another one.
+   *
+   * @param allowed returns whether an endpoint is accepted; it must give the same result for an
+   *     endpoint throughout this call
+   * @return the member
+   * @throws NoEndpointException if no accepted endpoint can be picked
+   */
+  public Member pick(Predicate<? super Endpoint> allowed) {
+    RoutingSnapshot now = cluster.view();
+    long anywhere = cluster.context().random().get().nextLong();
+    IntPredicate forbidden = exclusion(now, allowed);
+    int first = present(now.pick(anywhere, forbidden), now);
+    BitSet tried = new BitSet();
+    int index = first;
+    while (index != Picker.NONE && !now.snapshot().isPanic()) {
+      Member member = now.snapshot().member(index);
+      if (member.wouldAdmit()) {
+        return member;
+      }
+      tried.set(index);
+      index = now.pick(anywhere, next -> tried.get(next) || forbidden.test(next));
+    }
+    return now.snapshot().member(first);
+  }
+
+  /**
    * Hashes a key as the current policy does. Only {@code ketama} differs from {@link
    * Murmur3#hash64(String)}: it uses the hash function of memcached's clients.
    *

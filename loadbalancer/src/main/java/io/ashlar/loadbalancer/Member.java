@@ -273,6 +273,11 @@ public final class Member {
     return endpoint.weight() > 0 && reasons == 0;
   }
 
+  /** Returns whether the circuit would admit a call now, without taking a permit. */
+  boolean wouldAdmit() {
+    return breaker == null || breaker.retryAfterNanos() == 0;
+  }
+
   /**
    * Begins a call.
    *

@@ -45,6 +45,49 @@ class LoadBalancerTest {
     assertThat(again.endpoint().weight()).isEqualTo(3);
   }
 
+  @Test
+  void pickWithAPredicateFollowsThePolicyAndCountsNoCall() {
+    Endpoint c = Endpoint.of("c", "10.0.0.3", 8080);
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(a, b, c))
+            .policy(Policies.leastConnections())
+            .build();
+    balancer.leaseEndpoint("b").orElseThrow();
+
+    Member picked = balancer.pick(endpoint -> !endpoint.id().equals("a"));
+
+    assertThat(picked.endpoint()).isEqualTo(c);
+    assertThat(picked.inFlight()).isZero();
+  }
+
+  /**
+   * Fails if the pick ignores circuits. A hanging server would then look idle, because calls beyond
+   * its probes get no lease, and it would attract all of them.
+   */
+  @Test
+  void pickWithAPredicateAvoidsAnEndpointWhoseProbesAreAllRunning() {
+    VirtualTime time = new VirtualTime();
+    LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(a, b))
+            .policy(Policies.leastConnections())
+            .ticker(time)
+            .build();
+    for (int i = 0; i < 5; i++) {
+      balancer.leaseEndpoint("a").orElseThrow().close(Outcome.FAILURE);
+    }
+    time.advance(Duration.ofMinutes(2));
+    for (int i = 0; i < 10; i++) {
+      balancer.leaseEndpoint("a");
+      balancer.leaseEndpoint("b");
+    }
+    assertThat(balancer.snapshot().members()).extracting(Member::inFlight).containsExactly(3, 10);
+
+    assertThat(balancer.pick(any -> true).endpoint()).isEqualTo(b);
+    assertThat(balancer.pick(a::equals).endpoint()).isEqualTo(a);
+  }
+
   /** Red when the source's list is kept instead of copied: it then always equals itself. */
   @Test
   void detectsChangesWhenASourceReusesItsList() {

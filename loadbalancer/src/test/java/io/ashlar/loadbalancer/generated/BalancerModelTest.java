@@ -308,11 +308,15 @@ class BalancerModelTest {
     String wanted = anyId();
     if (healthy.contains(wanted)) {
       DRAWN.add(available().contains(wanted) ? "" : "standby");
+      assertThat(balancer.pick(endpoint -> endpoint.id().equals(wanted)).endpoint().id())
+          .isEqualTo(wanted);
       Lease retry = balancer.lease(endpoint -> endpoint.id().equals(wanted));
       assertThat(retry.endpoint().id()).isEqualTo(wanted);
       retry.close(Outcome.NONE);
     } else if (!mayServe(wanted) || !healthy.isEmpty()) {
       assertThat(balancer.leaseEndpoint(wanted)).isEmpty();
+      assertThatThrownBy(() -> balancer.pick(endpoint -> endpoint.id().equals(wanted)))
+          .isInstanceOf(NoEndpointException.class);
       assertThatThrownBy(() -> balancer.lease(endpoint -> endpoint.id().equals(wanted)))
           .isInstanceOf(NoEndpointException.class);
     }
