@@ -20,7 +20,13 @@
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
+    <!-- Spring Cloud's BOM is not imported, because it overlaps with Boot's. -->
+    <spring-cloud.version>4.3.3</spring-cloud.version>
+    <spring-cloud-gateway.version>4.3.5</spring-cloud-gateway.version>
+    <spring-cloud-netflix.version>4.3.1</spring-cloud-netflix.version>
+    <!-- The parent's versions precede an imported BOM, so these repeat Boot's. Maven 4 warns of BOMs that disagree. -->
+    <jackson.version>2.21.4</jackson.version>
+    <junit.version>5.12.2</junit.version>
     <lettuce.version>6.6.0.RELEASE</lettuce.version>
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
@@ -30,7 +36,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- Before Boot's BOM, so that the tests stay on JUnit 5. -->
+        <!-- Before Boot's BOM, so that the tests stay on JUnit 5 with Boot 4. -->
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -56,8 +62,19 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- These two bring no other library. With them, the starter is all that an application of Spring Cloud adds. -->
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-loadbalancer</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-resilience</artifactId>
+      <version>${project.version}</version>
+    </dependency>
 
-    <!-- Each part is active only if the application has its libraries. -->
+    <!-- Each other part is active only if the application has its libraries. -->
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
@@ -72,19 +89,7 @@
     </dependency>
     <dependency>
       <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-loadbalancer</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
       <artifactId>ashlar-messaging</artifactId>
-      <version>${project.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.ashlar</groupId>
-      <artifactId>ashlar-resilience</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>
     </dependency>
@@ -144,6 +149,35 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <version>${spring-cloud.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-webflux</artifactId>
+      <version>${spring-cloud-gateway.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-webmvc</artifactId>
+      <version>${spring-cloud-gateway.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-openfeign</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
       <scope>test</scope>
     </dependency>
 
@@ -245,6 +279,11 @@
       <id>boot4</id>
       <properties>
         <spring-boot.version>4.2.1</spring-boot.version>
+        <spring-cloud.version>5.1.1</spring-cloud.version>
+        <spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
+        <spring-cloud-netflix.version>5.1.1</spring-cloud-netflix.version>
+        <jackson.version>2.21.9</jackson.version>
+        <junit.version>5.14.5</junit.version>
         <lettuce.version>7.8.0.RELEASE</lettuce.version>
         <logback.version>1.6.8</logback.version>
         <micrometer.version>1.18.1</micrometer.version>
@@ -264,6 +303,18 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-restclient</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- For EurekaTest alone: the server is large, and its libraries would change the applications of other tests. -->
+      <id>eureka</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
+          <version>${spring-cloud-netflix.version}</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

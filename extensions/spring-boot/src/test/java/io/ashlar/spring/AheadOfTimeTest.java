@@ -36,12 +36,13 @@ class AheadOfTimeTest {
             .map(property -> "--ashlar." + property)
             .toArray(String[]::new);
     // The hints of Spring Kafka 3 name a class that the Kafka client of this build no longer has.
+    // Without Spring Cloud, this test also shows that the starter does not need it.
     String classPath =
         Stream.of(
                 System.getProperty(
                         "surefire.test.class.path", System.getProperty("java.class.path"))
                     .split(File.pathSeparator))
-            .filter(entry -> !entry.contains("spring-kafka"))
+            .filter(entry -> !entry.contains("spring-kafka") && !entry.contains("spring-cloud"))
             .collect(Collectors.joining(File.pathSeparator, out + File.pathSeparator, ""));
 
     run(

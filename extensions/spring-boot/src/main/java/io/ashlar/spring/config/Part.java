@@ -31,7 +31,9 @@ public enum Part {
   /** The outbox and the inboxes. */
   MESSAGING("InboxListener", "ashlarInboxes"),
   /** Remote calls. */
-  RPC("RpcService", "ashlarRpcServer");
+  RPC("RpcService", "ashlarRpcServer"),
+  /** The balancer inside Spring Cloud LoadBalancer. */
+  SPRING_CLOUD(null, null);
 
   static final String DISABLED = "ashlar.disabled";
 
@@ -46,7 +48,8 @@ public enum Part {
   }
 
   ConfigurationPropertyName prefix() {
-    return ConfigurationPropertyName.of("ashlar." + name().toLowerCase(Locale.ROOT));
+    return ConfigurationPropertyName.of(
+        "ashlar." + name().toLowerCase(Locale.ROOT).replace('_', '-'));
   }
 
   /**

@@ -8,7 +8,7 @@ public interface BalancerCustomizer {
   /**
    * Changes a builder after the properties were applied.
    *
-   * @param service the name below {@code ashlar.http.services}
+   * @param service the name below {@code ashlar.http.services}, or the service ID in Spring Cloud
    * @param builder the builder of its balancer
    */
   void customize(String service, LoadBalancerBuilder builder);

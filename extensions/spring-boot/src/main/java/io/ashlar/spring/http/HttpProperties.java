@@ -1,5 +1,6 @@
 package io.ashlar.spring.http;
 
+import io.ashlar.spring.config.HealthSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ record HttpProperties(@DefaultValue Map<String, Service> services, boolean disco
    * @param dns A host:port whose addresses are the endpoints. It is resolved every ten seconds.
    * @param scheme Scheme of the requests, http or https.
    * @param policy Name of the balancing policy. Default: peak-ewma.
+   * @param health When an endpoint counts as unhealthy.
    * @param guard Name of the guard around the requests. Default: none.
    */
   record Service(
@@ -28,5 +30,6 @@ record HttpProperties(@DefaultValue Map<String, Service> services, boolean disco
       @Nullable String dns,
       @DefaultValue("http") String scheme,
       @Nullable String policy,
+      @DefaultValue HealthSettings health,
       @Nullable String guard) {}
 }

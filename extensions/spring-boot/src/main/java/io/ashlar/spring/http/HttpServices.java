@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
+import io.ashlar.spring.config.HealthSettings;
 import io.ashlar.spring.config.Section;
 import io.ashlar.spring.guard.Guards;
 import java.net.URI;
@@ -45,7 +46,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
   private static final int MAX_DISCOVERED = 256;
 
   private static final HttpProperties.Service DISCOVERED =
-      new HttpProperties.Service(List.of(), null, "http", null, null);
+      new HttpProperties.Service(List.of(), null, "http", null, HealthSettings.NONE, null);
 
   private final Map<String, Route> routes =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -111,6 +112,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
             .name(name)
             .source(endpoints.source(name, section, service.addresses(), service.dns()));
     section.set("policy", service.policy(), policy -> builder.policy(Policies.named(policy)));
+    service.health().applyTo(builder, section.child("health"));
     customizers.forEach(customizer -> customizer.customize(name, builder));
     return new Route(service, guard, withoutRetry, section.build(builder::build));
   }

@@ -1,0 +1,156 @@
+package io.ashlar.spring.cloud;
+
+import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.resilience.Outcome;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.CompletionContext;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.client.loadbalancer.ResponseData;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.servlet.function.ServerResponse;
+import reactor.core.Disposable;
+
+/**
+ * Holds a lease for each running call of one service, from which the balancer learns the load and
+ * the health of the servers.
+ *
+ * <p>A lease begins in {@link #onStartRequest}. It ends in {@link #onComplete}, which Spring Cloud
+ * calls when the response headers have arrived or the call has failed. Gateway and {@code
+ * WebClient} do not call it after a cancellation, so our filters around theirs supply the attribute
+ * {@link #CANCELLATION}. Thread-safe.
+ */
+final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
+  /**
+   * The request attribute with a {@link Disposable.Swap}, which is disposed when a reactive call
+   * ends in any way. If the call is cancelled while it starts, the swap disposes of a late arrival
+   * immediately.
+   */
+  static final String CANCELLATION = LeaseLifecycle.class.getName() + ".cancellation";
+
+  private static final int MAX_CAUSES = 32;
+
+  private static final boolean HAS_SPRING_MVC =
+      ClassUtils.isPresent(
+          "org.springframework.web.servlet.function.ServerResponse",
+          LeaseLifecycle.class.getClassLoader());
+
+  private final LoadBalancer balancer;
+  private final Set<Integer> failureStatuses;
+
+  /** By identity, because two requests with the same content are equal. */
+  private final Map<Request<?>, RunningCall> running =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
+  LeaseLifecycle(LoadBalancer balancer, Set<Integer> failureStatuses) {
+    this.balancer = balancer;
+    this.failureStatuses = failureStatuses;
+  }
+
+  @Override
+  public void onStart(Request<Object> request) {}
+
+  @Override
+  public void onStartRequest(Request<Object> request, Response<ServiceInstance> choice) {
+    RequestData sent =
+        request.getContext() instanceof RequestDataContext context
+            ? context.getClientRequest()
+            : null;
+    ServiceInstance instance = choice.getServer();
+    if (instance != null && !isWebSocket(sent)) {
+      Map<String, Object> attributes = sent == null ? Map.of() : sent.getAttributes();
+      balancer
+          .leaseEndpoint(ServiceBalancer.idOf(instance))
+          .ifPresent(lease -> track(request, lease, attributes));
+    }
+  }
+
+  /** Gateway reports success once the client is upgraded, even if the server is dead. */
+  private static boolean isWebSocket(@Nullable RequestData sent) {
+    return sent != null && "websocket".equalsIgnoreCase(sent.getHeaders().getUpgrade());
+  }
+
+  private void track(Request<?> request, Lease lease, Map<String, Object> attributes) {
+    Upload upload = attributes.get(Upload.ATTRIBUTE) instanceof Upload own ? own : new Upload();
+    RunningCall call = new RunningCall(lease, System.nanoTime(), upload);
+    running.put(request, call);
+    if (attributes.get(CANCELLATION) instanceof Disposable.Swap cancellation) {
+      cancellation.update(() -> {
+        if (running.remove(request, call)) {
+          call.end(Outcome.NONE);
+        }
+      });
+    }
+  }
+
+  @Override
+  public void onComplete(CompletionContext<Object, ServiceInstance, Object> completion) {
+    RunningCall call = running.remove(completion.getLoadBalancerRequest());
+    if (call != null) {
+      Throwable failure = completion.getThrowable();
+      call.end(failure == null ? outcomeOf(statusOf(completion)) : outcomeOf(failure));
+    }
+  }
+
+  private static @Nullable HttpStatusCode statusOf(CompletionContext<?, ?, ?> completion) {
+    Object response = completion.getClientResponse();
+    if (HAS_SPRING_MVC && response instanceof ServerResponse ofGatewayMvc) {
+      return ofGatewayMvc.statusCode();
+    }
+    return response instanceof ResponseData ofOtherClients ? ofOtherClients.getHttpStatus() : null;
+  }
+
+  /**
+   * Any client can provoke a 500 on each server, so other server errors do not count against it.
+   * They are no success either, because a server that fails quickly would look fast.
+   */
+  private Outcome outcomeOf(@Nullable HttpStatusCode status) {
+    if (status != null && failureStatuses.contains(status.value())) {
+      return Outcome.FAILURE;
+    }
+    return status != null && status.is5xxServerError() ? Outcome.NONE : Outcome.SUCCESS;
+  }
+
+  /**
+   * Only timeouts and I/O errors count against a server. Other exceptions come from the request or
+   * from a filter. The timeouts of Netty, Gateway and the JDK have nothing but the name in common.
+   */
+  private static Outcome outcomeOf(Throwable failure) {
+    List<Throwable> causes =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+    if (causes.stream().anyMatch(e -> e.getClass().getName().endsWith("TimeoutException"))) {
+      return Outcome.TIMEOUT;
+    }
+    return causes.stream().anyMatch(IOException.class::isInstance)
+        ? Outcome.of(failure)
+        : Outcome.NONE;
+  }
+
+  private record RunningCall(Lease lease, long startNanos, Upload upload) {
+    /** Closes the lease, without holding the client's upload against the server. */
+    void end(Outcome outcome) {
+      if (upload.isUnfinished()) {
+        lease.close(Outcome.NONE, 0);
+        return;
+      }
+      long clientNanos = upload.nanosAfter(startNanos);
+      long serverNanos = Math.max(0, System.nanoTime() - startNanos - clientNanos);
+      boolean isClientsTimeout = outcome == Outcome.TIMEOUT && clientNanos > serverNanos;
+      lease.close(isClientsTimeout ? Outcome.NONE : outcome, serverNanos);
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.ashlar.spring.cloud;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.Member;
+import io.ashlar.spring.config.MovedType;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+import reactor.core.publisher.Flux;
+
+/**
+ * An application with a gateway and each kind of {@link Client}. Its registry lists the same
+ * servers for every service, and the gateway routes {@code /shop} to the service {@code shop}.
+ */
+final class CloudApplication implements AutoCloseable {
+  /** How long the gateway and the clients wait for a response. */
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** The servers in the registry. */
+  final List<Server> servers = new CopyOnWriteArrayList<>();
+
+  private final ConfigurableApplicationContext context;
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class Base {}
+
+  private CloudApplication(SpringApplicationBuilder builder, String... properties) {
+    context =
+        builder
+            .sources(Client.Beans.class)
+            .initializers((GenericApplicationContext beans) ->
+                beans.registerBean(ReactiveDiscoveryClient.class, Registry::new))
+            .properties(
+                "spring.cloud.loadbalancer.cache.enabled=false",
+                "spring.cloud.openfeign.client.config.default.read-timeout=" + TIMEOUT.toMillis())
+            .properties(properties)
+            .run();
+  }
+
+  /** Starts an application with the reactive Gateway. */
+  static CloudApplication reactive(String... properties) {
+    String gateway = "spring.cloud.gateway.server.webflux.";
+    return new CloudApplication(
+        reactiveGateway("openfeign")
+            .properties(
+                gateway + "httpclient.response-timeout=" + TIMEOUT,
+                gateway + "routes[0].id=shop",
+                gateway + "routes[0].uri=lb://shop",
+                gateway + "routes[0].predicates[0]=Path=/shop/**",
+                gateway + "routes[1].id=retried",
+                gateway + "routes[1].uri=lb://shop",
+                gateway + "routes[1].predicates[0]=Path=/retried/**",
+                gateway + "routes[1].filters[0]=Retry=10"),
+        properties);
+  }
+
+  /** Starts an application with Gateway MVC. */
+  static CloudApplication servlet(String... properties) {
+    String gateway = "spring.cloud.gateway.server.webmvc.";
+    return new CloudApplication(
+        builder("gateway.server.mvc|openfeign")
+            .web(WebApplicationType.SERVLET)
+            .properties(
+                // The JDK's client is the default without Netty. Boot 4 has renamed both
+                // properties.
+                "spring.http.client.factory=jdk",
+                "spring.http.client.read-timeout=" + TIMEOUT,
+                "spring.http.clients.imperative.factory=jdk",
+                "spring.http.clients.read-timeout=" + TIMEOUT,
+                gateway + "routes[0].id=shop",
+                gateway + "routes[0].uri=lb://shop",
+                gateway + "routes[0].predicates[0]=Path=/shop/**"),
+        properties);
+  }
+
+  /**
+   * Returns a builder for a Gateway on Netty. Spring Boot would prefer the Tomcat of other tests.
+   */
+  static SpringApplicationBuilder reactiveGateway(String furtherModules) {
+    MovedType netty =
+        MovedType.find(
+                "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory",
+                "org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory")
+            .orElseThrow();
+    return builder("gateway.config|" + furtherModules)
+        .sources(netty.type())
+        .web(WebApplicationType.REACTIVE);
+  }
+
+  /** Returns a builder for an application with Spring Cloud's balancer and further modules. */
+  static SpringApplicationBuilder builder(String modules) {
+    return new SpringApplicationBuilder(Base.class)
+        .properties(
+            SpringCloudModules.PROPERTY + "=" + SpringCloudModules.BALANCER + "|" + modules,
+            "server.address=127.0.0.1",
+            "server.port=0",
+            "server.shutdown=immediate",
+            // The gateways log each failed call, and these tests cause many.
+            "logging.group.calls=org.apache.catalina,org.springframework.boot.autoconfigure.web,"
+                + "org.springframework.boot.webflux,org.springframework.web,reactor",
+            "logging.level.calls=off")
+        .bannerMode(Banner.Mode.OFF)
+        .registerShutdownHook(false);
+  }
+
+  private final class Registry implements ReactiveDiscoveryClient {
+    @Override
+    public String description() {
+      return "the servers of the test";
+    }
+
+    @Override
+    public Flux<ServiceInstance> getInstances(String service) {
+      return Flux.fromIterable(servers)
+          .map(server -> Server.instance(service, server.port, server.metadata));
+    }
+
+    @Override
+    public Flux<String> getServices() {
+      return Flux.just("shop");
+    }
+  }
+
+  /** Replaces all servers with new ones, of which the balancer knows nothing. */
+  void startServers(int count) {
+    stopServers();
+    Stream.generate(Server::new).limit(count).forEach(servers::add);
+  }
+
+  private void stopServers() {
+    servers.forEach(Server::close);
+    servers.clear();
+  }
+
+  <T> T bean(Class<T> type) {
+    return context.getBean(type);
+  }
+
+  URI uri(String path) {
+    return URI.create(
+        "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + path);
+  }
+
+  LoadBalancer balancer() {
+    return bean(LoadBalancerClientFactory.class)
+        .getInstance("shop", ServiceBalancer.class)
+        .balancer();
+  }
+
+  List<Member> members() {
+    return balancer().snapshot().members();
+  }
+
+  Member member(Server server) {
+    return members().stream()
+        .filter(member -> member.endpoint().id().equals(server.id()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  void awaitOpenLeases(int count) {
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> assertThat(members().stream().mapToInt(Member::inFlight).sum()).isEqualTo(count));
+  }
+
+  @Override
+  public void close() {
+    context.close();
+    stopServers();
+  }
+}
