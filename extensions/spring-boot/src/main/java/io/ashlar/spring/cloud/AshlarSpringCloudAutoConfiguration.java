@@ -7,6 +7,7 @@ import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Part;
 import io.ashlar.spring.config.Section;
 import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -63,6 +65,11 @@ class AshlarSpringCloudAutoConfiguration {
                 .formatted(PREFIX, name));
       }
     }
+  }
+
+  @Bean
+  SpringCloudHealth ashlarSpringCloudHealth(ObjectProvider<LoadBalancerClientFactory> factories) {
+    return new SpringCloudHealth(factories);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -2,10 +2,13 @@ package io.ashlar.spring.config;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.LoadBalancer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +77,23 @@ public final class Endpoints implements AutoCloseable {
       }
     }
     throw section.invalid(name, text, "must be host:port, without a scheme");
+  }
+
+  /**
+   * {@return the health of each endpoint, by the name of its balancer and by its id}
+   *
+   * @param balancers the balancers to describe
+   */
+  public static Map<String, Map<String, String>> healthOf(List<LoadBalancer> balancers) {
+    Map<String, Map<String, String>> details = new TreeMap<>();
+    for (LoadBalancer balancer : balancers) {
+      Map<String, String> states = details.computeIfAbsent(balancer.name(), any -> new TreeMap<>());
+      balancer
+          .snapshot()
+          .members()
+          .forEach(member -> states.put(member.endpoint().id(), member.health().name()));
+    }
+    return details;
   }
 
   @Override

@@ -13,7 +13,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -193,15 +192,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
 
   @Override
   public Map<String, ?> healthDetails() {
-    Map<String, Map<String, String>> details = new TreeMap<>();
-    for (LoadBalancer balancer : balancers()) {
-      Map<String, String> states = details.computeIfAbsent(balancer.name(), any -> new TreeMap<>());
-      balancer
-          .snapshot()
-          .members()
-          .forEach(member -> states.put(member.endpoint().id(), member.health().name()));
-    }
-    return details;
+    return Endpoints.healthOf(balancers());
   }
 
   /** Closes the balancers. */

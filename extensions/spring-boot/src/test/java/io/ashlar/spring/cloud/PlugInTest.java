@@ -8,6 +8,7 @@ import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.http.BalancerCustomizer;
 import java.io.IOException;
 import java.net.URI;
@@ -168,6 +169,19 @@ class PlugInTest {
           assertThat(balancer(context, "stock").policy()).isEqualTo("round-robin");
           assertThat(callsUntilEjection(context, "shop", 500)).isEqualTo(3);
           assertThat(callsUntilEjection(context, "stock", 503)).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void healthDetailsShowTheServersOfTheSwitchedServices() {
+    with("services.shop.enabled=true")
+        .run(context -> {
+          client(context).choose("stock");
+          callsUntilEjection(context, "shop", 503);
+
+          assertThat(context.getBean(HealthCheck.class).healthDetails())
+              .hasToString(
+                  "{shop={127.0.0.1:1=UNHEALTHY, 127.0.0.1:2=HEALTHY, 127.0.0.1:3=HEALTHY}}");
         });
   }
 
