@@ -31,6 +31,7 @@ import io.ashlar.storage.lsm.state.SnapshotList;
 import io.ashlar.storage.lsm.state.TableFiles;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.table.TableOptions;
+import io.ashlar.storage.lsm.version.DeadRanges;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
@@ -65,6 +66,15 @@ final class Engine implements AutoCloseable {
 
   /** The interval at which the store checks whether it is idle. */
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * The ranges of deleted keys that iterators remember may take one part in this many of the
+   * budget.
+   */
+  private static final int DEAD_RANGES_PART = 32;
+
+  /** Enough for a few thousand ranges. Each change copies the list of all of them. */
+  private static final long MAX_DEAD_RANGE_BYTES = 512 << 10;
 
   final LsmOptions options;
   final StoreDirectory directory;
@@ -152,6 +162,7 @@ final class Engine implements AutoCloseable {
                   options.comparator,
                   manifest,
                   files,
+                  new DeadRanges(options.comparator, deadRangeBytes()),
                   new MemorySource(options.comparator, active, replay.lastSequence()),
                   replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
@@ -228,6 +239,10 @@ final class Engine implements AutoCloseable {
     parts.add(part);
   }
 
+  private long deadRangeBytes() {
+    return Math.min(options.memoryBytes / DEAD_RANGES_PART, MAX_DEAD_RANGE_BYTES);
+  }
+
   private TableOptions tableOptions() {
     return TableOptions.of(options.comparator)
         .withBlockBytes(options.blockBytes)
@@ -294,7 +309,7 @@ final class Engine implements AutoCloseable {
   }
 
   private long iteratorBytes(ReadState state) {
-    return reads.bufferBytes() + tree.outdatedBytes(state);
+    return reads.bufferBytes() + tree.outdatedBytes(state) + tree.deadRanges.memoryBytes();
   }
 
   /** Returns the store's statistics: see {@link LsmStore#stats}. */

@@ -420,7 +420,7 @@ public final class LsmIterator implements AutoCloseable {
       }
       byte[] edge = dead.pass(decided, decidedLength, false);
       if (edge != null) {
-        seekBefore(edge, edge.length, NEWEST);
+        seekBefore(edge, edge.length, OLDEST);
       }
     }
     dead.end(false);

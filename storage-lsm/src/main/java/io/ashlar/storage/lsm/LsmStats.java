@@ -13,8 +13,8 @@ import java.util.List;
  * @param memTableBytes the memory used by memtables
  * @param indexBytes the memory used by open tables outside the cache, mainly for the top levels of
  *     their indexes
- * @param iteratorBytes the memory used by open iterators: data read ahead, and outdated data
- *     retained for them, such as flushed memtables
+ * @param iteratorBytes the memory used by iterators: data read ahead, outdated data retained for
+ *     them, such as flushed memtables, and the runs of deleted keys that they remember
  * @param cacheBytes the memory used by cached data blocks, indexes and filters. Like all statistics
  *     about the cache, it covers all stores that share a {@link MemoryBudget}
  * @param cacheCapacityBytes the maximum memory for cached blocks

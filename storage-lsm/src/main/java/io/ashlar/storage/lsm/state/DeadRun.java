@@ -5,16 +5,21 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.version.DeadRanges;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive keys without a value that an iterator skips. A long run is recorded in the tree's
  * {@link DeadRanges}. Where another iterator has recorded a run, this iterator jumps to its far
- * end. Not thread-safe.
+ * end. The keys between two such jumps are recorded however few they are, which joins the ranges
+ * that a write has split. Not thread-safe.
  */
 public final class DeadRun {
-  /** The minimum length of a run that is recorded. */
-  private static final int LONG = 128;
+  /** The minimum length of a run that is recorded as a new range. */
+  private static final int MIN_RECORDED_KEYS = 128;
+
+  /** The minimum length of a run that extends a range, which takes no additional memory. */
+  private static final int MIN_EXTENSION_KEYS = 16;
 
   private static final byte[] NOTHING = {};
 
@@ -29,7 +34,11 @@ public final class DeadRun {
   /** The latest expiry of a value in the run, or {@link Long#MIN_VALUE}. */
   private long expiryMillis = Long.MIN_VALUE;
 
-  private boolean begun;
+  /**
+   * Whether {@link #start} is the far end of a recorded range, to which the iterator has jumped.
+   */
+  private boolean followsRange;
+
   private byte[] start = NOTHING;
   private byte[] last = NOTHING;
 
@@ -43,7 +52,7 @@ public final class DeadRun {
 
   /** Discards the keys skipped so far. */
   public void begin() {
-    begun = false;
+    followsRange = false;
     length = 0;
     expiryMillis = Long.MIN_VALUE;
   }
@@ -56,37 +65,36 @@ public final class DeadRun {
   /**
    * Adds the next key without a value.
    *
-   * @return null, or the far end of a range in which no key has a value: the first key after the
-   *     range when moving forward, the last key in it when moving backward
+   * @return null, or the key at which the iterator can continue, because no key before it has a
+   *     value. That key itself may have one
    */
   public byte @Nullable [] pass(byte[] key, int keyLength, boolean forwards) {
-    DeadRanges.Range known = known(key, keyLength);
-    if (known != null) {
-      end(forwards ? known.from() : known.to(), forwards);
-      byte[] far = forwards ? known.to() : known.from();
-      start = copy(far, far.length, start);
-      begun = true;
-      length = 0;
-      expiryMillis = Long.MIN_VALUE;
-      return far;
-    }
-    if (!begun) {
+    if (length == 0 && !followsRange) {
       start = copy(key, keyLength, start);
-      begun = true;
     }
     last = copy(key, keyLength, last);
     length++;
-    return null;
+    DeadRanges.Range known = known(key, keyLength);
+    if (known == null) {
+      return null;
+    }
+    if (followsRange || length >= MIN_EXTENSION_KEYS) {
+      record(forwards);
+    }
+    byte[] far = forwards ? known.before : known.after;
+    begin();
+    start = copy(far, far.length, start);
+    followsRange = true;
+    return far;
   }
 
   /** Returns the recorded range that contains a key, if it has no live keys at present. */
   private DeadRanges.@Nullable Range known(byte[] key, int keyLength) {
     DeadRanges.Range range = tree.deadRanges.around(key, 0, keyLength, snapshot);
-    if (range == null || clock.isOver(range.expiryMillis())) {
+    if (range == null || clock.isOver(range.expiryMillis)) {
       return range;
     }
-    // The clock was ahead when the range was recorded. It ends as if its first key were written.
-    tree.deadRanges.written(range.from(), 0, range.from().length);
+    tree.deadRanges.discardAround(key, 0, keyLength); // The clock was ahead when it was recorded.
     return null;
   }
 
@@ -102,47 +110,51 @@ public final class DeadRun {
 
   /** Ends the run at the last key added, and records it if it is long. */
   public void end(boolean forwards) {
-    end(last, forwards);
-  }
-
-  private void end(byte[] edge, boolean forwards) {
-    if (length >= LONG) {
-      note(forwards ? start.clone() : edge.clone(), forwards ? edge.clone() : start.clone());
+    if (length >= (followsRange ? MIN_EXTENSION_KEYS : MIN_RECORDED_KEYS)) {
+      record(forwards);
     }
   }
 
-  /** Records a range, in the order of steps that {@link DeadRanges} requires. */
-  private void note(byte[] from, byte[] to) {
+  /** Records the run, in the order of steps that {@link DeadRanges} requires. */
+  private void record(boolean forwards) {
     if (snapshot < state.active.since) {
       return; // Frozen memtables may have newer entries: too many to check.
     }
-    try (DeadRanges.Search search = tree.deadRanges.search(from)) {
+    byte[] lowest = (forwards ? start : last).clone();
+    byte[] highest = (forwards ? last : start).clone();
+    try (DeadRanges.Search search = tree.deadRanges.search(lowest, highest)) {
       if (tree.isActive(state.active)) {
-        search.end(firstNewValue(from, to), snapshot, expiryMillis);
+        stopAtFirst(search, state.active.entries.cursor(), lowest, highest, this::isNewValue);
+        search.end(snapshot, expiryMillis);
       }
     }
   }
 
-  /**
-   * Returns the first key in a range that received a value after the snapshot, or the end of the
-   * range.
-   */
-  private byte[] firstNewValue(byte[] from, byte[] to) {
+  private boolean isNewValue(Cursor entry) {
+    return Trailer.sequence(entry.trailer()) > snapshot
+        && Trailer.kind(entry.trailer()) != Trailer.DELETE;
+  }
+
+  /** Cuts a search off at the first entry in its range that may be live. */
+  private void stopAtFirst(
+      DeadRanges.Search search,
+      Cursor cursor,
+      byte[] lowest,
+      byte[] highest,
+      Predicate<Cursor> mayBeLive) {
     KeyComparator order = state.tables.version.order();
-    Cursor cursor = state.active.entries.cursor();
-    cursor.seek(from, 0, from.length, Trailer.seek(Trailer.MAX_SEQUENCE));
+    cursor.seek(lowest, 0, lowest.length, Trailer.seek(Trailer.MAX_SEQUENCE));
     while (cursor.isValid()) {
       byte[] key = cursor.key();
       int offset = cursor.keyOffset();
-      if (order.compare(key, offset, cursor.keyLength(), to, 0, to.length) >= 0) {
-        break;
+      if (order.compare(key, offset, cursor.keyLength(), highest, 0, highest.length) > 0) {
+        return;
       }
-      if (Trailer.sequence(cursor.trailer()) > snapshot
-          && Trailer.kind(cursor.trailer()) != Trailer.DELETE) {
-        return Arrays.copyOfRange(key, offset, offset + cursor.keyLength());
+      if (mayBeLive.test(cursor)) {
+        search.stopAt(Arrays.copyOfRange(key, offset, offset + cursor.keyLength()));
+        return;
       }
       cursor.next();
     }
-    return to;
   }
 }

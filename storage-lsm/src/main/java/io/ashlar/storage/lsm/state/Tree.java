@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * an edit to the disk happens under a separate lock, so no writer ever waits for it.
  */
 public final class Tree implements AutoCloseable {
-  /** Limited, because each write checks whether it falls into one of the ranges. */
-  private static final int MAX_DEAD_RANGES = 64;
 
   private final Object name;
   private final KeyComparator order;
@@ -59,13 +57,14 @@ public final class Tree implements AutoCloseable {
       KeyComparator order,
       Manifest manifest,
       TableFiles files,
+      DeadRanges deadRanges,
       MemorySource active,
       List<FrozenMemTable> frozen) {
     this.name = name;
     this.order = order;
     this.manifest = manifest;
     this.files = files;
-    deadRanges = new DeadRanges(order, MAX_DEAD_RANGES);
+    this.deadRanges = deadRanges;
     try {
       current = state(active, frozen, files.open(manifest.current()));
     } catch (Throwable e) {

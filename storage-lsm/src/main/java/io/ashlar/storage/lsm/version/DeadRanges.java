@@ -5,8 +5,8 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -23,49 +23,82 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Correctness.</b> A record states that no key in the range has a value for any reader that
  * sees the record's sequence number. This is true until a key in the range is written. Each writer
  * therefore reports the keys that it has written, after they are in the memtable and before any
- * reader can see them ({@link #written}). The range is then cut off before that key. This does not
- * cover writes that the reader did not see when it discovered the range, and whose writers reported
- * their keys before the range was recorded. A range must therefore be recorded in this order:
+ * reader can see them ({@link #written}). The range is then split at that key. Both parts stay,
+ * because a priority queue inserts among its tombstones all the time. This does not cover writes
+ * that the reader did not see when it discovered the range, and whose writers reported their keys
+ * before the range was recorded. A range must therefore be recorded in this order:
  *
  * <ol>
  *   <li>Call {@link #search}. From now on writers report to this search.
  *   <li>Check the memtable for values in the range that are newer than the reader's snapshot,
- *       whether they are visible or not.
- *   <li>Call {@link Search#end} with the first such key as the end of the range. Keys written in
- *       the meantime cut the range off as well.
+ *       whether they are visible or not. Pass the first such key to {@link Search#stopAt}.
+ *   <li>Call {@link Search#end}. Keys written in the meantime cut the range off as well.
  * </ol>
- *
- * <p>A value that has expired is not a live one, but becomes one again if the clock is set back. A
- * record therefore includes the latest expiry in its range, and readers compare it with the time.
  *
  * <p>Writers first write and then check for searches. Readers first announce their search and then
  * check for writes. At least one of the two therefore sees the other (Dekker's algorithm).
  *
+ * <p>A value that has expired is not a live one, but becomes one again if the clock is set back. A
+ * record therefore includes the latest expiry in its range, and readers compare it with the time.
+ *
+ * <p><b>Memory</b> is limited. Writes into a deleted range leave many fragments that no reader
+ * needs, so ranges that no reader has skipped are discarded first.
+ *
  * <p>Thread-safe. If there are no records and no searches, {@link #isEmpty} costs a writer two
- * volatile reads.
+ * volatile reads. Otherwise each written key costs a binary search, without a lock.
  */
 public final class DeadRanges {
   /**
-   * A range without live keys. The arrays must not be modified.
-   *
-   * @param from the first key
-   * @param to the end of the range, exclusive
-   * @param sequence the sequence number as of which the range has no live keys
-   * @param expiryMillis the latest time at which a value in the range has expired, or {@link
-   *     Long#MIN_VALUE} if none has. Before that time, the range has live keys
+   * The keys strictly between two others, none of which is live. Both bounds are exclusive, so that
+   * a range can be split at a key although a comparator cannot name that key's successor. The
+   * arrays must not be modified.
    */
-  @SuppressWarnings("ArrayRecordComponent") // Compared by the store's comparator only.
-  public record Range(byte[] from, byte[] to, long sequence, long expiryMillis) {}
+  public static final class Range {
+    /** The approximate size of this object, of its arrays' headers, and of the reference to it. */
+    private static final int OBJECT_BYTES = 88;
+
+    public final byte[] after;
+    public final byte[] before;
+
+    /**
+     * The latest time at which a value in the range has expired, or {@link Long#MIN_VALUE} if none
+     * has. Before that time, the range has live keys.
+     */
+    public final long expiryMillis;
+
+    /** The sequence number as of which the range has no live keys. */
+    private final long sequence;
+
+    /** Readers set it without synchronization, as it is only a hint. */
+    private boolean wasSkipped;
+
+    private Range(byte[] after, byte[] before, long sequence, long expiryMillis) {
+      this.after = after;
+      this.before = before;
+      this.sequence = sequence;
+      this.expiryMillis = expiryMillis;
+    }
+
+    private long memoryBytes() {
+      return (long) OBJECT_BYTES + after.length + before.length;
+    }
+  }
+
+  /** The number of random ranges among which an eviction looks for one that was never skipped. */
+  private static final int EVICTION_CANDIDATES = 8;
 
   private final KeyComparator order;
-  private final int capacity;
+  private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The recorded ranges, sorted by key and disjoint. Each applies to readers that see its sequence
-   * number. Immutable, replaced under the lock.
-   */
-  private volatile List<Range> notes = List.of();
+  @GuardedBy("lock")
+  private final SplittableRandom random = new SplittableRandom(0);
+
+  /** Sorted by key and disjoint. The array is never modified, but replaced under the lock. */
+  private volatile Range[] ranges = {};
+
+  /** Written under the lock. */
+  private volatile long memoryBytes;
 
   /** The searches in progress. Immutable, replaced under the lock. */
   private volatile List<Search> searches = List.of();
@@ -74,12 +107,11 @@ public final class DeadRanges {
    * Creates an empty set of ranges.
    *
    * @param order the store's comparator
-   * @param capacity the maximum number of ranges. If it is exceeded, the range with the lowest
-   *     sequence number is discarded
+   * @param maxBytes the memory beyond which ranges are discarded
    */
-  public DeadRanges(KeyComparator order, int capacity) {
+  public DeadRanges(KeyComparator order, long maxBytes) {
     this.order = order;
-    this.capacity = capacity;
+    this.maxBytes = maxBytes;
   }
 
   /**
@@ -87,7 +119,12 @@ public final class DeadRanges {
    * changes are in the memtable.
    */
   public boolean isEmpty() {
-    return searches.isEmpty() && notes.isEmpty(); // In this order: a search becomes a record.
+    return searches.isEmpty() && ranges.length == 0; // In this order: a search becomes a record.
+  }
+
+  /** Returns the approximate memory of the recorded ranges. */
+  public long memoryBytes() {
+    return memoryBytes;
   }
 
   /**
@@ -99,49 +136,24 @@ public final class DeadRanges {
    * @param length its length in bytes
    */
   public void written(byte[] key, int offset, int length) {
-    if (searches.isEmpty() && covering(key, offset, length) < 0) {
+    if (searches.isEmpty() && indexOf(ranges, key, offset, length) < 0) {
       return;
     }
     byte[] copy = Arrays.copyOfRange(key, offset, offset + length);
     lock.lock();
     try {
-      searches.forEach(search -> search.written(copy));
-      int index = covering(copy, 0, length);
+      searches.forEach(search -> search.stopAt(copy));
+      int index = indexOf(ranges, copy, 0, length);
       if (index >= 0) {
-        List<Range> next = new ArrayList<>(notes);
-        Range note = next.remove(index);
-        if (isLess(note.from(), copy)) {
-          next.add(index, new Range(note.from(), copy, note.sequence(), note.expiryMillis()));
-        }
-        notes = List.copyOf(next);
+        Range whole = ranges[index];
+        Range lower = new Range(whole.after, copy, whole.sequence, whole.expiryMillis);
+        Range upper = new Range(copy, whole.before, whole.sequence, whole.expiryMillis);
+        replace(index, index + 1, lower, upper);
+        evictExcess();
       }
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Returns the index of the range that contains a key, or -1. */
-  private int covering(byte[] key, int offset, int length) {
-    return covering(notes, key, offset, length);
-  }
-
-  private int covering(List<Range> all, byte[] key, int offset, int length) {
-    int low = 0;
-    int high = all.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      byte[] to = all.get(middle).to();
-      if (order.compare(to, 0, to.length, key, offset, length) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    if (low == all.size()) {
-      return -1;
-    }
-    byte[] from = all.get(low).from();
-    return order.compare(from, 0, from.length, key, offset, length) <= 0 ? low : -1;
   }
 
   /**
@@ -155,19 +167,66 @@ public final class DeadRanges {
    * @return a range that the reader can skip if its expiry has passed, or null if none is known
    */
   public @Nullable Range around(byte[] key, int offset, int length, long snapshotSequence) {
-    List<Range> all = notes;
-    int index = covering(all, key, offset, length);
-    return index < 0 || all.get(index).sequence() > snapshotSequence ? null : all.get(index);
+    Range[] all = ranges;
+    int index = indexOf(all, key, offset, length);
+    if (index < 0 || all[index].sequence > snapshotSequence) {
+      return null;
+    }
+    Range range = all[index];
+    if (!range.wasSkipped) { // Otherwise readers would contend for its cache line.
+      range.wasSkipped = true;
+    }
+    return range;
+  }
+
+  /** Discards the range that contains a key, if there is one. */
+  public void discardAround(byte[] key, int offset, int length) {
+    lock.lock();
+    try {
+      int index = indexOf(ranges, key, offset, length);
+      if (index >= 0) {
+        replace(index, index + 1);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the index of the range that contains a key, or -1. */
+  private int indexOf(Range[] all, byte[] key, int offset, int length) {
+    int index = firstEndingAfter(all, key, offset, length);
+    if (index == all.length) {
+      return -1;
+    }
+    byte[] after = all[index].after;
+    return order.compare(after, 0, after.length, key, offset, length) < 0 ? index : -1;
+  }
+
+  /** Returns the index of the first range whose upper bound is greater than a key. */
+  private int firstEndingAfter(Range[] all, byte[] key, int offset, int length) {
+    int low = 0;
+    int high = all.length;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      byte[] before = all[middle].before;
+      if (order.compare(before, 0, before.length, key, offset, length) <= 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   /**
    * Begins a search for a range without live keys.
    *
-   * @param from the first key of the range
-   * @return the search, which must be ended or closed
+   * @param first the first key that the reader has found to be dead
+   * @param last the last one, inclusive
+   * @return the search, which must be closed
    */
-  public Search search(byte[] from) {
-    Search search = new Search(from);
+  public Search search(byte[] first, byte[] last) {
+    Search search = new Search(first, last);
     lock.lock();
     try {
       List<Search> next = new ArrayList<>(searches);
@@ -184,43 +243,51 @@ public final class DeadRanges {
     return order.compare(a, 0, a.length, b, 0, b.length) < 0;
   }
 
-  /** A reader's search for the end of a range without live keys. Not thread-safe. */
+  /** A reader's check of keys that it has found to be dead. */
   public final class Search implements AutoCloseable {
-    private final byte[] from;
+    private final byte[] first;
 
-    /** The smallest key at or after {@link #from} that was written since the search began. */
     @GuardedBy("lock")
-    private byte @Nullable [] firstWritten;
+    private byte[] end;
 
-    private Search(byte[] from) {
-      this.from = from;
+    /** Whether {@link #end} is dead, too. It is not once it stands for a key that may be live. */
+    @GuardedBy("lock")
+    private boolean includesEnd = true;
+
+    private Search(byte[] first, byte[] last) {
+      this.first = first;
+      end = last;
     }
 
-    @SuppressWarnings("GuardedBy") // Its caller holds the lock, which the checker cannot relate.
-    private void written(byte[] key) {
-      if (!isLess(key, from) && (firstWritten == null || isLess(key, firstWritten))) {
-        firstWritten = key;
-      }
-    }
-
-    /**
-     * Records the range.
-     *
-     * @param to the first key with a value
-     * @param snapshotSequence the sequence number as of which the range has no live keys
-     * @param expiryMillis see {@link Range}
-     */
-    public void end(byte[] to, long snapshotSequence, long expiryMillis) {
+    /** Cuts the range off before a key that may be live. Ignores keys outside the range. */
+    public void stopAt(byte[] key) {
       lock.lock();
       try {
-        byte[] end = firstWritten != null && isLess(firstWritten, to) ? firstWritten : to;
-        if (searches.contains(this) && isLess(from, end)) {
-          note(new Range(from, end, snapshotSequence, expiryMillis));
+        if (!isLess(key, first) && !isLess(end, key)) {
+          end = key;
+          includesEnd = false;
         }
       } finally {
         lock.unlock();
       }
-      close();
+    }
+
+    /**
+     * Records the range and closes the search. Does nothing if the search is closed already.
+     *
+     * @param snapshotSequence the sequence number as of which the range has no live keys
+     * @param expiryMillis see {@link Range#expiryMillis}
+     */
+    public void end(long snapshotSequence, long expiryMillis) {
+      lock.lock();
+      try {
+        if (searches.contains(this) && (includesEnd || isLess(first, end))) {
+          add(new Range(first, end, snapshotSequence, expiryMillis), includesEnd);
+        }
+        close();
+      } finally {
+        lock.unlock();
+      }
     }
 
     /** Abandons the search if it has not ended. Idempotent. */
@@ -228,35 +295,79 @@ public final class DeadRanges {
     public void close() {
       lock.lock();
       try {
-        searches = searches.stream().filter(search -> search != this).toList();
+        if (searches.contains(this)) {
+          searches = searches.stream().filter(search -> search != this).toList();
+        }
       } finally {
         lock.unlock();
       }
     }
   }
 
-  /** Records a range, and merges it with those that it touches. */
+  /**
+   * Records a range whose lower bound is dead as well, and merges it with the ranges that it
+   * overlaps. A range that only shares a bound with it is merged if that bound is dead.
+   */
   @GuardedBy("lock")
-  private void note(Range range) {
-    Range merged = range;
-    List<Range> next = new ArrayList<>();
-    for (Range other : notes) {
-      if (isLess(other.to(), merged.from()) || isLess(merged.to(), other.from())) {
-        next.add(other);
-      } else {
-        merged =
-            new Range(
-                isLess(other.from(), merged.from()) ? other.from() : merged.from(),
-                isLess(merged.to(), other.to()) ? other.to() : merged.to(),
-                Math.max(merged.sequence(), other.sequence()),
-                Math.max(merged.expiryMillis(), other.expiryMillis()));
+  private void add(Range added, boolean isUpperBoundDead) {
+    Range[] all = ranges;
+    int from = firstEndingAfter(all, added.after, 0, added.after.length);
+    if (from > 0 && !isLess(all[from - 1].before, added.after)) {
+      from--;
+    }
+    Range merged = added;
+    int to = from;
+    while (to < all.length && continues(added, isUpperBoundDead, all[to])) {
+      merged = union(merged, all[to]);
+      to++;
+    }
+    if (isLess(merged.after, merged.before)) {
+      merged.wasSkipped = true; // Its reader has just needed it.
+      replace(from, to, merged);
+      evictExcess();
+    }
+  }
+
+  private boolean continues(Range added, boolean isUpperBoundDead, Range next) {
+    return isUpperBoundDead ? !isLess(added.before, next.after) : isLess(next.after, added.before);
+  }
+
+  private Range union(Range a, Range b) {
+    return new Range(
+        isLess(a.after, b.after) ? a.after : b.after,
+        isLess(a.before, b.before) ? b.before : a.before,
+        Math.max(a.sequence, b.sequence),
+        Math.max(a.expiryMillis, b.expiryMillis));
+  }
+
+  /** Evicts at random. Evicting the oldest range would hit each of too many queues in turn. */
+  @GuardedBy("lock")
+  private void evictExcess() {
+    while (memoryBytes > maxBytes) {
+      Range[] all = ranges;
+      int victim = random.nextInt(all.length);
+      for (int i = 1; i < EVICTION_CANDIDATES && all[victim].wasSkipped; i++) {
+        victim = random.nextInt(all.length);
       }
+      replace(victim, victim + 1);
     }
-    if (next.size() >= capacity) {
-      next.remove(next.stream().min(Comparator.comparingLong(Range::sequence)).get());
+  }
+
+  /** Replaces the ranges from one index up to, but not including, another. */
+  @GuardedBy("lock")
+  private void replace(int from, int to, Range... replacements) {
+    Range[] old = ranges;
+    Range[] next = Arrays.copyOf(old, old.length - (to - from) + replacements.length);
+    System.arraycopy(replacements, 0, next, from, replacements.length);
+    System.arraycopy(old, to, next, from + replacements.length, old.length - to);
+    long bytes = memoryBytes;
+    for (int i = from; i < to; i++) {
+      bytes -= old[i].memoryBytes();
     }
-    next.add(merged);
-    next.sort((a, b) -> order.compare(a.from(), 0, a.from().length, b.from(), 0, b.from().length));
-    notes = List.copyOf(next);
+    for (Range range : replacements) {
+      bytes += range.memoryBytes();
+    }
+    ranges = next;
+    memoryBytes = bytes;
   }
 }

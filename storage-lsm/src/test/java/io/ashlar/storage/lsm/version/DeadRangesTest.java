@@ -14,116 +14,135 @@ class DeadRangesTest {
   /** For ranges in which no value has expired. */
   private static final long NEVER = Long.MIN_VALUE;
 
-  private final DeadRanges dead = new DeadRanges(Entry.ORDER, 2);
+  private DeadRanges dead = new DeadRanges(Entry.ORDER, 1 << 20);
 
   private void write(String key) {
     dead.written(Entry.bytes(key), 0, key.length());
   }
 
   private void find(String from, String to, long sequence) {
-    dead.search(Entry.bytes(from)).end(Entry.bytes(to), sequence, NEVER);
+    search(from, to).end(sequence, NEVER);
+  }
+
+  private DeadRanges.Search search(String first, String last) {
+    return dead.search(Entry.bytes(first), Entry.bytes(last));
   }
 
   private @Nullable String around(String key, long snapshot) {
     DeadRanges.Range range = dead.around(Entry.bytes(key), 0, key.length(), snapshot);
     return range == null
         ? null
-        : Entry.text(range.from(), 0, range.from().length)
+        : Entry.text(range.after, 0, range.after.length)
             + "-"
-            + Entry.text(range.to(), 0, range.to().length);
+            + Entry.text(range.before, 0, range.before.length);
   }
 
   @Test
-  void readersSkipARecordedRange() {
+  void readersSkipTheKeysBetweenTheBoundsOfARecordedRange() {
     find("b", "m", 5);
 
-    assertThat(around("b", 5)).isEqualTo("b-m");
+    assertThat(around("c", 5)).isEqualTo("b-m");
     assertThat(around("l", 9)).isEqualTo("b-m");
     assertThat(around("l", 4)).as("an older reader may see values there").isNull();
-    assertThat(around("a", 9)).isNull();
+    assertThat(around("b", 9)).isNull();
     assertThat(around("m", 9)).isNull();
   }
 
   @Test
-  void endsARangeBeforeAKeyThatIsWritten() {
+  void splitsARangeAtAKeyThatIsWritten() {
     assertThat(dead.isEmpty()).isTrue();
     find("b", "m", 5);
     assertThat(dead.isEmpty()).isFalse();
 
     write("z");
     write("f");
+
     assertThat(around("e", 9)).isEqualTo("b-f");
     assertThat(around("f", 9)).isNull();
-    assertThat(around("g", 9)).isNull();
-    write("b");
-    assertThat(around("b", 9)).isNull();
+    assertThat(around("g", 9)).isEqualTo("f-m");
+  }
+
+  @Test
+  void joinsTwoRangesOnlyIfTheKeyBetweenThemIsDead() {
+    find("b", "m", 5);
+    write("f");
+
+    DeadRanges.Search stopped = search("e", "g");
+    stopped.stopAt(Entry.bytes("f"));
+    stopped.end(6, NEVER);
+    assertThat(around("f", 9)).isNull();
+
+    find("f", "f", 7);
+    assertThat(around("f", 9)).isEqualTo("b-m");
+    assertThat(around("c", 6)).isNull();
   }
 
   @Test
   void endsASearchBeforeAKeyWrittenMeanwhile() {
-    DeadRanges.Search search = dead.search(Entry.bytes("b"));
+    DeadRanges.Search search = search("b", "m");
     write("k");
     write("f");
     write("a");
-    search.end(Entry.bytes("m"), 5, NEVER);
 
-    assertThat(around("b", 9)).isEqualTo("b-f");
+    search.end(5, NEVER);
 
-    DeadRanges.Search given = dead.search(Entry.bytes("p"));
-    given.close();
-    given.end(Entry.bytes("q"), 5, NEVER);
-    assertThat(around("p", 9)).as("given up").isNull();
+    assertThat(around("c", 9)).isEqualTo("b-f");
+    DeadRanges.Search abandoned = search("p", "r");
+    abandoned.close();
+    abandoned.end(5, NEVER);
+    assertThat(around("q", 9)).isNull();
   }
 
   @Test
-  void joinsRangesThatTouchAndForgetsTheOldest() {
-    find("b", "d", 5);
-    find("d", "f", 6);
-    assertThat(around("b", 9)).isEqualTo("b-f");
+  void keepsTheRangesThatReadersSkipWhileWritesFillItsMemoryWithFragments() {
+    dead = new DeadRanges(Entry.ORDER, 20_000);
+    find("a", "c", 5);
+    find("m", "n", 5);
 
-    find("m", "n", 7);
-    find("p", "q", 8);
+    for (int i = 1000; i < 9000; i++) {
+      write("m" + i);
+      assertThat(dead.memoryBytes()).isLessThanOrEqualTo(20_000);
+    }
 
-    assertThat(around("b", 9)).isNull();
-    assertThat(around("m", 9)).isEqualTo("m-n");
-    assertThat(around("p", 9)).isEqualTo("p-q");
+    assertThat(around("b", 9)).isEqualTo("a-c");
   }
 
   @Test
   void aJoinedRangeHasTheLatestExpiry() {
-    dead.search(Entry.bytes("b")).end(Entry.bytes("d"), 5, 100);
-    dead.search(Entry.bytes("d")).end(Entry.bytes("f"), 5, 300);
-    dead.search(Entry.bytes("f")).end(Entry.bytes("h"), 5, 200);
+    search("b", "d").end(5, 100);
+    search("d", "f").end(5, 300);
+    search("f", "h").end(5, 200);
     write("g");
 
-    DeadRanges.Range range = dead.around(Entry.bytes("b"), 0, 1, 9);
+    DeadRanges.Range range = dead.around(Entry.bytes("c"), 0, 1, 9);
 
     assertThat(range).isNotNull();
-    assertThat(range.expiryMillis()).isEqualTo(300);
-    assertThat(around("b", 9)).isEqualTo("b-g");
+    assertThat(range.expiryMillis).isEqualTo(300);
+    assertThat(around("c", 9)).isEqualTo("b-g");
   }
 
   @Tag("generated")
   @Seeds(50)
   void neverHidesAValue(SeededRandom random) {
-    DeadRanges ranges = new DeadRanges(Entry.ORDER, 5);
+    dead = new DeadRanges(Entry.ORDER, 100L << random.nextInt(8));
     TreeSet<String> live = new TreeSet<>();
     for (int sequence = 0; sequence < 300; sequence++) {
-      String key = "%02d".formatted(random.nextInt(50));
-      int choice = random.nextInt(4);
-      if (choice == 0) {
-        ranges.written(Entry.bytes(key), 0, 2);
+      int number = random.nextInt(50);
+      String key = "%02d".formatted(number);
+      boolean writes = random.nextInt(4) == 0;
+      if (writes) {
+        write(key);
         live.add(key);
-      } else if (choice < 3) {
+      } else if (random.nextBoolean()) {
         live.remove(key);
-      } else if (!live.contains(key)) {
-        String next = live.higher(key);
-        ranges
-            .search(Entry.bytes(key))
-            .end(Entry.bytes(next == null ? "99" : next), sequence, NEVER);
+      } else {
+        DeadRanges.Search search = search(key, "%02d".formatted(number + random.nextInt(20)));
+        live.forEach(value -> search.stopAt(Entry.bytes(value)));
+        search.end(sequence, NEVER);
       }
+
       for (String value : live) {
-        assertThat(ranges.around(Entry.bytes(value), 0, 2, sequence)).as(value).isNull();
+        assertThat(around(value, sequence)).as(value).isNull();
       }
     }
   }
