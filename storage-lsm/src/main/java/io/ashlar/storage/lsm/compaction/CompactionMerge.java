@@ -42,10 +42,10 @@ import org.slf4j.LoggerFactory;
  * of the key, possibly one that never expires, would reappear. The tombstone also ensures that
  * nothing older reappears if the clock is set back.
  *
- * <p><b>Operands</b> of one stripe are folded into one. They are also folded into the value below
- * them if it is in the same stripe, or turned into a value if the key is known to have no older
- * one. An operand is never folded into an expiring value, because the operand must outlive the
- * value.
+ * <p><b>Operands</b> of one stripe are folded into one by an {@link OperandStack}. They are also
+ * folded into the value below them if it is in the same stripe, or turned into a value if the key
+ * is known to have no older one. An operand is never folded into an expiring value, because the
+ * operand must outlive the value.
  *
  * <p><b>User code may fail.</b> In that case nothing is folded or dropped and the merge continues.
  * A single operand that the operator cannot read must not stop the store.
@@ -123,10 +123,9 @@ final class CompactionMerge {
   /** The tombstone that is held back until an older entry follows, or {@link #NONE}. */
   private long tombstone;
 
-  /** The operands folded so far, or null, with the trailer of the newest one and their stripe. */
-  private byte @Nullable [] operand;
+  /** The operands that have not been passed on yet. All are in {@link #operandStripe}. */
+  private final OperandStack operands = new OperandStack(this::fold, this::passOperand);
 
-  private long operandTrailer;
   private int operandStripe;
 
   private boolean hasLoggedFailure;
@@ -179,7 +178,6 @@ final class CompactionMerge {
     sink = null;
     hiddenStripe = NO_STRIPE;
     tombstone = NONE;
-    operand = null;
   }
 
   private void keepOrDrop(Cursor entry) {
@@ -188,12 +186,12 @@ final class CompactionMerge {
     if (stripe == hiddenStripe) {
       return;
     }
-    if (operand != null && stripe != operandStripe) {
-      passOperand(operand);
+    if (stripe != operandStripe) {
+      passOperands();
     }
     if (newestDeletion(stripe) > sequence) {
-      if (operand != null) {
-        passFolded(operand, null);
+      if (!operands.isEmpty()) {
+        passFolded(null);
       }
       hiddenStripe = stripe;
       return;
@@ -227,39 +225,26 @@ final class CompactionMerge {
 
   private void put(Cursor entry, int stripe) {
     hiddenStripe = stripe;
-    if (operand == null || !passFolded(operand, value(entry))) {
+    if (operands.isEmpty() || !passFolded(value(entry))) {
       pass(entry.trailer(), entry.value(), entry.valueOffset(), entry.valueLength());
     }
   }
 
   private void putUntil(Cursor entry, int stripe) {
     hiddenStripe = stripe;
-    if (operand != null) {
-      passOperand(operand);
-    }
+    passOperands();
     pass(entry.trailer(), entry.value(), entry.valueOffset(), entry.valueLength());
   }
 
   private void delete(long sequence, int stripe) {
     hiddenStripe = stripe;
-    if (operand == null || !passFolded(operand, null)) {
+    if (operands.isEmpty() || !passFolded(null)) {
       tombstone = Trailer.of(sequence, Trailer.DELETE);
     }
   }
 
   private void merge(Cursor entry, int stripe) {
-    byte[] older = value(entry);
-    byte[] newer = operand;
-    byte[] folded = newer == null ? null : fold(older, newer);
-    if (folded != null) {
-      operand = folded;
-      return;
-    }
-    if (newer != null) {
-      passOperand(newer);
-    }
-    operand = older;
-    operandTrailer = entry.trailer();
+    operands.push(value(entry), entry.trailer());
     operandStripe = stripe;
   }
 
@@ -284,15 +269,15 @@ final class CompactionMerge {
   }
 
   private void endKey() {
-    if (operand == null && tombstone == NONE) {
+    if (operands.isEmpty() && tombstone == NONE) {
       return;
     }
     byte[] name = copyOfKey();
     boolean mayBeOlder = rules.older().mayLieIn(KeyRange.closed(name, name));
-    if (operand != null && mayBeOlder) {
-      passOperand(operand);
-    } else if (operand != null) {
-      passFolded(operand, null);
+    if (mayBeOlder) {
+      passOperands();
+    } else if (!operands.isEmpty()) {
+      passFolded(null);
     }
     if (tombstone != NONE && mayBeOlder) {
       passTombstone();
@@ -300,12 +285,17 @@ final class CompactionMerge {
   }
 
   /**
-   * Passes on the folded operands as one operand, because the value below them is unknown or
-   * expires.
+   * Passes on the operands, if there are any, as one operand, because the value below them is
+   * unknown or expires.
    */
-  private void passOperand(byte[] folded) {
-    operand = null;
-    pass(operandTrailer, folded, 0, folded.length);
+  private void passOperands() {
+    if (!operands.isEmpty()) {
+      passOperand(operands.takeAll());
+    }
+  }
+
+  private void passOperand(OperandStack.Operand operand) {
+    pass(operand.trailer(), operand.bytes(), 0, operand.bytes().length);
   }
 
   /**
@@ -314,14 +304,14 @@ final class CompactionMerge {
    *
    * @return whether the value below them is no longer needed
    */
-  private boolean passFolded(byte[] newer, byte @Nullable [] older) {
-    byte[] folded = fold(older, newer);
+  private boolean passFolded(byte @Nullable [] older) {
+    OperandStack.Operand newer = operands.takeAll();
+    byte[] folded = fold(older, newer.bytes());
     if (folded == null) {
       passOperand(newer);
       return false;
     }
-    operand = null;
-    long sequence = Trailer.sequence(operandTrailer);
+    long sequence = Trailer.sequence(newer.trailer());
     pass(Trailer.of(sequence, Trailer.PUT), folded, 0, folded.length);
     return true;
   }

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Folds partial updates into a value when it is read or compacted, so that a counter or a list can
  * be updated without reading it first. It must be associative: {@code merge(merge(a, b), c)} equals
- * {@code merge(a, merge(b, c))}, because a compaction may fold updates before it reaches the value.
- * Must be thread-safe.
+ * {@code merge(a, merge(b, c))}, because reads and compactions fold operands with each other before
+ * they reach the value. They do so in pairs, so an operator that appends to a list copies each of n
+ * operands about log2(n) times. Must be thread-safe.
  *
  * <p>If the operator throws an exception during a read, the caller of that read receives it. During
  * a compaction, the operands are kept and the compaction continues.
@@ -25,7 +26,7 @@ public interface MergeOperator {
    *
    * @param key the key; must not be retained or modified
    * @param older the value or the folded operands before this one, or null if there is no value
-   * @param newer the operand that was written later
+   * @param newer the operand that was written later, or several of them, folded
    * @return the folded value
    */
   byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer);
