@@ -457,7 +457,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * file system, tables are hard-linked instead of copied. The backup then takes only moments, and
    * needs space only for what either store changes later. Other threads can write meanwhile.
    *
-   * @param target a directory that is empty or does not exist
+   * @param target a directory without files of a store. It is created if it does not exist. Other
+   *     files in it, such as {@code lost+found}, are left alone
+   * @throws io.ashlar.storage.log.StorageException if the directory has files of a store, or the
+   *     copy cannot be written
    */
   public void backup(Path target) {
     engine.writeSide().flushUsingReserve();

@@ -2,15 +2,19 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Copies a store's tables into a directory that can be opened as a separate store.
@@ -29,26 +33,38 @@ final class Backup {
    */
   static void write(StoreDirectory from, ManifestState manifest, Path to) {
     try (StoreDirectory target = StoreDirectory.lock(to, StoreKind.LSM, true)) {
-      if (!target.files().isEmpty()) {
-        throw new StorageException("cannot make a backup in " + to + ": it is not empty", null);
+      if (Manifest.exists(target) || hasNumberedFiles(target)) {
+        throw new StorageException(
+            "cannot make a backup in "
+                + to
+                + ": it has files of a store; choose an empty directory",
+            null);
       }
+      UnfinishedCopy.reject(to);
+      List<Path> unrelated = target.files(); // For example, the lost+found of an empty volume.
       try {
         for (FileMetadata file : manifest.version().files()) {
           link(from.table(file.number()), target.table(file.number()));
         }
         Manifest.copy(target, manifest);
       } catch (RuntimeException | Error e) {
-        clear(target, e);
+        clear(target, unrelated, e);
         throw e;
       }
     }
   }
 
-  /** Deletes all files, so that the caller can try again. */
-  private static void clear(StoreDirectory target, Throwable reason) {
+  private static boolean hasNumberedFiles(StoreDirectory directory) {
+    return Arrays.stream(FileKind.values()).anyMatch(kind -> !directory.numbers(kind).isEmpty());
+  }
+
+  /** Deletes the files of the backup, so that the caller can try again. */
+  private static void clear(StoreDirectory target, List<Path> unrelated, Throwable reason) {
     try {
       for (Path file : target.files()) {
-        Files.delete(file);
+        if (!unrelated.contains(file)) {
+          Files.delete(file);
+        }
       }
     } catch (IOException | StorageException e) {
       reason.addSuppressed(e);

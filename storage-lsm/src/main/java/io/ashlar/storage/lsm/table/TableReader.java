@@ -72,6 +72,8 @@ public final class TableReader implements AutoCloseable {
 
   private long estimateMemoryBytes() {
     long bytes = TABLE_OBJECT_BYTES + index.memoryBytes();
+    // The first and the last key are in the properties, and once more in the store's manifest.
+    bytes += 2L * (properties.smallest().length + properties.largest().length);
     for (SampledEntry entry : sample) {
       bytes += ENTRY_OBJECT_BYTES + entry.key().length;
     }

@@ -44,6 +44,10 @@ final class Segment implements AutoCloseable {
   private long allocated;
   private int stepBytes;
   private boolean maps;
+
+  /** Whether the segment allocates and maps nothing ahead, until it receives its first record. */
+  private boolean isLazy;
+
   private @Nullable MappedByteBuffer window;
   private long windowStart;
   private long windowEnd;
@@ -125,6 +129,12 @@ final class Segment implements AutoCloseable {
     }
   }
 
+  /** Allocates space only for the notes of a segment that may never receive a record. */
+  void prepareLazily() {
+    isLazy = true;
+    allocate(LogLayout.HEADER_BYTES);
+  }
+
   /** Makes the file grow only as far as its records need from now on. */
   void growInSmallSteps() {
     stepBytes = Math.min(stepBytes, SMALL_STEP_BYTES);
@@ -135,12 +145,14 @@ final class Segment implements AutoCloseable {
 
   /** Allocates space in the file for one more record. If that fails, nothing has changed. */
   void reserve(int length) {
+    isLazy = false;
     long latest = LogLayout.latestEnd(end, length);
     allocate(maps ? windows.start(windows.index(latest - 1) + 1) : latest);
   }
 
   /** Appends a record. If that fails, the next record overwrites it. */
   void append(long synced, byte[] bytes, int offset, int length) {
+    isLazy = false;
     begin();
     finish(fragments.record(end, synced, bytes, offset, length));
   }
@@ -183,7 +195,7 @@ final class Segment implements AutoCloseable {
   }
 
   private ByteBuffer room(long offset, int bytes) {
-    if (maps) {
+    if (maps && !isLazy) {
       MappedByteBuffer memory = memory(offset);
       if (memory != null) {
         return memory.position((int) (offset - windowStart));
@@ -248,7 +260,7 @@ final class Segment implements AutoCloseable {
     if (needed > LogLayout.LARGEST_FILE) {
       throw new StorageException(file.path() + " is full at " + end + " bytes", null);
     }
-    long size = roundUp(needed, stepBytes);
+    long size = roundUp(needed, isLazy ? Math.min(stepBytes, SMALL_STEP_BYTES) : stepBytes);
     file.extend(allocated, size);
     allocated = size;
     grown = true;

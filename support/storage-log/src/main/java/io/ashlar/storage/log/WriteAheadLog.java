@@ -98,6 +98,12 @@ public final class WriteAheadLog implements AutoCloseable {
   /** Set after a failed write. The next release then frees its files instead of keeping spares. */
   private volatile boolean isShortOfSpace;
 
+  /**
+   * Whether new segments are allocated ahead. The log of a store does that only from its first
+   * record on, because all of the store's writes may bypass it. Set by the appending thread.
+   */
+  private volatile boolean preallocates;
+
   /** See {@link #setConservingSpace}. */
   private volatile boolean isConservingSpace;
 
@@ -122,6 +128,7 @@ public final class WriteAheadLog implements AutoCloseable {
     this.control = control;
     this.options = options;
     this.recovery = recovery;
+    preallocates = control != null;
     inherited = new ArrayDeque<>(directory.numbers(FileKind.LOG));
     long previous = inherited.isEmpty() ? 0 : inherited.getLast();
     long previousEnd = inherited.isEmpty() ? 0 : size(directory.log(previous));
@@ -268,7 +275,11 @@ public final class WriteAheadLog implements AutoCloseable {
       if (isConservingSpace) {
         segment.growInSmallSteps();
       }
-      segment.prepare();
+      if (preallocates) {
+        segment.prepare();
+      } else {
+        segment.prepareLazily();
+      }
       return segment;
     } catch (Throwable e) {
       if (segment != null) {
@@ -377,6 +388,9 @@ public final class WriteAheadLog implements AutoCloseable {
     commits.requireUsable();
     Objects.checkFromIndexSize(offset, length, record.length);
     rollIfNeeded(length);
+    if (!preallocates) {
+      preallocates = true;
+    }
     Segment segment = current;
     if (control != null) {
       allocate(length); // A store calls reserve itself.

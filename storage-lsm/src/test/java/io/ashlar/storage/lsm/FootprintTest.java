@@ -1,0 +1,69 @@
+package io.ashlar.storage.lsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.storage.log.Durability;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.SeededRandom;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a store needs on the disk and on the heap besides its data. */
+class FootprintTest extends InMemoryStoreFixture {
+  private static final WriteOptions UNLOGGED = WriteOptions.ofDefaults().with(Durability.NONE);
+
+  /** Fails if the log allocates its segments ahead although it has never had a record. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStoreThatNeverLogsHasOnlyTinyLogFiles(boolean isUnloggedByDefault) throws IOException {
+    WriteOptions defaults = isUnloggedByDefault ? UNLOGGED : WriteOptions.ofDefaults();
+    try (LsmStore store =
+        LsmStore.open(directory, options().memoryBytes(64 << 20).writeOptions(defaults).build())) {
+      for (int i = 0; i < 5; i++) {
+        store.write(new WriteBatch().put(key(i), VALUE), UNLOGGED);
+        store.flush();
+      }
+
+      assertThat(logBytes()).isLessThanOrEqualTo(3 * 4096);
+
+      store.write(new WriteBatch().put(key(5), VALUE), WriteOptions.sync());
+      assertThat(logBytes()).as("after the first record").isGreaterThan(1 << 20);
+      CrashFileSystem after = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
+      try (LsmStore recovered = LsmStore.open(after.getPath("/db"), options().build())) {
+        assertThat(recovered.get(key(5))).isEqualTo(VALUE);
+      }
+    }
+  }
+
+  private long logBytes() throws IOException {
+    long bytes = 0;
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory)) {
+      for (Path file : logs) {
+        boolean isLog = file.toString().endsWith(".log") || file.toString().endsWith(".spare");
+        bytes += isLog ? Files.size(file) : 0;
+      }
+    }
+    return bytes;
+  }
+
+  /** Each table keeps five of its keys on the heap, and the cache must make room for them. */
+  @Test
+  void longKeysCountInTheBudget() {
+    try (LsmStore store = LsmStore.open(directory, options().memoryBytes(8 << 20).build())) {
+      for (int i = 0; i < 50; i++) {
+        store.put(noise(i, 60_000), VALUE);
+      }
+      store.compact();
+
+      LsmStats stats = store.stats();
+      long tables = stats.levels().stream().mapToInt(LsmStats.Level::tables).sum();
+      assertThat(stats.indexBytes()).isBetween(tables * 300_000, tables * 310_000);
+    }
+  }
+}
