@@ -113,6 +113,7 @@ final class Engine implements AutoCloseable {
       MemTables memTables =
           new MemTables(
               options.comparator,
+              options.prefixRule,
               new MemTableAllocator(quota.pool, options.memTableBytes, quota::fairBytes));
       // Opening the manifest deletes the tables that it does not list, so the log must confirm it
       // first.
@@ -166,8 +167,7 @@ final class Engine implements AutoCloseable {
                   new MemorySource(options.comparator, active, replay.lastSequence()),
                   replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
-      reads =
-          new Reads(tree, options.comparator, options.mergeOperator, clock, publication::visible);
+      reads = new Reads(tree, options, clock, publication::visible);
       writeSide =
           log == null ? null : parts.add(new WriteSide(this, log, memTables, active, background));
       if (writeSide == null) {
@@ -247,6 +247,7 @@ final class Engine implements AutoCloseable {
     return TableOptions.of(options.comparator)
         .withBlockBytes(options.blockBytes)
         .withCodec(options.compression)
+        .withPrefixRule(options.prefixRule)
         .withFilterBitsPerKey(options.filterBitsPerKey);
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -13,28 +14,51 @@ import org.jspecify.annotations.Nullable;
  * that are strings never fall into a view.
  */
 final class KeySpace<K, V> {
-  /** The raw keys from {@code from} up to, but not including, {@code to}. */
+  /**
+   * The raw keys from {@code from} up to, but not including, {@code to}.
+   *
+   * @param exactPrefix the prefix that the store's extractor finds in all of them, or null
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Range(byte[] from, byte[] to) {}
+  record Range(byte[] from, byte[] to, byte @Nullable [] exactPrefix) {
+    ReadOptions readOptions() {
+      ReadOptions bounds = ReadOptions.ofDefaults().from(from).to(to);
+      return exactPrefix == null ? bounds : bounds.exactPrefix(exactPrefix);
+    }
+  }
 
   private static final byte MARKER = (byte) 0xFF;
   private static final int MAX_NAME_BYTES = 254;
+
+  /** The marker and the length of the name. */
+  private static final int HEADER_BYTES = 2;
 
   final String name;
   private final byte[] prefix;
   private final StorageCodec<K> keys;
   private final StorageCodec<V> values;
+  private final PrefixRule prefixRule;
 
-  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values, PrefixRule prefixRule) {
     byte[] bytes = StorageCodec.strings().encode(name);
     if (bytes.length == 0 || bytes.length > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
           "view name '" + name + "' must have 1 to " + MAX_NAME_BYTES + " bytes");
     }
     this.name = name;
+    this.prefixRule = prefixRule;
     this.prefix = concat(new byte[] {MARKER, (byte) bytes.length}, bytes);
     this.keys = requireNonNull(keys, "keys");
     this.values = requireNonNull(values, "values");
+  }
+
+  /** Returns how many bytes precede the encoded key in a raw key, or -1 if it is not in a view. */
+  static int viewPrefixLength(byte[] rawKey, int offset, int length) {
+    if (length < HEADER_BYTES || rawKey[offset] != MARKER) {
+      return -1;
+    }
+    int prefixLength = HEADER_BYTES + Byte.toUnsignedInt(rawKey[offset + 1]);
+    return prefixLength <= length ? prefixLength : -1;
   }
 
   byte[] rawKey(K key) {
@@ -71,12 +95,22 @@ final class KeySpace<K, V> {
   }
 
   Range range(@Nullable K from, @Nullable K to) {
-    return new Range(from == null ? prefix : rawKey(from), to == null ? end(prefix) : rawKey(to));
+    return new Range(
+        from == null ? prefix : rawKey(from), to == null ? end(prefix) : rawKey(to), null);
   }
 
   Range prefixRange(Object[] leading) {
     byte[] first = concat(prefix, keys.encodePrefix(leading));
-    return new Range(first, end(first));
+    return new Range(first, end(first), commonExactPrefix(first));
+  }
+
+  /** Another extractor might find different prefixes in the keys that begin with the same bytes. */
+  private byte @Nullable [] commonExactPrefix(byte[] first) {
+    if (!(prefixRule.extractor() instanceof FirstKeyComponent)) {
+      return null;
+    }
+    int length = prefixRule.prefixLength(first, 0, first.length);
+    return length < 0 ? null : Arrays.copyOf(first, length);
   }
 
   /** The end always exists, because a name has no byte 0xFF. */

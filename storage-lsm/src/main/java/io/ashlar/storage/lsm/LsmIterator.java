@@ -10,6 +10,7 @@ import io.ashlar.storage.lsm.state.DeadRun;
 import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.IteratorBuffers;
 import io.ashlar.storage.lsm.state.OperandMerger;
+import io.ashlar.storage.lsm.state.PrefixScan;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.MergingCursor;
@@ -78,6 +79,9 @@ public final class LsmIterator implements AutoCloseable {
   private final byte @Nullable [] lower;
   private final byte @Nullable [] upper;
 
+  /** Null unless the iterator is restricted to an exact prefix. */
+  private final @Nullable PrefixScan prefix;
+
   private final DeadRun dead;
   private Place place = Place.NOWHERE;
   private boolean closed;
@@ -111,21 +115,23 @@ public final class LsmIterator implements AutoCloseable {
       MergingCursor cursor,
       IteratorBuffers buffers,
       long snapshot,
-      KeyComparator order,
       @Nullable MergeOperator merge,
       ExpiryClock clock,
-      ReadOptions options) {
+      byte @Nullable [] lower,
+      byte @Nullable [] upper,
+      @Nullable PrefixScan prefix) {
     this.tree = tree;
     this.state = state;
     this.cursor = cursor;
     this.buffers = buffers;
     this.snapshot = snapshot;
-    this.order = order;
     this.merge = merge;
     this.clock = clock;
-    dead = new DeadRun(tree, state, snapshot, clock);
-    lower = options.lowerBound();
-    upper = options.upperBound();
+    this.lower = lower;
+    this.upper = upper;
+    this.prefix = prefix;
+    order = state.tables.version.order();
+    dead = new DeadRun(tree, state, snapshot, clock, prefix);
   }
 
   // Positioning
@@ -329,7 +335,11 @@ public final class LsmIterator implements AutoCloseable {
         } else {
           cursor.next();
         }
-      } else if (isBehindUpper() || showsValue()) {
+      } else if (isBehindUpper()) {
+        break;
+      } else if (hasOtherPrefix()) {
+        cursor.next();
+      } else if (showsValue()) {
         break;
       } else {
         decide(cursor);
@@ -400,6 +410,10 @@ public final class LsmIterator implements AutoCloseable {
   private void findBackward() {
     dead.begin();
     while (cursor.isValid() && !isBeforeLower()) {
+      if (hasOtherPrefix()) {
+        cursor.previous();
+        continue;
+      }
       decide(cursor);
       boolean live = false;
       newerOperands.clear();
@@ -515,6 +529,10 @@ public final class LsmIterator implements AutoCloseable {
     return order.compare(
             cursor.key(), cursor.keyOffset(), cursor.keyLength(), decided, 0, decidedLength)
         == 0;
+  }
+
+  private boolean hasOtherPrefix() {
+    return prefix != null && !prefix.includes(cursor);
   }
 
   private boolean isBehindUpper() {

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
@@ -28,6 +29,7 @@ public final class LsmOptions {
 
   final KeyComparator comparator;
   final @Nullable MergeOperator mergeOperator;
+  final PrefixRule prefixRule;
   final CompressionCodec compression;
   final @Nullable MemoryBudget memory;
   final long memoryBytes;
@@ -62,6 +64,7 @@ public final class LsmOptions {
     name = builder.name;
     comparator = GuardedComparator.of(builder.comparator);
     mergeOperator = builder.mergeOperator;
+    prefixRule = builder.prefixRule;
     compression = builder.compression;
     memory = builder.memory;
     memoryBytes = memory == null ? builder.memoryBytes : memory.bytes();
@@ -150,6 +153,8 @@ public final class LsmOptions {
         + comparator.name()
         + ", mergeOperator="
         + (mergeOperator == null ? "none" : mergeOperator.name())
+        + ", prefixExtractor="
+        + (prefixRule.extractor() == null ? "none" : prefixRule.name())
         + ", writeOptions="
         + writeOptions
         + ", recoveryMode="

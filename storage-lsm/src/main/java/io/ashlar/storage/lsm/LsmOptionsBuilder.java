@@ -3,9 +3,11 @@ package io.ashlar.storage.lsm;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.lsm.background.DiskReserve;
 import io.ashlar.storage.lsm.compression.Codecs;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
+import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -25,6 +27,7 @@ public final class LsmOptionsBuilder {
   @Nullable String name;
   KeyComparator comparator = KeyComparator.bytewise();
   @Nullable MergeOperator mergeOperator;
+  PrefixRule prefixRule = PrefixRule.NONE;
   CompressionCodec compression = Compression.lz4();
   long memoryBytes = LsmOptions.clamp(Runtime.getRuntime().maxMemory() / 4, 4 << 20, 512 << 20);
   @Nullable MemoryBudget memory;
@@ -85,6 +88,25 @@ public final class LsmOptionsBuilder {
   public LsmOptionsBuilder mergeOperator(MergeOperator operator) {
     mergeOperator = Objects.requireNonNull(operator, "operator");
     requireName("mergeOperator", operator.name());
+    return this;
+  }
+
+  /**
+   * Sets the extractor that finds the prefix of each key, for scans with {@link
+   * ReadOptions#exactPrefix}. The Bloom filters then hold each distinct prefix in addition to the
+   * whole keys, which lookups still use.
+   *
+   * <p>The extractor can be changed or removed whenever the store is opened. Scans then search the
+   * older tables without a filter, until compactions have rewritten them.
+   *
+   * @param extractor by default there is none. For typed views, use {@link
+   *     TypedStore#firstKeyComponent}
+   * @return this builder
+   * @throws IllegalArgumentException if the extractor's name is null or empty
+   */
+  public LsmOptionsBuilder prefixExtractor(PrefixExtractor extractor) {
+    requireName("prefixExtractor", Objects.requireNonNull(extractor, "extractor").name());
+    prefixRule = PrefixRule.of(extractor);
     return this;
   }
 

@@ -20,8 +20,8 @@ import java.util.List;
  * @param cacheCapacityBytes the maximum memory for cached blocks
  * @param cacheHits the number of data blocks found in the cache
  * @param cacheMisses the number of data blocks that had to be read
- * @param filterNegatives the number of tables that lookups skipped because a Bloom filter excluded
- *     the key
+ * @param filterNegatives the number of tables that lookups and prefix scans skipped because a Bloom
+ *     filter excluded the key or the prefix
  * @param filterFalsePositives the number of tables that lookups searched although they did not
  *     contain the key. With filters, these are their false positives
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each

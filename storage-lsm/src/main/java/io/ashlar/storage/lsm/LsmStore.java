@@ -360,7 +360,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public <K, V> TypedStore<K, V> typed(String name, StorageCodec<K> keys, StorageCodec<V> values) {
     engine.reads.requireBytewiseOrder("a typed view");
-    KeySpace<K, V> space = new KeySpace<>(name, keys, values);
+    KeySpace<K, V> space = new KeySpace<>(name, keys, values, engine.options.prefixRule);
     keyCodecs.require(name, keys, () -> space.firstKey(this));
     return new TypedStore<>(this, space);
   }

@@ -55,6 +55,9 @@ public interface LsmView {
    *
    * @param options which keys to iterate over
    * @return an iterator without a position, which must be closed
+   * @throws IllegalArgumentException if the options have a {@linkplain ReadOptions#prefix prefix}
+   *     and the store has a custom comparator, or an {@linkplain ReadOptions#exactPrefix exact
+   *     prefix} and the store has no prefix extractor
    */
   LsmIterator iterator(ReadOptions options);
 

@@ -23,12 +23,13 @@ import io.ashlar.storage.lsm.state.WorkBuffers;
  * flushes become, so allow a megabyte or more for each busy store.
  *
  * <p><b>The other half.</b> Each additional store takes about 48 KiB. Each table takes about 2.5
- * KiB, and the top level of its index about a ten-thousandth of its data before compression. Open
- * iterators also take what they need, for data read ahead and for flushed memtables that they
- * retain. The remainder is a cache of data blocks, indexes and filters, shared by all stores
- * according to use. A read-only store also takes the writes that were still in its log, because it
- * cannot flush them. Only these writes, the stores themselves, their tables and their iterators can
- * exceed the budget, and the cache is then empty.
+ * KiB and five of its keys, and the top level of its index about a ten-thousandth of its data
+ * before compression. A store can have several hundred tables, so allow at least 5,000 times the
+ * length of a key. Open iterators also take what they need, for data read ahead and for flushed
+ * memtables that they retain. The remainder is a cache of data blocks, indexes and filters, shared
+ * by all stores according to use. A read-only store also takes the writes that were still in its
+ * log, because it cannot flush them. Only these writes, the stores themselves, their tables and
+ * their iterators can exceed the budget, and the cache is then empty.
  *
  * <p><b>Threads.</b> The stores share at most four threads for flushes, three for short tasks, and
  * one more for compactions than {@link LsmOptionsBuilder#compactionThreads}. The threads end when

@@ -29,7 +29,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   PagedEntries(Snapshot snapshot, KeySpace<K, V> space, KeySpace.Range range) {
     this.snapshot = snapshot;
     this.space = space;
-    bounds = ReadOptions.ofDefaults().to(range.to());
+    bounds = range.readOptions();
     nextKey = range.from();
   }
 

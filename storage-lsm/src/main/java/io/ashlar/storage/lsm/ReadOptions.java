@@ -13,18 +13,24 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ReadOptions {
-  private static final ReadOptions DEFAULTS = new ReadOptions(null, null, null, true);
+  private static final ReadOptions DEFAULTS = new ReadOptions(null, null, null, false, true);
 
   private final byte @Nullable [] from;
   private final byte @Nullable [] to;
   private final byte @Nullable [] prefix;
+  private final boolean isPrefixExact;
   private final boolean fillCache;
 
   private ReadOptions(
-      byte @Nullable [] from, byte @Nullable [] to, byte @Nullable [] prefix, boolean fillCache) {
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      byte @Nullable [] prefix,
+      boolean isPrefixExact,
+      boolean fillCache) {
     this.from = from;
     this.to = to;
     this.prefix = prefix;
+    this.isPrefixExact = isPrefixExact;
     this.fillCache = fillCache;
   }
 
@@ -44,7 +50,7 @@ public final class ReadOptions {
    * @return new options
    */
   public ReadOptions from(byte[] key) {
-    return new ReadOptions(key.clone(), to, prefix, fillCache);
+    return new ReadOptions(key.clone(), to, prefix, isPrefixExact, fillCache);
   }
 
   /**
@@ -54,18 +60,36 @@ public final class ReadOptions {
    * @return new options
    */
   public ReadOptions to(byte[] key) {
-    return new ReadOptions(from, key.clone(), prefix, fillCache);
+    return new ReadOptions(from, key.clone(), prefix, isPrefixExact, fillCache);
   }
 
   /**
-   * Restricts the iterator to keys with a prefix. Requires the store's default comparator, which
-   * sorts such keys next to each other.
+   * Restricts the iterator to the keys that begin with some bytes. Requires the store's default
+   * comparator, which sorts such keys next to each other. This scan uses no Bloom filter, unlike
+   * one with {@link #exactPrefix}, which it replaces.
    *
    * @param prefix the prefix; copied
    * @return new options
    */
   public ReadOptions prefix(byte[] prefix) {
-    return new ReadOptions(from, to, prefix.clone(), fillCache);
+    return new ReadOptions(from, to, prefix.clone(), /* isPrefixExact= */ false, fillCache);
+  }
+
+  /**
+   * Restricts the iterator to the keys in which the store's {@linkplain
+   * LsmOptionsBuilder#prefixExtractor extractor} finds exactly this prefix. The iterator then skips
+   * the memtables and tables whose Bloom filters exclude the prefix, and returns the same keys as
+   * it would without filters. Replaces {@link #prefix}.
+   *
+   * <p>A key that begins with these bytes, but has a longer or shorter prefix, is left out. With a
+   * custom comparator, also set {@link #from} and {@link #to}, because the store cannot know where
+   * the keys of a prefix are.
+   *
+   * @param prefix the prefix; copied
+   * @return new options, which a store without an extractor rejects
+   */
+  public ReadOptions exactPrefix(byte[] prefix) {
+    return new ReadOptions(from, to, prefix.clone(), /* isPrefixExact= */ true, fillCache);
   }
 
   /**
@@ -76,7 +100,7 @@ public final class ReadOptions {
    * @return new options
    */
   public ReadOptions fillCache(boolean fill) {
-    return new ReadOptions(from, to, prefix, fill);
+    return new ReadOptions(from, to, prefix, isPrefixExact, fill);
   }
 
   /** Returns the greater of the two lower bounds, in unsigned order. */
@@ -116,6 +140,15 @@ public final class ReadOptions {
     return prefix != null;
   }
 
+  /** Returns the prefix of {@link #exactPrefix}, or null. */
+  byte @Nullable [] exactPrefixOrNull() {
+    return isPrefixExact ? prefix : null;
+  }
+
+  ReadOptions withoutPrefix() {
+    return new ReadOptions(from, to, null, /* isPrefixExact= */ false, fillCache);
+  }
+
   boolean fillsCache() {
     return fillCache;
   }
@@ -126,13 +159,18 @@ public final class ReadOptions {
         && Arrays.equals(from, that.from)
         && Arrays.equals(to, that.to)
         && Arrays.equals(prefix, that.prefix)
+        && isPrefixExact == that.isPrefixExact
         && fillCache == that.fillCache;
   }
 
   @Override
   public int hashCode() {
     return Objects.hash(
-        Arrays.hashCode(from), Arrays.hashCode(to), Arrays.hashCode(prefix), fillCache);
+        Arrays.hashCode(from),
+        Arrays.hashCode(to),
+        Arrays.hashCode(prefix),
+        isPrefixExact,
+        fillCache);
   }
 
   @Override
@@ -141,7 +179,7 @@ public final class ReadOptions {
         + Arrays.toString(from)
         + ", to="
         + Arrays.toString(to)
-        + ", prefix="
+        + (isPrefixExact ? ", exactPrefix=" : ", prefix=")
         + Arrays.toString(prefix)
         + ", fillCache="
         + fillCache

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
@@ -11,13 +12,12 @@ import io.ashlar.storage.lsm.state.IteratorBuffers;
 import io.ashlar.storage.lsm.state.Lookup;
 import io.ashlar.storage.lsm.state.MemorySource;
 import io.ashlar.storage.lsm.state.OpenTable;
+import io.ashlar.storage.lsm.state.PrefixScan;
 import io.ashlar.storage.lsm.state.ReadState;
-import io.ashlar.storage.lsm.state.TableSet;
+import io.ashlar.storage.lsm.state.ScanSources;
 import io.ashlar.storage.lsm.state.Tree;
-import io.ashlar.storage.lsm.table.ReadBuffer;
 import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.version.KeyRange;
-import io.ashlar.storage.lsm.version.LevelCursor;
 import io.ashlar.storage.lsm.version.MergingCursor;
 import io.ashlar.storage.lsm.version.RangeTombstones;
 import java.nio.ByteBuffer;
@@ -44,6 +44,7 @@ final class Reads {
   private final Tree tree;
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
+  private final PrefixRule prefixRule;
   private final ExpiryClock clock;
   private final LongSupplier visible;
   final FilterStats filters = new FilterStats();
@@ -51,15 +52,11 @@ final class Reads {
   /** The size of the read buffers of open iterators. */
   private final LongAdder bufferBytes = new LongAdder();
 
-  Reads(
-      Tree tree,
-      KeyComparator order,
-      @Nullable MergeOperator merge,
-      ExpiryClock clock,
-      LongSupplier visible) {
+  Reads(Tree tree, LsmOptions options, ExpiryClock clock, LongSupplier visible) {
     this.tree = tree;
-    this.order = order;
-    this.merge = merge;
+    order = options.comparator;
+    merge = options.mergeOperator;
+    prefixRule = options.prefixRule;
     this.clock = clock;
     this.visible = visible;
   }
@@ -147,9 +144,14 @@ final class Reads {
 
   /** Implements {@link LsmView#iterator(ReadOptions)}. */
   LsmIterator iterator(ReadOptions options, long sequence) {
-    if (options.hasPrefix()) {
-      requireBytewiseOrder("a prefix");
-    }
+    ReadOptions bounds = boundsOf(options);
+    byte[] lower = bounds.lowerBound();
+    byte[] upper = bounds.upperBound();
+    byte[] exactPrefix = options.exactPrefixOrNull();
+    PrefixScan prefix =
+        exactPrefix == null
+            ? null
+            : new PrefixScan(prefixRule, order, filters, exactPrefix, lower, upper);
     ReadState state;
     long snapshot;
     do {
@@ -158,12 +160,29 @@ final class Reads {
     } while (!hasAllWrites(state));
     try {
       IteratorBuffers buffers = new IteratorBuffers(bufferBytes);
-      MergingCursor cursor = cursor(state, options, snapshot, buffers);
-      return new LsmIterator(tree, state, cursor, buffers, snapshot, order, merge, clock, options);
+      ReadPurpose purpose = options.fillsCache() ? ReadPurpose.QUERY : ReadPurpose.SCAN;
+      MergingCursor cursor = new ScanSources(state, purpose, buffers).merge(snapshot, prefix);
+      return new LsmIterator(
+          tree, state, cursor, buffers, snapshot, merge, clock, lower, upper, prefix);
     } catch (Throwable e) {
       state.leave();
       throw e;
     }
+  }
+
+  /** Checks a scan's prefix, and returns options whose bounds are valid in the store's order. */
+  private ReadOptions boundsOf(ReadOptions options) {
+    if (options.exactPrefixOrNull() == null) {
+      if (options.hasPrefix()) {
+        requireBytewiseOrder("a prefix");
+      }
+      return options;
+    }
+    if (prefixRule.extractor() == null) {
+      throw new IllegalArgumentException(
+          "exactPrefix needs a prefix extractor; set one with LsmOptionsBuilder.prefixExtractor, or use ReadOptions.prefix");
+    }
+    return order.equals(KeyComparator.bytewise()) ? options : options.withoutPrefix();
   }
 
   /** Throws an exception unless keys with a common prefix are sorted next to each other. */
@@ -291,38 +310,8 @@ final class Reads {
     return sequence == NOW ? visible.getAsLong() : sequence;
   }
 
-  private MergingCursor cursor(
-      ReadState state, ReadOptions options, long snapshot, IteratorBuffers buffers) {
-    ReadPurpose purpose = options.fillsCache() ? ReadPurpose.QUERY : ReadPurpose.SCAN;
-    List<Cursor> sources = new ArrayList<>();
-    List<RangeTombstones> deletions = new ArrayList<>();
-    addTo(sources, deletions, state.active);
-    state.frozen.forEach(table -> addTo(sources, deletions, table.source()));
-    TableSet tables = state.tables;
-    for (OpenTable table : tables.level(0)) {
-      sources.add(table.reader.cursor(purpose, buffers.create()));
-      deletions.add(table.rangeTombstones);
-    }
-    for (int level : tables.sortedRuns) {
-      ReadBuffer buffer = buffers.create();
-      sources.add(
-          new LevelCursor(
-              order,
-              tables.version.level(level),
-              file -> tables.open(file).cursor(purpose, buffer)));
-      deletions.add(tables.rangeTombstones(level));
-    }
-    return new MergingCursor(order, sources, deletions, snapshot);
-  }
-
   /** Returns the size of the read buffers of open iterators. */
   long bufferBytes() {
     return bufferBytes.sum();
-  }
-
-  private static void addTo(
-      List<Cursor> sources, List<RangeTombstones> deletions, MemorySource source) {
-    sources.add(source.entries.cursor());
-    deletions.add(source.rangeTombstones());
   }
 }

@@ -11,6 +11,7 @@ import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.entry.Cursor;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.memtable.ChunkPool;
 import io.ashlar.storage.lsm.memtable.MemTableAllocator;
@@ -170,7 +171,7 @@ final class Repair {
 
   private void readLog(StoreDirectory from, Sources sources) {
     MemTables memTables =
-        new MemTables(options.comparator, new MemTableAllocator(new ChunkPool(0)));
+        new MemTables(options.comparator, PrefixRule.NONE, new MemTableAllocator(new ChunkPool(0)));
     Replay replay = new Replay(memTables, Long.MAX_VALUE, 0);
     String corruption =
         replay

@@ -25,7 +25,7 @@ public final class TypedCursor<K, V> implements AutoCloseable {
 
   TypedCursor(LsmView source, KeySpace<K, V> space, KeySpace.Range range) {
     this.space = space;
-    iterator = source.iterator(ReadOptions.ofDefaults().from(range.from()).to(range.to()));
+    iterator = source.iterator(range.readOptions());
   }
 
   /** Moves to the first entry. */

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -36,6 +37,16 @@ public final class TypedStore<K, V> {
   TypedStore(LsmStore store, KeySpace<K, V> space) {
     this.store = store;
     this.space = space;
+  }
+
+  /**
+   * {@return the extractor whose prefix is a view's name and the first component of a {@linkplain
+   * StorageCodec#recordKeys record key}} If you pass it to {@link
+   * LsmOptionsBuilder#prefixExtractor}, the prefix scans of all views skip the memtables and tables
+   * that lack their first component. Their results stay the same.
+   */
+  public static PrefixExtractor firstKeyComponent() {
+    return new FirstKeyComponent();
   }
 
   /** {@return the name of this view} */

@@ -438,8 +438,7 @@ class LifeCycleTest {
     Reads reads =
         new Reads(
             engine.tree,
-            engine.options.comparator,
-            null,
+            engine.options,
             engine.clock,
             () -> {
               if (!isWritten.getAndSet(true)) {

@@ -117,7 +117,7 @@ class LsmOptionsTest {
         .hasToString(
             "LsmOptions[memoryBytes=67108864, memTableBytes=4194304, tableBytes=4194304,"
                 + " blockBytes=4096, filterBitsPerKey=10, compression=lz4, compactionStyle=LEVELED,"
-                + " compactionThreads=2, comparator=ashlar.bytewise.v1, mergeOperator=none,"
+                + " compactionThreads=2, comparator=ashlar.bytewise.v1, mergeOperator=none, prefixExtractor=none,"
                 + " writeOptions=WriteOptions[durability=OS_BUFFERED, onStall=block],"
                 + " recoveryMode=POINT_IN_TIME, readOnly=false]");
   }

@@ -2,12 +2,18 @@ package io.ashlar.kafka.streams;
 
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmIterator;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;
 import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * segments. Scans return entries by segment and then by binary key. Kafka's record cache merges its
  * own entries with a scan, and relies on exactly that order.
  *
+ * <p><b>Prefix filters.</b> A binary key ends with its times, so the prefix of a stored key is its
+ * segment and the record's key. A scan of one key, as a join makes for each record, is one prefix
+ * scan in each segment. The Bloom filters then exclude nearly all tables.
+ *
  * <p>Kafka's tests require three more habits of its segmented stores. They open their files at the
  * first use, a scan begins at the first call of its iterator, and closing the store ends its scans.
  */
@@ -44,7 +54,14 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   private static final byte[] FIRST_KEY = TIMES.encode(Long.MIN_VALUE);
   private static final ReadOptions ALL_DATA = ReadOptions.ofDefaults().to(ReservedKey.endOfData());
 
+  /**
+   * A scan of one key makes at most this many prefix scans. Kafka's default has three or four live
+   * segments. With more, one scan that seeks from segment to segment is cheaper.
+   */
+  private static final int MAX_PREFIX_SCANS = 8;
+
   private final KeySchema schema;
+  private final int suffixBytes;
   private final long retentionMillis;
   private final long segmentMillis;
 
@@ -59,9 +76,16 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
 
   private @Nullable Sensor droppedRecords;
 
-  LsmSegmentedStore(String name, KeySchema schema, long retentionMillis, long segmentMillis) {
+  /**
+   * Creates a store.
+   *
+   * @param suffixBytes the number of bytes that follow the record's key in a binary key
+   */
+  LsmSegmentedStore(
+      String name, KeySchema schema, int suffixBytes, long retentionMillis, long segmentMillis) {
     super(name);
     this.schema = schema;
+    this.suffixBytes = suffixBytes;
     this.retentionMillis = retentionMillis;
     this.segmentMillis = segmentMillis;
   }
@@ -94,6 +118,11 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   @Override
   final boolean endsIteratorsWhenClosed() {
     return true;
+  }
+
+  @Override
+  final void configure(LsmOptionsBuilder options) {
+    options.prefixExtractor(PrefixExtractor.withoutSuffix(suffixBytes));
   }
 
   @Override
@@ -194,13 +223,36 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
             (keyFrom == null || entry.key().compareTo(keyFrom) >= 0)
                 && (keyTo == null || entry.key().compareTo(keyTo) <= 0)
                 && matches.test(entry.window());
-    ReadOptions segments =
-        ReadOptions.ofDefaults()
-            .from(TIMES.encode(segmentOf(from)))
-            .to(TIMES.encode(segmentOf(Math.min(times.last, Long.MAX_VALUE - 1)) + 1));
-    return scan(
-        segments,
-        source -> new SegmentScan(source, segmentOf(from), lower, upper, wanted, direction));
+    long firstSegment = segmentOf(from);
+    long lastSegment = segmentOf(Math.min(times.last, Long.MAX_VALUE - 1));
+    return scan(ranges -> {
+      long lastUsed = Math.min(lastSegment, lastUsedSegment());
+      long laterSegments = Math.floorDiv(lastUsed, segmentMillis) - firstSegment / segmentMillis;
+      if (isOneKey && laterSegments < MAX_PREFIX_SCANS) {
+        List<LsmIterator> sources = new ArrayList<>();
+        for (int i = 0; i <= laterSegments; i++) {
+          long segment = firstSegment + i * segmentMillis;
+          sources.add(
+              ranges.open(prefixScan(segment, Objects.requireNonNull(keyFrom), lower, upper)));
+        }
+        return new KeyScan(sources, wanted, direction);
+      }
+      ReadOptions bounds =
+          ReadOptions.ofDefaults()
+              .from(TIMES.encode(firstSegment))
+              .to(TIMES.encode(lastSegment + 1));
+      return new SegmentScan(ranges.open(bounds), firstSegment, lower, upper, wanted, direction);
+    });
+  }
+
+  /** Selects the entries of one key in one segment, between two binary keys, both inclusive. */
+  private static ReadOptions prefixScan(long segment, Bytes key, Bytes lower, Bytes upper) {
+    byte[] last = concat(segment, upper.get());
+    byte[] afterLast = Arrays.copyOf(last, last.length + 1);
+    return ReadOptions.ofDefaults()
+        .exactPrefix(concat(segment, key.get()))
+        .from(concat(segment, lower.get()))
+        .to(afterLast);
   }
 
   /**
@@ -211,6 +263,39 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
    * @param last the latest segment timestamp
    */
   record TimeRange(long from, long to, long last) {}
+
+  /** Reads the prefix scans of one key, one segment after another. */
+  private final class KeyScan implements Supplier<@Nullable KeyValue<Windowed<Bytes>, byte[]>> {
+    /** The scans that have not ended, from the oldest segment to the newest. */
+    private final Deque<LsmIterator> sources;
+
+    private final Predicate<Windowed<Bytes>> wanted;
+    private final Direction direction;
+
+    KeyScan(List<LsmIterator> sources, Predicate<Windowed<Bytes>> wanted, Direction direction) {
+      this.sources = new ArrayDeque<>(sources);
+      this.wanted = wanted;
+      this.direction = direction;
+    }
+
+    @Override
+    public @Nullable KeyValue<Windowed<Bytes>, byte[]> get() {
+      while (!sources.isEmpty()) {
+        LsmIterator source =
+            direction == Direction.FORWARD ? sources.getFirst() : sources.getLast();
+        direction.advance(source);
+        if (!source.isValid()) {
+          sources.remove(source);
+          continue;
+        }
+        Windowed<Bytes> entry = decode(binaryKey(source.key()));
+        if (wanted.test(entry)) {
+          return KeyValue.pair(entry, source.value());
+        }
+      }
+      return null;
+    }
+  }
 
   /** Visits the same range of binary keys in one segment after another, and seeks over the rest. */
   private final class SegmentScan implements Supplier<@Nullable KeyValue<Windowed<Bytes>, byte[]>> {
@@ -249,8 +334,8 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
         byte[] key = binaryKey(stored);
         boolean isBelow = Arrays.compareUnsigned(key, lower) < 0;
         boolean isAbove = upper != null && Arrays.compareUnsigned(key, upper) > 0;
-        if (isAbove && direction == Direction.FORWARD && isLast(segment)) {
-          break; // Each record of a join or a session would otherwise seek into the future.
+        if (isAbove && direction == Direction.FORWARD && segment >= lastUsedSegment()) {
+          break; // Saves a seek into the future.
         } else if (isBelow || isAbove) {
           skip(segment, isBelow, isAbove);
         } else {
@@ -278,9 +363,9 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
     }
   }
 
-  /** Returns whether no later segment has entries. The stream time advances before each write. */
-  private boolean isLast(long segment) {
-    return segment >= Math.max(lastRecoveredSegment, segmentOf(streamTime));
+  /** Returns the last segment that may have entries. The stream time advances before each write. */
+  private long lastUsedSegment() {
+    return Math.max(lastRecoveredSegment, segmentOf(streamTime));
   }
 
   private static long segmentIn(byte[] storedKey) {

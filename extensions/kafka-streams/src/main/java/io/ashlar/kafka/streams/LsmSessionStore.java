@@ -19,7 +19,7 @@ class LsmSessionStore extends LsmSegmentedStore implements SessionStore<Bytes, b
   }
 
   LsmSessionStore(String name, long retentionMillis, long segmentMillis) {
-    super(name, new SessionKeySchema(), retentionMillis, segmentMillis);
+    super(name, new SessionKeySchema(), 2 * Long.BYTES, retentionMillis, segmentMillis);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.MemoryBudget;
 import io.ashlar.storage.lsm.ReadOptions;
@@ -91,6 +92,9 @@ abstract class LsmStateStore implements StateStore {
 
   /** Completes {@link #init}, before the store is restored. */
   abstract void initialized(StateStoreContext opener);
+
+  /** Adds the options that this kind of store needs. */
+  void configure(LsmOptionsBuilder options) {}
 
   /** Prepares the files that have just been opened, before any other use. */
   void prepare(LsmStore files) {}
@@ -186,9 +190,10 @@ abstract class LsmStateStore implements StateStore {
       return open;
     }
     Path directory = context().stateDir().toPath().resolve("ashlar").resolve(name);
-    LsmOptions options = LsmOptions.builder().memory(memory).writeOptions(UNLOGGED).build();
+    LsmOptionsBuilder options = LsmOptions.builder().memory(memory).writeOptions(UNLOGGED);
+    configure(options);
     try {
-      open = LsmStore.open(directory, options);
+      open = LsmStore.open(directory, options.build());
       commits = new CommitState(open);
       if (commits.hasUncommittedWrites() && mustDiscardUncommittedWrites()) {
         throw corrupted(
@@ -282,8 +287,12 @@ abstract class LsmStateStore implements StateStore {
 
   final <K> StoreIterator<K> scan(
       ReadOptions bounds, Function<LsmIterator, Supplier<@Nullable KeyValue<K, byte[]>>> entries) {
+    return scan(ranges -> entries.apply(ranges.open(bounds)));
+  }
+
+  final <K> StoreIterator<K> scan(StoreIterator.Scan<K> scan) {
     files();
-    StoreIterator<K> iterator = new StoreIterator<>(this, bounds, entries);
+    StoreIterator<K> iterator = new StoreIterator<>(this, scan);
     iterators.add(iterator);
     return iterator;
   }

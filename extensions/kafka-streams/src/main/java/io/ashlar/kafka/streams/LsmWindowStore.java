@@ -40,6 +40,7 @@ class LsmWindowStore extends LsmSegmentedStore implements WindowStore<Bytes, byt
     super(
         settings.name(),
         new WindowKeySchema(),
+        Long.BYTES + Integer.BYTES,
         settings.retentionPeriod(),
         settings.segmentIntervalMs());
     // A join of equal timestamps has windows of no length, which Kafka's Window class rejects.

@@ -3,9 +3,10 @@ package io.ashlar.kafka.streams;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
@@ -13,31 +14,35 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts an {@link LsmIterator} to Kafka's iterator. Its methods are synchronized, because the
- * store closes its iterators in another thread when a rebalance takes its task away.
+ * Adapts the {@link LsmIterator}s of a scan to Kafka's iterator. Its methods are synchronized,
+ * because the store closes its iterators in another thread when a rebalance takes its task away.
  */
 final class StoreIterator<K> implements KeyValueIterator<K, byte[]> {
+  /** Opens the iterators of a scan, which are closed with it. */
+  interface Ranges {
+    LsmIterator open(ReadOptions bounds);
+  }
+
+  /** What an iterator reads. */
+  interface Scan<K> {
+    /** Returns a supplier of the next entry, which supplies null at the end. */
+    Supplier<@Nullable KeyValue<K, byte[]>> begin(Ranges ranges);
+  }
+
   private final LsmStateStore store;
-  private final ReadOptions bounds;
+  private final Scan<K> scan;
+  private final List<LsmIterator> sources = new ArrayList<>();
 
-  /** Creates a supplier that moves the source, and returns the next entry or null at the end. */
-  private final Function<LsmIterator, Supplier<@Nullable KeyValue<K, byte[]>>> reader;
-
-  /** Null until the scan begins, like the next field. */
-  private @Nullable LsmIterator source;
-
+  /** Null until the scan begins. */
   private @Nullable Supplier<@Nullable KeyValue<K, byte[]>> entries;
+
   private @Nullable KeyValue<K, byte[]> next;
   private boolean isExhausted;
   private boolean closed;
 
-  StoreIterator(
-      LsmStateStore store,
-      ReadOptions bounds,
-      Function<LsmIterator, Supplier<@Nullable KeyValue<K, byte[]>>> reader) {
+  StoreIterator(LsmStateStore store, Scan<K> scan) {
     this.store = store;
-    this.bounds = bounds;
-    this.reader = reader;
+    this.scan = scan;
   }
 
   /** Reads the first entry. Writes after this moment are not visible to the iterator. */
@@ -63,10 +68,15 @@ final class StoreIterator<K> implements KeyValueIterator<K, byte[]> {
 
   private @Nullable KeyValue<K, byte[]> read(LsmStore files) {
     if (entries == null) {
-      source = files.iterator(bounds);
-      entries = reader.apply(source);
+      entries = scan.begin(bounds -> open(files, bounds));
     }
     return entries.get();
+  }
+
+  private LsmIterator open(LsmStore files, ReadOptions bounds) {
+    LsmIterator source = files.iterator(bounds);
+    sources.add(source);
+    return source;
   }
 
   @Override
@@ -91,9 +101,7 @@ final class StoreIterator<K> implements KeyValueIterator<K, byte[]> {
   @Override
   public synchronized void close() {
     closed = true;
-    if (source != null) {
-      source.close();
-    }
+    sources.forEach(LsmIterator::close);
     store.forget(this);
   }
 }

@@ -88,6 +88,12 @@ public final class MemTable implements MemoryRun {
     entries.increment();
   }
 
+  /** Adds the hash of a prefix to the filter. Must precede the entry whose key has the prefix. */
+  public void addPrefix(long prefixHash) {
+    requireOwner();
+    filter().add(prefixHash);
+  }
+
   /**
    * Adds a range tombstone.
    *

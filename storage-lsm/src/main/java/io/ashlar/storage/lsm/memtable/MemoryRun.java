@@ -21,8 +21,8 @@ public sealed interface MemoryRun permits MemTable, SortedBatch {
    * Returns whether a search for a key is worthwhile. Range tombstones may cover the key in either
    * case.
    *
-   * @param keyHash the {@link KeyHash} of the key
-   * @return false if no entry with this key was added
+   * @param keyHash the {@link KeyHash} of the key, or of a prefix that the store's extractor finds
+   * @return false if no entry with this key or prefix was added
    */
   boolean mayContain(long keyHash);
 

@@ -1,10 +1,13 @@
 package io.ashlar.storage.lsm.state;
 
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.storage.lsm.table.ReadPurpose;
 import io.ashlar.storage.lsm.version.DeadRanges;
 import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ public final class DeadRun {
   private final ReadState state;
   private final long snapshot;
   private final ExpiryClock clock;
+  private final @Nullable PrefixScan prefix;
 
   /** The number of keys skipped since {@link #start}. */
   private int length;
@@ -42,12 +46,18 @@ public final class DeadRun {
   private byte[] start = NOTHING;
   private byte[] last = NOTHING;
 
-  /** Creates a run for an iterator that has entered a read state. */
-  public DeadRun(Tree tree, ReadState state, long snapshot, ExpiryClock clock) {
+  /**
+   * Creates a run for an iterator that has entered a read state.
+   *
+   * @param prefix null if the iterator sees all keys
+   */
+  public DeadRun(
+      Tree tree, ReadState state, long snapshot, ExpiryClock clock, @Nullable PrefixScan prefix) {
     this.tree = tree;
     this.state = state;
     this.snapshot = snapshot;
     this.clock = clock;
+    this.prefix = prefix;
   }
 
   /** Discards the keys skipped so far. */
@@ -125,8 +135,23 @@ public final class DeadRun {
     try (DeadRanges.Search search = tree.deadRanges.search(lowest, highest)) {
       if (tree.isActive(state.active)) {
         stopAtFirst(search, state.active.entries.cursor(), lowest, highest, this::isNewValue);
+        stopAtOtherPrefix(search, lowest, highest);
         search.end(snapshot, expiryMillis);
       }
+    }
+  }
+
+  /** A prefix scan knows nothing about the keys of other prefixes, which may be live. */
+  private void stopAtOtherPrefix(DeadRanges.Search search, byte[] lowest, byte[] highest) {
+    PrefixScan scan = prefix;
+    if (scan == null) {
+      return;
+    }
+    try (IteratorBuffers buffers = new IteratorBuffers(new LongAdder())) {
+      Cursor all = new ScanSources(state, ReadPurpose.QUERY, buffers).merge(snapshot, null);
+      stopAtFirst(search, all, lowest, highest, entry -> !scan.includes(entry));
+    } catch (StorageException e) {
+      search.stopAt(lowest); // The scan itself does not need the table that cannot be read.
     }
   }
 

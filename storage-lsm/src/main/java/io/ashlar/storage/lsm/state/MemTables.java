@@ -1,6 +1,8 @@
 package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.lsm.entry.BatchReader;
+import io.ashlar.storage.lsm.entry.KeyHash;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.memtable.MemTable;
@@ -12,10 +14,12 @@ import java.util.Arrays;
 /** Creates memtables and inserts the changes of batches into them. */
 public final class MemTables {
   private final KeyComparator order;
+  private final PrefixRule prefixRule;
   private final MemTableAllocator allocator;
 
-  public MemTables(KeyComparator order, MemTableAllocator allocator) {
+  public MemTables(KeyComparator order, PrefixRule prefixRule, MemTableAllocator allocator) {
     this.order = order;
+    this.prefixRule = prefixRule;
     this.allocator = allocator;
   }
 
@@ -35,6 +39,7 @@ public final class MemTables {
           table.deleteRange(rangeTombstone(batch));
         }
       } else {
+        addPrefix(batch, table);
         table.add(
             trailer(batch),
             batch.bytes(),
@@ -43,6 +48,13 @@ public final class MemTables {
             batch.valueOffset(),
             batch.valueLength());
       }
+    }
+  }
+
+  private void addPrefix(BatchReader change, MemTable table) {
+    int length = prefixRule.prefixLength(change.bytes(), change.keyOffset(), change.keyLength());
+    if (length >= 0) {
+      table.addPrefix(KeyHash.of(change.bytes(), change.keyOffset(), length));
     }
   }
 

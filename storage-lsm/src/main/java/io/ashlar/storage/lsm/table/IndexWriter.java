@@ -21,6 +21,11 @@ final class IndexWriter {
   private long partitionPosition;
   private int blocks;
 
+  /** The hash of the prefix added last, if the current partition has one. */
+  private long lastPrefixHash;
+
+  private boolean partitionHasPrefix;
+
   IndexWriter(BlockOutput out, TableOptions options, TableBuffers buffers) {
     this.out = out;
     this.options = options;
@@ -28,10 +33,24 @@ final class IndexWriter {
     filter = buffers.filter;
   }
 
-  /** Adds a key of the current data block to the filter. */
+  /** Adds a key of the current data block, and its prefix, to the filter. */
   void addKey(byte[] key, int offset, int length) {
-    if (options.filterBitsPerKey() > 0) {
-      filter.add(KeyHash.of(key, offset, length));
+    if (options.filterBitsPerKey() == 0) {
+      return;
+    }
+    filter.add(KeyHash.of(key, offset, length));
+    int prefixLength = options.prefixRule().prefixLength(key, offset, length);
+    if (prefixLength >= 0) {
+      addPrefix(KeyHash.of(key, offset, prefixLength));
+    }
+  }
+
+  /** Adjacent keys often share their prefix. Each partition needs it only once. */
+  private void addPrefix(long hash) {
+    if (!partitionHasPrefix || hash != lastPrefixHash) {
+      filter.add(hash);
+      lastPrefixHash = hash;
+      partitionHasPrefix = true;
     }
   }
 
@@ -63,6 +82,7 @@ final class IndexWriter {
   }
 
   private void endPartition() {
+    partitionHasPrefix = false;
     int lines =
         filter.finish(
             options.filterBitsPerKey(),

@@ -107,7 +107,10 @@ final class TableIndex {
     return topLevel.position(partition + 1) - indexLengths[partition];
   }
 
-  /** Returns false if no key with this hash has its newest entry in a partition. */
+  /**
+   * Returns false if no key with this hash, or with a prefix of this hash, has its newest entry in
+   * a partition.
+   */
   boolean mayContain(int partition, long hash) {
     if (filterLines[partition] == 0) {
       return true;

@@ -1,14 +1,14 @@
 package io.ashlar.storage.lsm.table;
 
 /**
- * The layout of a table's file, version 2. {@code docs/formats/lsm-table.md} describes it in
+ * The layout of a table's file, version 3. {@code docs/formats/lsm-table.md} describes it in
  * detail. Numbers are little-endian.
  */
 final class TableLayout {
   /** The bytes "ASHLSTAB" in the file. */
   static final long MAGIC = 0x4241_5453_4C48_5341L;
 
-  static final int VERSION = 2;
+  static final int VERSION = 3;
 
   /** Magic, version, unique id, checksum. */
   static final int HEADER_BYTES = 8 + 4 + 8 + 4;

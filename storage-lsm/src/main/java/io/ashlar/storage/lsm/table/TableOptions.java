@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.lsm.compression.Codecs;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 
@@ -14,6 +15,8 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
  * @param codec compresses the blocks. A reader can use those of {@link Codecs} and this one
  * @param filterBitsPerKey the size of the Bloom filter, 0 (none) to 64. At 10 the false positive
  *     rate is 1 %
+ * @param prefixRule finds the prefixes that the filter holds in addition to the keys. A reader asks
+ *     the filter for a prefix only if the table was written under a rule of the same name
  * @param uniqueId distinguishes the file from all others, so that a block of another file is never
  *     mistaken for one of this file. If a reader is given 0, it uses the id in the file
  */
@@ -23,6 +26,7 @@ public record TableOptions(
     int restartInterval,
     CompressionCodec codec,
     int filterBitsPerKey,
+    PrefixRule prefixRule,
     long uniqueId) {
   /** The maximum number of filter bits per key. */
   public static final int MAX_FILTER_BITS = 64;
@@ -61,7 +65,7 @@ public record TableOptions(
    * @return the defaults, with unique id 0
    */
   public static TableOptions of(KeyComparator order) {
-    return new TableOptions(order, 4096, 16, Codecs.lz4(), 10, 0);
+    return new TableOptions(order, 4096, 16, Codecs.lz4(), 10, PrefixRule.NONE, 0);
   }
 
   /**
@@ -70,7 +74,8 @@ public record TableOptions(
    * @param bytes see {@link #blockBytes}
    */
   public TableOptions withBlockBytes(int bytes) {
-    return new TableOptions(order, bytes, restartInterval, codec, filterBitsPerKey, uniqueId);
+    return new TableOptions(
+        order, bytes, restartInterval, codec, filterBitsPerKey, prefixRule, uniqueId);
   }
 
   /**
@@ -79,7 +84,8 @@ public record TableOptions(
    * @param other see {@link #codec}
    */
   public TableOptions withCodec(CompressionCodec other) {
-    return new TableOptions(order, blockBytes, restartInterval, other, filterBitsPerKey, uniqueId);
+    return new TableOptions(
+        order, blockBytes, restartInterval, other, filterBitsPerKey, prefixRule, uniqueId);
   }
 
   /**
@@ -88,7 +94,17 @@ public record TableOptions(
    * @param bits see {@link #filterBitsPerKey}
    */
   public TableOptions withFilterBitsPerKey(int bits) {
-    return new TableOptions(order, blockBytes, restartInterval, codec, bits, uniqueId);
+    return new TableOptions(order, blockBytes, restartInterval, codec, bits, prefixRule, uniqueId);
+  }
+
+  /**
+   * {@return options with another prefix rule}
+   *
+   * @param rule see {@link #prefixRule}
+   */
+  public TableOptions withPrefixRule(PrefixRule rule) {
+    return new TableOptions(
+        order, blockBytes, restartInterval, codec, filterBitsPerKey, rule, uniqueId);
   }
 
   /**
@@ -97,7 +113,8 @@ public record TableOptions(
    * @param id see {@link #uniqueId}
    */
   public TableOptions withUniqueId(long id) {
-    return new TableOptions(order, blockBytes, restartInterval, codec, filterBitsPerKey, id);
+    return new TableOptions(
+        order, blockBytes, restartInterval, codec, filterBitsPerKey, prefixRule, id);
   }
 
   /**

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
  * @param lastExpiryMillis the latest {@linkplain SampledEntry#expiryMillis expiry time} of any
  *     entry
  * @param comparatorName the name of the comparator
+ * @param prefixRuleName the name of the rule whose prefixes are in the filter, or empty for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Compared by the store's comparator only.
 public record TableProperties(
@@ -38,7 +39,8 @@ public record TableProperties(
     long valueBytes,
     long dataBytes,
     long lastExpiryMillis,
-    String comparatorName) {
+    String comparatorName,
+    String prefixRuleName) {
 
   void write(ByteSink out) {
     out.putSized(smallest);
@@ -55,6 +57,7 @@ public record TableProperties(
     out.putVarint(dataBytes);
     out.putLong(lastExpiryMillis);
     out.putSized(comparatorName.getBytes(StandardCharsets.UTF_8));
+    out.putSized(prefixRuleName.getBytes(StandardCharsets.UTF_8));
   }
 
   static TableProperties read(ByteSource in) {
@@ -73,6 +76,7 @@ public record TableProperties(
             in.readVarint(),
             in.readVarint(),
             in.readLong(),
+            new String(in.readSized(), StandardCharsets.UTF_8),
             new String(in.readSized(), StandardCharsets.UTF_8));
     if (in.remaining() > 0) {
       throw new CorruptionException("properties continue after byte " + in.position());

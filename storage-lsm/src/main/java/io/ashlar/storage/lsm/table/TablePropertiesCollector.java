@@ -9,6 +9,7 @@ final class TablePropertiesCollector {
   private static final byte[] NOTHING = {};
 
   private final KeyComparator order;
+  private final String prefixRuleName;
 
   /** The span of the range tombstones, or empty if there are none. */
   private byte[] rangesFrom = NOTHING;
@@ -25,8 +26,9 @@ final class TablePropertiesCollector {
   private long valueBytes;
   private long lastExpiryMillis = Long.MIN_VALUE;
 
-  TablePropertiesCollector(KeyComparator order) {
-    this.order = order;
+  TablePropertiesCollector(TableOptions options) {
+    order = options.order();
+    prefixRuleName = options.prefixRule().name();
   }
 
   boolean hasEntries() {
@@ -86,6 +88,7 @@ final class TablePropertiesCollector {
         valueBytes,
         dataBytes,
         lastExpiryMillis,
-        order.name());
+        order.name(),
+        prefixRuleName);
   }
 }

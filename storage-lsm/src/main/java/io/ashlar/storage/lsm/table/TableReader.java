@@ -45,6 +45,10 @@ public final class TableReader implements AutoCloseable {
   private final List<RangeTombstone> rangeTombstones;
   private final CachedBlocks<Block> cached;
   private final TableFooter footer;
+
+  /** Whether the filter has the prefixes that the store's current rule finds. */
+  private final boolean hasPrefixFilter;
+
   private volatile boolean closed;
 
   private TableReader(
@@ -62,6 +66,7 @@ public final class TableReader implements AutoCloseable {
           file + " is ordered by " + properties.comparatorName() + ", the store by " + order.name(),
           null);
     }
+    hasPrefixFilter = properties.prefixRuleName().equals(options.prefixRule().name());
     index = new TableIndex(read(TableLayout.TOP_LEVEL, footer.index(), buffer), file, order, cache);
     sample = EntrySampler.read(read(TableLayout.SAMPLE, footer.sample(), buffer));
     ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
@@ -89,8 +94,9 @@ public final class TableReader implements AutoCloseable {
    * @param file the table's file. The reader takes ownership, and closes it if opening the table
    *     fails
    * @param cache keeps the table's blocks
-   * @param options the comparator with which it was written, its unique id or 0, and the codec if
-   *     it is not one of {@link Codecs}. The other options are read from the file
+   * @param options the comparator with which it was written, its unique id or 0, the current prefix
+   *     rule, and the codec if it is not one of {@link Codecs}. The other options are read from the
+   *     file
    * @return the open table
    * @throws CorruptionException if the file is not a table, is corrupted, or has another id
    * @throws StorageException if it has another comparator, or was written in a newer format
@@ -170,6 +176,37 @@ public final class TableReader implements AutoCloseable {
   public boolean mayContain(byte[] key, long head, long hash) {
     return index.blocks() > 0
         && index.mayContain(index.findPartition(key, 0, key.length, head), hash);
+  }
+
+  /**
+   * Asks the Bloom filter about a prefix. Range tombstones may cover keys of an excluded prefix
+   * nevertheless.
+   *
+   * @param prefixHash the {@link io.ashlar.storage.lsm.entry.KeyHash} of a prefix under the rule
+   *     with which the table was opened
+   * @param first the first key of the range in question
+   * @param last its last key, inclusive
+   * @return false if the range has no entry whose key has the prefix
+   */
+  public boolean mayContainPrefix(long prefixHash, byte[] first, byte[] last) {
+    if (index.blocks() == 0) {
+      return false;
+    }
+    if (!hasPrefixFilter) {
+      return true;
+    }
+    int lastPartition = partitionOf(last);
+    for (int partition = partitionOf(first); partition <= lastPartition; partition++) {
+      if (index.mayContain(partition, prefixHash)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the partition that has the newest entry of a key, if the table has the key. */
+  private int partitionOf(byte[] key) {
+    return index.findPartition(key, 0, key.length, order.head(key, 0, key.length));
   }
 
   /**

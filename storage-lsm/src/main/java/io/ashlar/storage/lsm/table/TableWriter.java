@@ -64,7 +64,7 @@ public final class TableWriter implements AutoCloseable {
     block = new BlockBuilder(options.restartShift(), buffers.keys, buffers.values);
     index = new IndexWriter(out, options, buffers);
     sampler = new EntrySampler(options.uniqueId());
-    tally = new TablePropertiesCollector(order);
+    tally = new TablePropertiesCollector(options);
   }
 
   /**

@@ -106,28 +106,4 @@ public final class LevelCursor extends Cursor {
     }
     return true;
   }
-
-  /** The cursor of a level without files. */
-  private static final class EmptyCursor extends Cursor {
-    static final EmptyCursor INSTANCE = new EmptyCursor();
-
-    @Override
-    public void seekToFirst() {}
-
-    @Override
-    public void seekToLast() {}
-
-    @Override
-    public void seek(byte[] key, int offset, int length, long trailer) {}
-
-    @Override
-    public void next() {
-      throw new IllegalStateException("the cursor is not positioned");
-    }
-
-    @Override
-    public void previous() {
-      throw new IllegalStateException("the cursor is not positioned");
-    }
-  }
 }

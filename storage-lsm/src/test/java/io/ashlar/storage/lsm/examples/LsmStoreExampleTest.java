@@ -15,6 +15,7 @@ import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.storage.lsm.spi.MergeOperator;
+import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,6 +143,26 @@ class LsmStoreExampleTest {
       assertThat(none).isNull();
       assertThat(store.getAll(List.of(bytes("none"), bytes("n")))).containsExactly(null, target);
     }
+  }
+
+  @Test
+  void aPrefixFilterLetsAScanSkipTables() {
+    List<String> visits = new ArrayList<>();
+    // snippet: prefix-filter
+    PrefixExtractor withoutDate = PrefixExtractor.withoutSuffix("/2027-01-01".length());
+    LsmOptions options = LsmOptions.builder().prefixExtractor(withoutDate).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      store.put(bytes("ann/2027-01-01"), bytes("Hyde Park"));
+      store.put(bytes("anna/2027-01-01"), bytes("Kew"));
+      try (LsmIterator ann = store.iterator(ReadOptions.ofDefaults().exactPrefix(bytes("ann")))) {
+        for (ann.seekToFirst(); ann.isValid(); ann.next()) {
+          visits.add(text(ann.value()));
+        }
+      }
+    }
+    // end
+
+    assertThat(visits).containsExactly("Hyde Park");
   }
 
   @Test

@@ -52,7 +52,7 @@ class LsmStoreModelTest {
   private static final int[] FIRST_BYTES = {0, 1, 'a', 0x7F, 0x80, 0xFE, 0xFF, 'b'};
 
   /** Bytes from right to left, without a head: what a careless user would write. */
-  private static final KeyComparator BACKWARDS =
+  static final KeyComparator BACKWARDS =
       new KeyComparator() {
         @Override
         public String name() {
@@ -195,6 +195,16 @@ class LsmStoreModelTest {
     }
   }
 
+  /** Many operands of one key, whose order shows in the result. */
+  private record MergeChain(int key, int seed, int length) implements Step {
+    @Override
+    public void run(World world) {
+      for (int i = 0; i < length; i++) {
+        new Merge(key, seed + i).run(world);
+      }
+    }
+  }
+
   /** Several changes, of the same keys too, in one batch; a large one bypasses the memtable. */
   private record Batch(int seed, int size, int length) implements Step {
     @Override
@@ -232,6 +242,21 @@ class LsmStoreModelTest {
     @Override
     public void run(World world) {
       assertThat(world.store.get(keyOf(key))).isEqualTo(world.model.get(keyOf(key), world.now));
+    }
+  }
+
+  /** Fails if the read of one view caches an entry that another view must not see. */
+  private record GetInEveryView(int key, boolean isPresentFirst) implements Step {
+    @Override
+    public void run(World world) {
+      if (isPresentFirst) {
+        new Get(key).run(world);
+      }
+      for (int i = 0; i < world.snapshots.size(); i++) {
+        assertThat(world.snapshots.get(i).get(keyOf(key)))
+            .isEqualTo(world.seen.get(i).get(keyOf(key), world.now));
+      }
+      new Get(key).run(world);
     }
   }
 
@@ -415,6 +440,8 @@ class LsmStoreModelTest {
           .with(8, r -> new Merge(r.nextInt(KEYS), r.nextInt(1000)))
           .with(5, r -> new Batch(r.nextInt(), 1 + r.nextInt(20), r.nextInt(300)))
           .with(20, r -> new Get(r.nextInt(KEYS)))
+          .with(10, r -> new GetInEveryView(r.nextInt(KEYS), r.nextBoolean()))
+          .with(2, r -> new MergeChain(r.nextInt(KEYS), r.nextInt(1000), 1 + r.nextInt(150)))
           .with(8, r -> new Walk(r.nextInt()))
           .with(4, r -> new GetInOtherWays(r.nextInt()))
           .with(4, r -> new WriteIfUnchanged(r.nextInt()))

@@ -16,6 +16,7 @@ import io.ashlar.storage.lsm.TypedCursor;
 import io.ashlar.storage.lsm.TypedReader;
 import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -55,9 +56,12 @@ class TypedViewModelTest {
           .mergeOperator(StoreModel.APPEND)
           .executor(Runnable::run);
   private final Map<String, NavigableMap<Key, String>> model = new HashMap<>();
-  private SeededRandom random;
+  private SeededRandom random = SeededRandom.of(0);
 
   private LsmStore open(String name) {
+    // Results must not depend on the extractor, which changes between openings.
+    options.prefixExtractor(
+        random.nextInt(3) == 0 ? PrefixExtractor.withoutSuffix(1) : TypedStore.firstKeyComponent());
     return LsmStore.open(disk.getPath("/" + name), options.build());
   }
 

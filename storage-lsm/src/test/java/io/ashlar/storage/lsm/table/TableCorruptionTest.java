@@ -10,6 +10,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
@@ -137,6 +138,7 @@ class TableCorruptionTest {
             1,
             Codecs.none(),
             OPTIONS.filterBitsPerKey(),
+            PrefixRule.NONE,
             OPTIONS.uniqueId());
     SampleTable.write(path, wholeKeys, entries);
     byte[] file = Files.readAllBytes(path);

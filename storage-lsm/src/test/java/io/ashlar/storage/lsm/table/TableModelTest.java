@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
+import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -44,6 +45,7 @@ class TableModelTest {
               1 << random.nextInt(6),
               CODECS[random.nextInt(CODECS.length)],
               random.nextInt(12),
+              PrefixRule.NONE,
               random.nextLong());
       List<SampleEntry> model = entries(random, order);
       Path path = directory.resolve("table");

@@ -1,5 +1,6 @@
 package io.ashlar.storage.log;
 
+import io.ashlar.storage.log.codec.KeyComponentType;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;

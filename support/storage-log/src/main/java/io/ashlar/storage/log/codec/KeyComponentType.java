@@ -1,9 +1,11 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.codec;
 
+import io.ashlar.storage.log.StorageCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * value is a prefix of another. Concatenated components therefore sort from left to right, and the
  * keys that begin with some components are exactly those that begin with their bytes.
  */
-enum KeyComponentType {
+public enum KeyComponentType {
   BOOLEAN(1, Boolean.class, boolean.class),
   INT(2, Integer.class, int.class),
   LONG(3, Long.class, long.class),
@@ -25,6 +27,8 @@ enum KeyComponentType {
   ID(7, UUID.class, UUID.class),
   INSTANT(8, Instant.class, Instant.class),
   DATE(9, LocalDate.class, LocalDate.class);
+
+  private static final List<KeyComponentType> ALL = List.of(values());
 
   private static final StorageCodec<Integer> INTS = StorageCodec.ints();
   private static final StorageCodec<Long> LONGS = StorageCodec.longs();
@@ -50,7 +54,7 @@ enum KeyComponentType {
   }
 
   /** Returns the type for the declared class of a component, or null if it is not supported. */
-  static @Nullable KeyComponentType of(Class<?> declared) {
+  public static @Nullable KeyComponentType of(Class<?> declared) {
     for (KeyComponentType type : values()) {
       if (declared == type.boxed || declared == type.unboxed) {
         return type;
@@ -60,11 +64,11 @@ enum KeyComponentType {
   }
 
   /** As in a constructor call, an {@code int} literal may stand for a {@code long}. */
-  boolean accepts(Object value) {
+  public boolean accepts(Object value) {
     return boxed.isInstance(value) || (this == LONG && value instanceof Integer);
   }
 
-  void write(Object value, ByteArrayOutputStream out) {
+  public void write(Object value, ByteArrayOutputStream out) {
     out.write(code);
     switch (this) {
       case BOOLEAN -> out.write((Boolean) value ? 1 : 0);
@@ -110,7 +114,7 @@ enum KeyComponentType {
    * @return the value, or null if the next component has another type
    * @throws java.nio.BufferUnderflowException if the key ends too early
    */
-  @Nullable Object read(ByteBuffer in) {
+  public @Nullable Object read(ByteBuffer in) {
     if (in.get() != code) {
       return null;
     }
@@ -125,6 +129,44 @@ enum KeyComponentType {
       case INSTANT -> Instant.ofEpochSecond(readLong(in), readInt(in));
       case DATE -> LocalDate.ofEpochDay(readLong(in));
     };
+  }
+
+  /**
+   * Returns the index after the component that begins at an index, without decoding it.
+   *
+   * @param limit the index at which the key ends
+   * @return the index, or -1 if the bytes do not begin with a complete component
+   */
+  public static int endOfComponent(byte[] key, int index, int limit) {
+    if (index < limit) {
+      for (KeyComponentType type : ALL) {
+        if (type.code == key[index]) {
+          int end = type.endOfValue(key, index + 1, limit);
+          return end <= limit ? end : -1;
+        }
+      }
+    }
+    return -1;
+  }
+
+  private int endOfValue(byte[] key, int index, int limit) {
+    return switch (this) {
+      case BOOLEAN -> index + 1;
+      case INT -> index + Integer.BYTES;
+      case LONG, DOUBLE, DATE -> index + Long.BYTES;
+      case ID -> index + 2 * Long.BYTES;
+      case INSTANT -> index + Long.BYTES + Integer.BYTES;
+      case STRING, BYTES -> endOfEscaped(key, index, limit);
+    };
+  }
+
+  private static int endOfEscaped(byte[] key, int index, int limit) {
+    for (int at = index; at + 1 < limit; at++) {
+      if (key[at] == 0 && key[at + 1] == TERMINATOR) {
+        return at + 2;
+      }
+    }
+    return -1;
   }
 
   private static int readInt(ByteBuffer in) {

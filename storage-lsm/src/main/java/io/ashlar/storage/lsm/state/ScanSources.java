@@ -1,0 +1,97 @@
+package io.ashlar.storage.lsm.state;
+
+import io.ashlar.storage.lsm.entry.Cursor;
+import io.ashlar.storage.lsm.spi.KeyComparator;
+import io.ashlar.storage.lsm.table.ReadBuffer;
+import io.ashlar.storage.lsm.table.ReadPurpose;
+import io.ashlar.storage.lsm.version.EmptyCursor;
+import io.ashlar.storage.lsm.version.FileMetadata;
+import io.ashlar.storage.lsm.version.LevelCursor;
+import io.ashlar.storage.lsm.version.MergingCursor;
+import io.ashlar.storage.lsm.version.RangeTombstones;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the sorted runs that an iterator merges, from newest to oldest. Used once. */
+public final class ScanSources {
+  private final ReadState state;
+  private final KeyComparator order;
+  private final ReadPurpose purpose;
+  private final IteratorBuffers buffers;
+  private final List<Cursor> cursors = new ArrayList<>();
+  private final List<RangeTombstones> deletions = new ArrayList<>();
+
+  /** Prepares a scan of a state that the caller has entered. */
+  public ScanSources(ReadState state, ReadPurpose purpose, IteratorBuffers buffers) {
+    this.state = state;
+    this.purpose = purpose;
+    this.buffers = buffers;
+    order = state.tables.version.order();
+  }
+
+  /**
+   * Returns a cursor over the state as of a sequence number.
+   *
+   * @param prefix null for all entries. Otherwise the cursor has all entries that the prefix scan
+   *     needs, and an arbitrary part of the others
+   */
+  public MergingCursor merge(long snapshot, @Nullable PrefixScan prefix) {
+    addMemTable(state.active, prefix);
+    for (FrozenMemTable table : state.frozen) {
+      addMemTable(table.source(), prefix);
+    }
+    for (OpenTable table : state.tables.level(0)) {
+      addTable(table, prefix);
+    }
+    for (int level : state.tables.sortedRuns) {
+      addLevel(level, prefix);
+    }
+    return new MergingCursor(order, cursors, deletions, snapshot);
+  }
+
+  private void addMemTable(MemorySource source, @Nullable PrefixScan prefix) {
+    if (prefix == null || prefix.needs(source)) {
+      add(source.entries.cursor(), source.rangeTombstones());
+    } else {
+      skip(source.rangeTombstones());
+    }
+  }
+
+  private void addTable(OpenTable table, @Nullable PrefixScan prefix) {
+    if (prefix == null || prefix.needs(table)) {
+      add(table.reader.cursor(purpose, buffers.create()), table.rangeTombstones);
+    } else {
+      skip(table.rangeTombstones);
+    }
+  }
+
+  private void addLevel(int level, @Nullable PrefixScan prefix) {
+    TableSet tables = state.tables;
+    List<FileMetadata> files =
+        prefix == null ? tables.version.level(level) : prefix.neededFiles(tables, level);
+    if (files.isEmpty()) {
+      skip(tables.rangeTombstones(level));
+      return;
+    }
+    ReadBuffer buffer = buffers.create();
+    add(
+        new LevelCursor(order, files, file -> tables.open(file).cursor(purpose, buffer)),
+        tables.rangeTombstones(level));
+  }
+
+  /**
+   * Leaves out the entries of a run. Its range tombstones still delete those of older runs. The
+   * active memtable always keeps the first place: see {@link MergingCursor#steppedOver}.
+   */
+  private void skip(RangeTombstones tombstones) {
+    if (!tombstones.isEmpty() || cursors.isEmpty()) {
+      add(EmptyCursor.INSTANCE, tombstones);
+    }
+  }
+
+  private void add(Cursor cursor, RangeTombstones tombstones) {
+    cursors.add(cursor);
+    deletions.add(tombstones);
+  }
+}
