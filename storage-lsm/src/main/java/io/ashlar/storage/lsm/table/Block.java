@@ -56,9 +56,6 @@ final class Block extends CacheEntry {
   private byte[] data = NO_DATA;
   private int count;
 
-  /** Stored here, so that an eviction need not fetch both arrays from main memory. */
-  private int memoryBytes;
-
   /** There is a restart every 2^shift entries. */
   private int restartShift;
 
@@ -154,10 +151,6 @@ final class Block extends CacheEntry {
       found[restart] = order.head(data, at, suffixLength(restart << restartShift));
     }
     restarts = found;
-    memoryBytes =
-        (int)
-            Math.min(
-                Integer.MAX_VALUE, OBJECT_BYTES + (long) Long.BYTES * found.length + data.length);
   }
 
   /** Reads the places at which a search begins, so that they are in the processor's cache. */
@@ -326,6 +319,7 @@ final class Block extends CacheEntry {
 
   @Override
   public int memoryBytes() {
-    return memoryBytes;
+    long bytes = OBJECT_BYTES + (long) Long.BYTES * restarts.length + data.length;
+    return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 }

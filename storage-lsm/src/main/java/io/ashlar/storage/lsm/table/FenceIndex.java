@@ -26,7 +26,7 @@ final class FenceIndex extends CacheEntry {
   private static final int MIN_ENTRY_BYTES = 3;
 
   /** The approximate size of this object, of its arrays' headers, and of its place in the cache. */
-  private static final int OBJECT_BYTES = 216;
+  private static final int OBJECT_BYTES = 208;
 
   /** The memory for each block: its position, its head, the end of its fence, and one flag. */
   private static final int BYTES_PER_BLOCK = Long.BYTES + Long.BYTES + Integer.BYTES + 1;
@@ -52,9 +52,6 @@ final class FenceIndex extends CacheEntry {
   /** The length of the common prefix of all fences. */
   private final int prefixLength;
 
-  /** The head of that prefix. If it is all of the prefix, a search need not touch the fences. */
-  private final long prefixHead;
-
   private FenceIndex(
       KeyComparator order, long[] positions, byte[] fences, int[] ends, boolean[] continued) {
     this.order = order;
@@ -64,7 +61,6 @@ final class FenceIndex extends CacheEntry {
     this.continued = continued;
     int blocks = ends.length;
     prefixLength = KeyComparator.bytewise().equals(order) && blocks > 1 ? commonPrefix() : 0;
-    prefixHead = KeyComparator.bytewise().head(fences, 0, prefixLength);
     heads = new long[blocks];
     for (int block = 1; block < blocks; block++) {
       int from = ends[block - 1] + prefixLength;
@@ -110,7 +106,9 @@ final class FenceIndex extends CacheEntry {
   int find(byte[] key, int offset, int length, long keyHead) {
     long head = keyHead;
     if (prefixLength > 0) {
-      int side = compareWithPrefix(key, offset, length, keyHead);
+      // A key without the common prefix lies before or after all fences.
+      int side =
+          order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
       if (side != 0) {
         return side < 0 ? 0 : blocks() - 1;
       }
@@ -121,18 +119,6 @@ final class FenceIndex extends CacheEntry {
       block--;
     }
     return block;
-  }
-
-  /**
-   * Returns 0 if a key begins with the common prefix, or else on which side of all fences it lies.
-   */
-  private int compareWithPrefix(byte[] key, int offset, int length, long keyHead) {
-    if (prefixLength <= Math.min(length, Long.BYTES)) {
-      // A head has the first bytes of its key in its highest bits.
-      long prefixMask = -1L << (Long.SIZE - Byte.SIZE * prefixLength);
-      return Long.compareUnsigned(keyHead & prefixMask, prefixHead);
-    }
-    return order.compare(key, offset, Math.min(length, prefixLength), fences, 0, prefixLength);
   }
 
   /**

@@ -5,7 +5,6 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.cache.CachedBlocks;
-import io.ashlar.storage.lsm.cache.ObjectPool;
 import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
@@ -29,12 +28,6 @@ public final class TableReader implements AutoCloseable {
 
   /** The same for a sampled entry or a range tombstone, without its keys. */
   private static final int ENTRY_OBJECT_BYTES = 64;
-
-  /** Twice the default size of a block, which ends only after it has reached that size. */
-  private static final int POOLED_BYTES = 8 << 10;
-
-  /** Lookups read blocks into these buffers, which halves the garbage of a cache miss. */
-  private static final ObjectPool<byte[]> BUFFERS = new ObjectPool<>();
 
   private final BlockFile file;
   private final KeyComparator order;
@@ -275,14 +268,10 @@ public final class TableReader implements AutoCloseable {
   }
 
   private Block load(int number, long position, int length) {
-    byte[] spare = length <= POOLED_BYTES ? BUFFERS.take() : null;
-    byte[] stored = spare != null ? spare : new byte[Math.max(length, POOLED_BYTES)];
+    byte[] stored = new byte[length];
     file.read(position, stored, length);
     Block block = new Block(order);
     file.read(block, position, stored, 0, length);
-    if (length <= POOLED_BYTES) {
-      BUFFERS.give(stored);
-    }
     cached.add(number, block);
     return block;
   }
