@@ -15,10 +15,10 @@ import java.util.List;
  *     their indexes
  * @param iteratorBytes the memory used by iterators: data read ahead, outdated data retained for
  *     them, such as flushed memtables, and the runs of deleted keys that they remember
- * @param cacheBytes the memory used by cached data blocks, indexes and filters. Like all statistics
- *     about the cache, it covers all stores that share a {@link MemoryBudget}
+ * @param cacheBytes the memory used by cached data, indexes and filters. Like all statistics about
+ *     the cache, it covers all stores that share a {@link MemoryBudget}
  * @param cacheCapacityBytes the maximum memory for cached blocks
- * @param cacheHits the number of data blocks found in the cache
+ * @param cacheHits the number of data blocks and single entries found in the cache
  * @param cacheMisses the number of data blocks that had to be read
  * @param filterNegatives the number of tables that lookups and prefix scans skipped because a Bloom
  *     filter excluded the key or the prefix

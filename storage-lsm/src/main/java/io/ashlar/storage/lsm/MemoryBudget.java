@@ -187,6 +187,7 @@ public final class MemoryBudget {
     /** Returns the memory to the budget. Idempotent. */
     @Override
     public void close() {
+      cache.removeObsolete();
       synchronized (MemoryBudget.this) {
         if (!closed) {
           stores--;

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A cache of decompressed data blocks, index partitions and filter pages, up to a size limit that
- * is never exceeded. Any number of stores and threads may share one.
+ * A cache of decompressed data blocks, single entries of them (rows), index partitions and filter
+ * pages, up to a size limit that is never exceeded. Any number of stores and threads may share one.
  *
  * <p>A hit takes no lock and allocates nothing. Misses are distributed over shards. The limit
  * applies to the memory that blocks use, not to their size in the file. A block that is evicted
@@ -18,8 +18,14 @@ public final class BlockCache {
   /** A block must fit into a shard, so small caches have few shards. */
   private static final long MIN_SHARD_BYTES = 4 << 20;
 
+  /**
+   * Obsolete rows may take one part in this many of the cache, because a sweep visits all of it.
+   */
+  private static final int OBSOLETE_PART = 8;
+
   private final CacheShard[] shards;
   private final AtomicLong nextId = new AtomicLong(1);
+  private final AtomicLong obsoleteBytes = new AtomicLong();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -64,12 +70,12 @@ public final class BlockCache {
     return used;
   }
 
-  /** Returns the number of hits for data blocks. */
+  /** Returns the number of hits for data blocks and rows. */
   public long hits() {
     return hits.sum();
   }
 
-  /** Returns the number of misses for data blocks. */
+  /** Returns the number of misses for data blocks and rows. */
   public long misses() {
     return misses.sum();
   }
@@ -84,6 +90,27 @@ public final class BlockCache {
    */
   public <T extends CacheEntry> CachedBlocks<T> openForIndex(int blocks) {
     return new CachedBlocks<>(this, nextId.getAndAdd(blocks), blocks, /* isCounted= */ false);
+  }
+
+  /** Opens the cache for single entries of one file. */
+  public CachedRows openForRows() {
+    return new CachedRows(this, nextId.getAndIncrement());
+  }
+
+  /** Notes that rows of at most this size have become obsolete. */
+  void addObsolete(long bytes) {
+    if (obsoleteBytes.addAndGet(bytes) > usedBytes() / OBSOLETE_PART) {
+      removeObsolete();
+    }
+  }
+
+  /** Removes the rows of closed tables. */
+  public void removeObsolete() {
+    if (obsoleteBytes.getAndSet(0) > 0) {
+      for (CacheShard shard : shards) {
+        shard.removeObsolete();
+      }
+    }
   }
 
   void countHit() {

@@ -4,13 +4,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a table that the {@link BlockCache} can hold: a data block, an index partition or a
- * filter page. The entry carries its own links, so the cache needs no other object for it.
+ * A part of a table that the {@link BlockCache} can hold: a data block, a row, an index partition
+ * or a filter page. The entry carries its own links, so the cache needs no other object for it.
  */
 public abstract class CacheEntry {
   private static final int MAX_USES = 3;
 
-  /** The key in the cache: see {@link CachedBlocks}. Set before the entry is shared. */
+  /**
+   * The key in the cache: see {@link CachedBlocks} and {@link CachedRows}. Set before the entry is
+   * shared.
+   */
   long id;
 
   /** The next entry of the same hash bucket. Written by the cache's shard under its lock. */
@@ -27,6 +30,11 @@ public abstract class CacheEntry {
 
   /** {@return the memory that the entry takes, including its share of the cache's hash table} */
   public abstract int memoryBytes();
+
+  /** Returns whether no reader will ask for the entry again. */
+  boolean isObsolete() {
+    return false;
+  }
 
   final BlockQueue queue() {
     return Objects.requireNonNull(queue);

@@ -154,6 +154,23 @@ final class CacheShard {
     block.queue().remove(block);
   }
 
+  synchronized void removeObsolete() {
+    removeObsolete(small);
+    removeObsolete(main);
+  }
+
+  @GuardedBy("this")
+  private void removeObsolete(BlockQueue queue) {
+    CacheEntry block = queue.size() == 0 ? null : queue.oldest();
+    while (block != null) {
+      CacheEntry next = block.newer;
+      if (block.isObsolete()) {
+        remove(block.id);
+      }
+      block = next;
+    }
+  }
+
   @GuardedBy("this")
   private void makeRoom(int bytes) {
     while (usedBytes() + bytes > capacityBytes) {

@@ -229,6 +229,16 @@ final class Block extends CacheEntry {
     found.set(trailer(entry), data, (int) positions(entry), valueLength(entry));
   }
 
+  /** Finds the newest entry of a key at or after a trailer. Returns whether there is one. */
+  boolean get(byte[] key, int offset, int length, long head, long trailer, FoundEntry found) {
+    int entry = find(key, offset, length, head, trailer);
+    if (entry < 0) {
+      return false;
+    }
+    read(entry, found);
+    return true;
+  }
+
   /**
    * Finds the first entry at or after a key and trailer.
    *

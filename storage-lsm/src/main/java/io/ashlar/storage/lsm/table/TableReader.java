@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An open table. Thread-safe. Blocks are read on demand and kept in the {@link BlockCache}. Only
- * the top level of the {@link TableIndex index} stays in memory. A lookup whose block is cached
- * takes no lock and allocates nothing.
+ * the top level of the {@link TableIndex index} stays in memory. A lookup whose block or
+ * {@linkplain RowReader row} is cached takes no lock and allocates nothing.
  *
  * <p>All data is verified when it is read: the reader returns exactly what was written, or throws a
  * {@link CorruptionException}.
@@ -37,6 +37,10 @@ public final class TableReader implements AutoCloseable {
   private final long memoryBytes;
   private final List<RangeTombstone> rangeTombstones;
   private final CachedBlocks<Block> cached;
+
+  /** Null if lookups cache whole blocks. */
+  private final @Nullable RowReader rows;
+
   private final TableFooter footer;
 
   /** Whether the filter has the prefixes that the store's current rule finds. */
@@ -65,6 +69,10 @@ public final class TableReader implements AutoCloseable {
     ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
     rangeTombstones = ranges == null ? List.of() : TombstoneBlock.read(ranges);
     cached = cache.openForData(index.blocks());
+    rows =
+        RowReader.suits(properties, index.blocks(), order)
+            ? new RowReader(file, index, cached, cache.openForRows())
+            : null;
     memoryBytes = estimateMemoryBytes();
   }
 
@@ -219,6 +227,9 @@ public final class TableReader implements AutoCloseable {
     if (index.blocks() == 0) {
       return false;
     }
+    if (rows != null) {
+      return rows.get(key, offset, length, head, seekTrailer, found);
+    }
     int partition = index.findPartition(key, offset, length, head);
     // Entries of the key that are too new may fill whole blocks, and even partitions.
     while (!getInPartition(partition, key, offset, length, head, seekTrailer, found)) {
@@ -246,9 +257,7 @@ public final class TableReader implements AutoCloseable {
       if (block == null) {
         block = load(number, fences.position(inPartition), fences.length(inPartition));
       }
-      int entry = block.find(key, offset, length, head, seekTrailer);
-      if (entry >= 0) {
-        block.read(entry, found);
+      if (block.get(key, offset, length, head, seekTrailer, found)) {
         return true;
       }
       inPartition++;
@@ -256,10 +265,13 @@ public final class TableReader implements AutoCloseable {
     return false;
   }
 
-  /** Returns the first block that may contain a key, or null if it is not cached. */
+  /**
+   * Returns the first block that may contain a key, or null if it is not cached or the table caches
+   * rows.
+   */
   @Nullable Block cachedBlock(byte[] key, long head) {
     checkOpen();
-    if (index.blocks() == 0) {
+    if (index.blocks() == 0 || rows != null) {
       return null;
     }
     int partition = index.findPartition(key, 0, key.length, head);
@@ -380,6 +392,9 @@ public final class TableReader implements AutoCloseable {
     if (!closed) {
       closed = true;
       cached.close();
+      if (rows != null) {
+        rows.close();
+      }
       index.close();
       file.close();
     }

@@ -186,7 +186,7 @@ class TableCorruptionTest {
     byte[] file = Files.readAllBytes(path);
     int footer = file.length - TableLayout.FOOTER_BYTES;
     int version = file.length - 16;
-    file[version] = 3;
+    file[version] = 4;
     int sum = TableHeader.checksum(file, footer, version + 4 - footer);
     for (int i = 0; i < 4; i++) {
       file[version + 4 + i] = (byte) (sum >>> 8 * i);
@@ -195,7 +195,7 @@ class TableCorruptionTest {
 
     assertThatExceptionOfType(StorageException.class)
         .isThrownBy(() -> SampleTable.open(path, OPTIONS))
-        .withMessage(path + ": table of format 3, this library reads 2");
+        .withMessage(path + ": table of format 4, this library reads 3");
   }
 
   @Test

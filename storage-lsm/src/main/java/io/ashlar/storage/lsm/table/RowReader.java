@@ -1,0 +1,123 @@
+package io.ashlar.storage.lsm.table;
+
+import io.ashlar.storage.lsm.cache.CachedBlocks;
+import io.ashlar.storage.lsm.cache.CachedRows;
+import io.ashlar.storage.lsm.cache.ObjectPool;
+import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.KeyHash;
+import io.ashlar.storage.lsm.spi.KeyComparator;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Looks up keys in a table of large entries, and caches only the entry that was requested instead
+ * of its block. Thread-safe.
+ *
+ * <p>Popular keys are usually scattered, so most of a cached block is never read. With four entries
+ * in a block, the same memory holds nearly four times as many popular rows as popular blocks, and a
+ * hit needs no index. With small entries, the overhead of a row would outweigh that.
+ *
+ * <p>Keys that are read in order would cost one read each. A thread therefore keeps the block that
+ * it has read last. If it needs that block again, it caches all of it. So it does if the key is
+ * absent, which no row could tell the next reader.
+ */
+final class RowReader {
+  private static final int MIN_ENTRIES_PER_BLOCK = 2;
+  private static final int MAX_ENTRIES_PER_BLOCK = 8;
+
+  /** Longer blocks are cached whole, so that the spare blocks of all threads stay small. */
+  private static final int MAX_BLOCK_BYTES = 16 << 10;
+
+  private static final ObjectPool<SpareBlock> SPARES = new ObjectPool<>();
+
+  /** Numbers the data blocks of all tables, so that a spare block need not refer to its table. */
+  private static final AtomicLong NEXT_BLOCK_ID = new AtomicLong(1);
+
+  /** The memory into which one thread at a time reads a block. */
+  private static final class SpareBlock {
+    final ReadBuffer stored = new ReadBuffer(bytes -> {});
+    final Block block = new Block(KeyComparator.bytewise());
+
+    /** The id of the block's content, or 0. */
+    long id;
+  }
+
+  private final BlockFile file;
+  private final TableIndex index;
+  private final CachedBlocks<Block> blocks;
+  private final CachedRows rows;
+  private final long firstBlockId;
+
+  RowReader(BlockFile file, TableIndex index, CachedBlocks<Block> blocks, CachedRows rows) {
+    this.file = file;
+    this.index = index;
+    this.blocks = blocks;
+    this.rows = rows;
+    firstBlockId = NEXT_BLOCK_ID.getAndAdd(index.blocks());
+  }
+
+  /**
+   * Returns whether a table's lookups should cache rows. Each key must have only one entry.
+   * Otherwise the read of a snapshot would cache an old version, and later reads would find it.
+   */
+  static boolean suits(TableProperties table, int blocks, KeyComparator order) {
+    return order.equals(KeyComparator.bytewise())
+        && table.keys() == table.entries()
+        && blocks > 0
+        && table.entries() >= (long) MIN_ENTRIES_PER_BLOCK * blocks
+        && table.entries() <= (long) MAX_ENTRIES_PER_BLOCK * blocks
+        && table.keyBytes() + table.valueBytes() <= (long) MAX_BLOCK_BYTES / 2 * blocks;
+  }
+
+  /** Implements {@link TableReader#get}. */
+  boolean get(byte[] key, int offset, int length, long head, long seekTrailer, FoundEntry found) {
+    long hash = KeyHash.of(key, offset, length);
+    CachedRows.Row row = rows.get(key, offset, length, hash);
+    if (row != null) {
+      return readIfVisible(row, seekTrailer, found);
+    }
+    int partition = index.findPartition(key, offset, length, head);
+    FenceIndex fences = index.fences(partition, ReadPurpose.QUERY);
+    int inPartition = fences.find(key, offset, length, head);
+    int number = index.firstBlockOf(partition) + inPartition;
+    Block cached = blocks.get(number);
+    if (cached != null) {
+      return cached.get(key, offset, length, head, seekTrailer, found);
+    }
+
+    SpareBlock spare = Objects.requireNonNullElseGet(SPARES.take(), SpareBlock::new);
+    boolean wasReadLast = spare.id == firstBlockId + number;
+    if (!wasReadLast) {
+      read(spare, number, fences.position(inPartition), fences.length(inPartition));
+    }
+    boolean isFound = spare.block.get(key, offset, length, head, seekTrailer, found);
+    if (isFound && !wasReadLast && spare.block.memoryBytes() <= MAX_BLOCK_BYTES) {
+      rows.add(key, offset, length, hash, found).read(found);
+      SPARES.give(spare);
+    } else {
+      blocks.add(number, spare.block); // It is shared now, so it must not serve as a spare again.
+    }
+    return isFound;
+  }
+
+  private static boolean readIfVisible(CachedRows.Row row, long seekTrailer, FoundEntry found) {
+    if (Long.compareUnsigned(row.trailer(), seekTrailer) > 0) {
+      return false;
+    }
+    row.read(found);
+    return true;
+  }
+
+  private void read(SpareBlock spare, int number, long position, int length) {
+    if (spare.stored.bytes().length < length) {
+      spare.stored.grow(length);
+    }
+    file.read(position, spare.stored.bytes(), length);
+    file.read(spare.block, position, spare.stored.bytes(), 0, length);
+    spare.id = firstBlockId + number;
+  }
+
+  void close() {
+    rows.close();
+  }
+}
