@@ -14,6 +14,7 @@ import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.storage.lsm.background.BackgroundThreads;
 import io.ashlar.storage.lsm.background.CleanupExecutor;
 import io.ashlar.storage.lsm.background.MemTableQuota;
+import io.ashlar.storage.lsm.background.Reclamation;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.memtable.MemTableAllocator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +89,7 @@ final class Engine implements AutoCloseable {
   final CleanupExecutor disposal;
   final Tree tree;
   final Reads reads;
+  final Reclamation reclamation;
 
   /** Null if the store is read-only. */
   private final @Nullable WriteSide writeSide;
@@ -168,6 +171,7 @@ final class Engine implements AutoCloseable {
                   replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
       reads = new Reads(tree, options, clock, publication::visible);
+      reclamation = new Reclamation(tree, snapshots, surveyClock());
       writeSide =
           log == null ? null : parts.add(new WriteSide(this, log, memTables, active, background));
       if (writeSide == null) {
@@ -182,6 +186,20 @@ final class Engine implements AutoCloseable {
       closeAfter(e);
       throw e;
     }
+  }
+
+  /**
+   * Returns the time by which surveys find expired values. Clocks are most often wrong just after a
+   * boot, so merely opening a store must not drop its tables.
+   */
+  private LongSupplier surveyClock() {
+    LongSupplier ticker = options.ticker;
+    long trustedAt = ticker.getAsLong() + ExpiryClock.CONFIRMATION_NANOS;
+    long lastRecovered = publication.visible();
+    return () ->
+        publication.visible() > lastRecovered || ticker.getAsLong() - trustedAt >= 0
+            ? clock.confirmedMillis()
+            : Long.MIN_VALUE;
   }
 
   private void closeAfter(Throwable reason) {
@@ -332,7 +350,8 @@ final class Engine implements AutoCloseable {
           reads.filters.negatives(),
           reads.filters.falsePositives(),
           counts.writtenBytes(),
-          counts.tableBytesWritten(),
+          counts.tableBytesByReason(),
+          reclamation.deadBytes(state, clock.millis()),
           counts.debtBytes(),
           counts.backgroundTasks(),
           counts.delayedWrites(),

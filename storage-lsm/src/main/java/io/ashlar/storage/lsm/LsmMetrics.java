@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *       <td>{@code part=memtables|index|iterators|cache}</td><td>bytes of memory, whose sum is
  *       limited by {@link LsmOptionsBuilder#memoryBytes}</td></tr>
  *   <tr><td>{@code ashlar.lsm.tables}</td><td></td><td>bytes of tables on disk</td></tr>
+ * <tr><td>{@code ashlar.lsm.dead}</td><td></td><td>estimated bytes of them that are overwritten, deleted or expired</td></tr>
  *   <tr><td>{@code ashlar.lsm.level}</td><td>{@code level=0...}</td><td>bytes of tables in a
  *       level</td></tr>
  *   <tr><td>{@code ashlar.lsm.amplification}</td><td>{@code of=write|read|space}</td><td>see {@link
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code ashlar.lsm.background}</td><td></td><td>tasks that flush or compact</td></tr>
  *   <tr><td>{@code ashlar.lsm.written}</td><td>{@code to=store|tables}</td><td>bytes written by
  *       users, and by flushes and compactions</td></tr>
+ * <tr><td>{@code ashlar.lsm.compaction}</td><td>{@code reason=flush|level_size|...}</td><td>bytes written to tables, by {@linkplain LsmStats#tableBytesByReason reason}</td></tr>
  *   <tr><td>{@code ashlar.lsm.cache}</td><td>{@code result=hit|miss}</td><td>block
  *       requests</td></tr>
  *   <tr><td>{@code ashlar.lsm.filter}</td><td>{@code result=spared|in_vain}</td><td>tables that
@@ -54,8 +56,11 @@ public final class LsmMetrics implements MeterBinder {
       Map.ofEntries(
           Map.entry("memory", "Memory that the store takes"),
           Map.entry("tables", "Size of all tables on disk"),
+          Map.entry(
+              "dead", "Estimated size of the overwritten, deleted and expired data in tables"),
+          Map.entry("compaction", "Written by flushes and compactions, by their reason"),
           Map.entry("level", "Size of the tables of a level"),
-          Map.entry("amplification", "Writes a byte, places a lookup may look in, size over data"),
+          Map.entry("amplification", "Write, read and estimated space amplification"),
           Map.entry("debt", "What waits to be compacted"),
           Map.entry("background", "Tasks that flush and compact"),
           Map.entry("corrupted", "Tables in which compactions found corruption"),
@@ -110,7 +115,18 @@ public final class LsmMetrics implements MeterBinder {
         LsmStats::iteratorBytes);
     gauge(registry, meters, "memory", tags.and("part", "cache"), "bytes", LsmStats::cacheBytes);
     gauge(registry, meters, "tables", tags, "bytes", LsmStats::tableBytes);
-    for (int i = 0; i < store.stats().levels().size(); i++) {
+    gauge(registry, meters, "dead", tags, "bytes", LsmStats::deadBytes);
+    LsmStats present = store.stats();
+    for (String reason : present.tableBytesByReason().keySet()) {
+      count(
+          registry,
+          meters,
+          "compaction",
+          tags.and("reason", reason),
+          "bytes",
+          stats -> stats.tableBytesByReason().getOrDefault(reason, 0L));
+    }
+    for (int i = 0; i < present.levels().size(); i++) {
       int level = i;
       Tags levelTags = tags.and("level", Integer.toString(level));
       gauge(

@@ -1,6 +1,9 @@
 package io.ashlar.storage.lsm;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A store's state at one moment, and its activity since it was opened.
@@ -25,7 +28,12 @@ import java.util.List;
  * @param filterFalsePositives the number of tables that lookups searched although they did not
  *     contain the key. With filters, these are their false positives
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each
- * @param tableBytesWritten the number of bytes written by flushes and compactions
+ * @param tableBytesByReason the number of bytes written by flushes and compactions, by their
+ *     reason, such as {@code flush}, {@code level_size} or {@code dead_data}. Every reason has an
+ *     entry. The operations guide explains them, and a minor release may change them
+ * @param deadBytes an estimate of the tables' bytes that are overwritten, deleted or expired,
+ *     including tombstones and the entries that only snapshots still need. It comes from a sample
+ *     of up to 16 entries of each table, so it is coarse if there are only a few tables
  * @param debtBytes the number of bytes waiting to be compacted
  * @param backgroundTasks the number of tasks that flush, compact or look for such work, or 0 if the
  *     store is idle
@@ -49,7 +57,8 @@ public record LsmStats(
     long filterNegatives,
     long filterFalsePositives,
     long writtenBytes,
-    long tableBytesWritten,
+    Map<String, Long> tableBytesByReason,
+    long deadBytes,
     long debtBytes,
     int backgroundTasks,
     long delayedWrites,
@@ -57,6 +66,9 @@ public record LsmStats(
     int snapshots,
     List<String> corruption,
     boolean isWritable) {
+
+  /** The result if no sampled entry is live, which would otherwise be infinite. */
+  private static final double MAX_SPACE_AMPLIFICATION = 100;
 
   /**
    * One level of the tree.
@@ -69,7 +81,7 @@ public record LsmStats(
   public record Level(int tables, long bytes, long entries, long tombstones) {}
 
   /**
-   * Creates the statistics, with copies of the lists.
+   * Creates the statistics, with copies of the collections.
    *
    * @param levels see the record
    * @param memTables see the record
@@ -83,7 +95,8 @@ public record LsmStats(
    * @param filterNegatives see the record
    * @param filterFalsePositives see the record
    * @param writtenBytes see the record
-   * @param tableBytesWritten see the record
+   * @param tableBytesByReason see the record
+   * @param deadBytes see the record
    * @param debtBytes see the record
    * @param backgroundTasks see the record
    * @param delayedWrites see the record
@@ -94,6 +107,7 @@ public record LsmStats(
    */
   public LsmStats {
     levels = List.copyOf(levels);
+    tableBytesByReason = Collections.unmodifiableMap(new LinkedHashMap<>(tableBytesByReason));
     corruption = List.copyOf(corruption);
   }
 
@@ -106,13 +120,18 @@ public record LsmStats(
     return levels.stream().mapToLong(Level::bytes).sum();
   }
 
+  /** {@return the number of bytes written by flushes and compactions, for all reasons together} */
+  public long tableBytesWritten() {
+    return tableBytesByReason.values().stream().mapToLong(Long::longValue).sum();
+  }
+
   /**
    * Returns how many bytes are written to tables for each byte written by users.
    *
    * @return the ratio, or 0 before the first write
    */
   public double writeAmplification() {
-    return writtenBytes == 0 ? 0 : (double) tableBytesWritten / writtenBytes;
+    return writtenBytes == 0 ? 0 : (double) tableBytesWritten() / writtenBytes;
   }
 
   /**
@@ -129,12 +148,14 @@ public record LsmStats(
   }
 
   /**
-   * {@return an upper bound for the ratio of the tables' size to the size of the live data, at
-   * least 1} In the worst case, everything above the largest level is a newer version of data in
-   * that level.
+   * {@return an estimate of the ratio of the tables' size to the size of their live data, from 1 to
+   * 100} It is calculated from {@link #deadBytes}.
    */
   public double spaceAmplification() {
-    long largest = levels.stream().mapToLong(Level::bytes).max().orElse(0);
-    return largest == 0 ? 1 : (double) tableBytes() / largest;
+    long tableBytes = tableBytes();
+    if (tableBytes == 0) {
+      return 1;
+    }
+    return Math.min((double) tableBytes / (tableBytes - deadBytes), MAX_SPACE_AMPLIFICATION);
   }
 }

@@ -511,7 +511,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Returns statistics about the store.
    *
    * @return the current statistics, whose values may come from slightly different moments.
-   *     Collecting them costs more than a read
+   *     Collecting them costs more than a read, and the first call after opening may read a few
+   *     blocks of each table
    */
   public LsmStats stats() {
     return engine.stats();

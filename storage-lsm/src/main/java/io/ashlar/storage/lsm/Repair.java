@@ -131,7 +131,7 @@ final class Repair {
               () -> new long[0],
               options.clock::millis,
               options.mergeOperator == null ? new MissingOperator("none") : options.mergeOperator,
-              bytes -> {});
+              (reason, bytes) -> {});
       VersionEdit saved =
           job.flush(cursors, deletions, () -> false).lastSequence(lastSequence).build();
       store.tree.prepare(saved);

@@ -11,7 +11,9 @@ import io.ashlar.storage.lsm.background.Maintenance;
 import io.ashlar.storage.lsm.background.MemTableQuota;
 import io.ashlar.storage.lsm.background.Pressure;
 import io.ashlar.storage.lsm.background.Reclamation;
+import io.ashlar.storage.lsm.background.WorkLog;
 import io.ashlar.storage.lsm.compaction.CompactionJob;
+import io.ashlar.storage.lsm.compaction.CompactionReason;
 import io.ashlar.storage.lsm.compaction.CompactionStrategy;
 import io.ashlar.storage.lsm.compaction.Leveled;
 import io.ashlar.storage.lsm.compaction.SizeTiered;
@@ -19,14 +21,17 @@ import io.ashlar.storage.lsm.compaction.StepwiseCompaction;
 import io.ashlar.storage.lsm.compaction.TreeShape;
 import io.ashlar.storage.lsm.compaction.WriteLimiter;
 import io.ashlar.storage.lsm.memtable.MemTable;
-import io.ashlar.storage.lsm.state.ExpiryClock;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
 import io.ashlar.storage.lsm.state.MemTables;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.KeyRange;
 import io.ashlar.storage.lsm.version.Version;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,7 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +103,9 @@ final class WriteSide implements AutoCloseable {
   /** At least the writes up to this sequence number are in tables. */
   private volatile long flushedSequence;
 
-  private final LongAdder tableBytesWritten = new LongAdder();
+  /** Filled by the constructor, with a counter for every reason. */
+  private final Map<CompactionReason, LongAdder> tableBytesWritten =
+      new EnumMap<>(CompactionReason.class);
 
   /** Written by {@link #runPeriodicCheck}, and negative before its first call. */
   private volatile long writtenAtLastCheck = -1;
@@ -117,6 +124,9 @@ final class WriteSide implements AutoCloseable {
       List<Executor> background) {
     this.engine = engine;
     this.log = log;
+    for (CompactionReason reason : CompactionReason.values()) {
+      tableBytesWritten.put(reason, new LongAdder());
+    }
     LsmOptions options = engine.options;
     throttle = new WriteThrottle(options.ticker, LockSupport::parkNanos);
     stalls = new WriteStalls(engine.directory, options.ticker);
@@ -138,7 +148,8 @@ final class WriteSide implements AutoCloseable {
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
     CompactionJob compaction = job(options, limiter::await);
-    reclamation = new Reclamation(engine.tree, engine.snapshots, surveyClock(engine));
+    reclamation = engine.reclamation;
+    WorkLog workLog = new WorkLog(engine.directory, options.ticker);
     compactions =
         new Compactions(
             engine.tree,
@@ -149,10 +160,18 @@ final class WriteSide implements AutoCloseable {
             options.ticker,
             reserve,
             options.compactionThreads,
-            reclamation);
+            reclamation,
+            workLog);
     flushes =
         new Flushes(
-            engine.tree, flush, engine.publication, log, options.ticker, reserve, this::onFlushed);
+            engine.tree,
+            flush,
+            engine.publication,
+            log,
+            options.ticker,
+            reserve,
+            workLog,
+            this::onFlushed);
     maintenance =
         new Maintenance(background, engine.health, measured(flushWork()), measured(compactions));
     account = engine.memory.quota().new Account(this::usage, maintenance::wake);
@@ -176,20 +195,6 @@ final class WriteSide implements AutoCloseable {
     engine.closeWithStore(account);
     account.open();
     onTreeChanged();
-  }
-
-  /**
-   * Returns the time by which surveys find expired values. Clocks are most often wrong just after a
-   * boot, so merely opening a store must not drop its tables.
-   */
-  private static LongSupplier surveyClock(Engine engine) {
-    LongSupplier ticker = engine.options.ticker;
-    long trustedAt = ticker.getAsLong() + ExpiryClock.CONFIRMATION_NANOS;
-    long lastRecovered = engine.publication.visible();
-    return () ->
-        engine.publication.visible() > lastRecovered || ticker.getAsLong() - trustedAt >= 0
-            ? engine.clock.confirmedMillis()
-            : Long.MIN_VALUE;
   }
 
   /** Adds the flushes that the budget requests to those of full memtables. */
@@ -246,10 +251,14 @@ final class WriteSide implements AutoCloseable {
         engine.snapshots::sequences,
         engine.clock::confirmedMillis,
         options.mergeOperator,
-        bytes -> {
-          tableBytesWritten.add(bytes);
+        (reason, bytes) -> {
+          bytesWrittenFor(reason).add(bytes);
           limiter.accept(bytes);
         });
+  }
+
+  private LongAdder bytesWrittenFor(CompactionReason reason) {
+    return Objects.requireNonNull(tableBytesWritten.get(reason));
   }
 
   private static CompactionStrategy strategy(LsmOptions options, long baseBytes) {
@@ -526,19 +535,27 @@ final class WriteSide implements AutoCloseable {
   /** The statistics that the write side contributes to {@link LsmStats}. */
   record Counts(
       long writtenBytes,
-      long tableBytesWritten,
+      Map<String, Long> tableBytesByReason,
       long debtBytes,
       int backgroundTasks,
       long delayedWrites,
       long delayedNanos,
       List<String> corruption) {
-    static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, List.of());
+    static final Counts NONE = new Counts(0, byReason(reason -> 0), 0, 0, 0, 0, List.of());
+  }
+
+  private static Map<String, Long> byReason(ToLongFunction<CompactionReason> bytes) {
+    Map<String, Long> byLabel = new LinkedHashMap<>();
+    for (CompactionReason reason : CompactionReason.values()) {
+      byLabel.put(reason.label(), bytes.applyAsLong(reason));
+    }
+    return byLabel;
   }
 
   Counts counts(ReadState state) {
     return new Counts(
         pipeline.writtenBytes(),
-        tableBytesWritten.sum(),
+        byReason(reason -> bytesWrittenFor(reason).sum()),
         strategy.debtBytes(state.tables.version),
         maintenance.tasks(),
         throttle.delayedWrites() + stalls.stalledWrites(),

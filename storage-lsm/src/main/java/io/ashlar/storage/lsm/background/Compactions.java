@@ -4,6 +4,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.compaction.CompactionPlan;
+import io.ashlar.storage.lsm.compaction.CompactionReason;
 import io.ashlar.storage.lsm.compaction.CompactionStrategy;
 import io.ashlar.storage.lsm.compaction.StepwiseCompaction;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -113,6 +114,7 @@ public final class Compactions implements Maintenance.Work {
   private final Runnable sampleClock;
   private final int maxConcurrentJobs;
   private final Reclamation reclamation;
+  private final WorkLog workLog;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
   /** The plans in progress. Only {@link #next} adds to it. */
@@ -140,7 +142,8 @@ public final class Compactions implements Maintenance.Work {
       LongSupplier nanoTime,
       DiskReserve reserve,
       int maxConcurrentJobs,
-      Reclamation reclamation) {
+      Reclamation reclamation,
+      WorkLog workLog) {
     this.tree = tree;
     this.files = files;
     this.strategies = strategies;
@@ -148,6 +151,7 @@ public final class Compactions implements Maintenance.Work {
     this.sampleClock = sampleClock;
     this.maxConcurrentJobs = maxConcurrentJobs;
     this.reclamation = reclamation;
+    this.workLog = workLog;
     pause = new RetryDelay("a compaction", PAUSE_NANOS, nanoTime, reserve);
   }
 
@@ -275,6 +279,7 @@ public final class Compactions implements Maintenance.Work {
   /** Executes a plan. Returns the exception that prevented it, or null. */
   private @Nullable StorageException compact(
       Version version, CompactionPlan plan, BooleanSupplier cancelled) {
+    long beginNanos = workLog.now();
     TableSet input = tree.retainTables(); // So that they stay if the store is closed.
     try {
       VersionEdit edit;
@@ -287,6 +292,7 @@ public final class Compactions implements Maintenance.Work {
         return pause.begin(e);
       }
       tree.install(edit, List.of());
+      workLog.compacted(plan, edit, beginNanos);
       return null;
     } finally {
       running.remove(plan);
@@ -351,6 +357,7 @@ public final class Compactions implements Maintenance.Work {
 
   private CompactionPlan merge(List<SortedRun> inputs, int level) {
     long tableBytes = strategies.get().shape().fileBytesFor(tree.version().bytes());
-    return new CompactionPlan(CompactionPlan.Action.MERGE, inputs, level, tableBytes);
+    return new CompactionPlan(
+        CompactionReason.MANUAL, CompactionPlan.Action.MERGE, inputs, level, tableBytes);
   }
 }

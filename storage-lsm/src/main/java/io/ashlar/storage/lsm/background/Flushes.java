@@ -44,6 +44,7 @@ public final class Flushes implements Maintenance.Work {
   private final SequencePublisher publication;
   private final WriteAheadLog log;
   private final RetryDelay pause;
+  private final WorkLog workLog;
   private final Listener listener;
 
   public Flushes(
@@ -53,12 +54,14 @@ public final class Flushes implements Maintenance.Work {
       WriteAheadLog log,
       LongSupplier nanoTime,
       DiskReserve reserve,
+      WorkLog workLog,
       Listener listener) {
     this.tree = tree;
     this.job = job;
     this.publication = publication;
     this.log = log;
     pause = new RetryDelay("a flush", PAUSE_NANOS, nanoTime, reserve);
+    this.workLog = workLog;
     this.listener = listener;
   }
 
@@ -131,6 +134,7 @@ public final class Flushes implements Maintenance.Work {
   }
 
   private void flush(BooleanSupplier cancelled) {
+    long beginNanos = workLog.now();
     pause.end();
     prepareLog();
     ReadState state = tree.enter(); // So that the memtables stay if the store is closed.
@@ -152,9 +156,11 @@ public final class Flushes implements Maintenance.Work {
       }
       tree.install(edit, frozen);
       releaseLog(newest.nextLog());
-      listener.flushed(
-          frozen.stream().mapToLong(table -> table.source().entries.bytes()).sum(),
-          edit.added().stream().mapToLong(addition -> addition.file().sizeBytes()).sum());
+      long memoryBytes = frozen.stream().mapToLong(table -> table.source().entries.bytes()).sum();
+      long tableBytes =
+          edit.added().stream().mapToLong(addition -> addition.file().sizeBytes()).sum();
+      listener.flushed(memoryBytes, tableBytes);
+      workLog.flushed(frozen.size(), memoryBytes, edit, beginNanos);
     } finally {
       state.leave();
     }

@@ -134,6 +134,15 @@ final class GarbageSurvey {
     return new Garbage(obsolete, partlyDead, clutteredTables());
   }
 
+  /** Only finds out which sampled entries are hidden, for {@link DeadBytes}. */
+  void lookUpSamples() {
+    for (int i = 0; i < runs.size(); i++) {
+      for (OpenTable table : runs.get(i).tables) {
+        lookUpSample(table, runs.subList(0, i + 1));
+      }
+    }
+  }
+
   /**
    * Returns the tables that keep many range tombstones on the heap although no reader needs them.
    */
@@ -180,8 +189,8 @@ final class GarbageSurvey {
         continue;
       }
       for (int i = 0; i < sample.size(); i++) {
-        if (table.hiddenAt[i] == 0) {
-          table.hiddenAt[i] = findHidingWrite(sample.get(i), table, run);
+        if (table.hiddenAt.get(i) == 0) {
+          table.hiddenAt.set(i, findHidingWrite(sample.get(i), table, run));
         }
       }
     }
@@ -241,7 +250,7 @@ final class GarbageSurvey {
     DeadData estimate = null;
     double deadEntries = 0;
     for (int i = 0; i < sample.size(); i++) {
-      DeadData.Cause cause = causeOfDeath(sample.get(i), table.hiddenAt[i]);
+      DeadData.Cause cause = causeOfDeath(sample.get(i), table.hiddenAt.get(i));
       if (cause != null) {
         deadEntries++;
         estimate =
@@ -250,7 +259,7 @@ final class GarbageSurvey {
                 deadEntries / sample.size(),
                 sample.get(i).key(),
                 cause,
-                table.hiddenAt[i]);
+                table.hiddenAt.get(i));
       }
     }
     return estimate;

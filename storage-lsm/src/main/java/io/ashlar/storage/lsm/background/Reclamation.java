@@ -51,6 +51,9 @@ public final class Reclamation {
   /** Written by the survey in progress, and when the store closes. */
   private volatile Garbage garbage = Garbage.NONE;
 
+  /** Whether the samples have been looked up since the store was opened, or need not be. */
+  private volatile boolean hasLookedUpSamples;
+
   /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
   private long turnBytes;
 
@@ -59,6 +62,7 @@ public final class Reclamation {
     this.snapshots = snapshots;
     this.clockMillis = clockMillis;
     surveyed = tree.version();
+    hasLookedUpSamples = tree.version().files().isEmpty();
   }
 
   /** Requests a survey, because values expire and snapshots end although no table changes. */
@@ -91,6 +95,7 @@ public final class Reclamation {
         garbage =
             new GarbageSurvey(tables, snapshots.sequences(), clockMillis.getAsLong())
                 .run(cancelled);
+        hasLookedUpSamples = true;
       } catch (OutOfMemoryError e) {
         garbage = Garbage.NONE; // Nothing else has changed, and the next survey tries again.
       } finally {
@@ -99,6 +104,23 @@ public final class Reclamation {
     } finally {
       surveying.unlock();
     }
+  }
+
+  /**
+   * Estimates the dead bytes of a state that the caller has entered. If no survey has run since the
+   * store was opened, this reads some blocks first. It never waits for a survey, which may hang
+   * with its disk.
+   */
+  public long deadBytes(ReadState state, long nowMillis) {
+    if (!hasLookedUpSamples && surveying.tryLock()) {
+      try {
+        new GarbageSurvey(state.tables, new long[0], nowMillis).lookUpSamples();
+        hasLookedUpSamples = true;
+      } finally {
+        surveying.unlock();
+      }
+    }
+    return DeadBytes.estimate(state, nowMillis);
   }
 
   /** Picks the next compaction of a busy store: one that frees dead data, or the strategy's own. */

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public final class CompactionJob {
   private final Supplier<long[]> snapshots;
   private final LongSupplier clockMillis;
   private final @Nullable MergeOperator operator;
-  private final LongConsumer limiter;
+  private final ObjLongConsumer<CompactionReason> limiter;
 
   /**
    * Creates a job runner for a store's flushes and compactions.
@@ -50,8 +50,8 @@ public final class CompactionJob {
    *     read its number and enter this list in one atomic step
    * @param clockMillis the time that determines when values expire, in milliseconds since 1970
    * @param operator folds operands, or null if the store has no merge operator
-   * @param limiter regularly receives the number of bytes written. It may block to slow down
-   *     writing
+   * @param limiter regularly receives the number of bytes written, and why. It may block to slow
+   *     down writing
    */
   public CompactionJob(
       KeyComparator order,
@@ -59,7 +59,7 @@ public final class CompactionJob {
       Supplier<long[]> snapshots,
       LongSupplier clockMillis,
       @Nullable MergeOperator operator,
-      LongConsumer limiter) {
+      ObjLongConsumer<CompactionReason> limiter) {
     this.order = order;
     this.tables = tables;
     this.snapshots = snapshots;
@@ -84,7 +84,14 @@ public final class CompactionJob {
         new CompactionMerge.Rules(
             snapshots.get(), OlderEntries.everywhere(order), nowMillis, operator);
     OutputTables.Target target = new OutputTables.Target(0, false, Long.MAX_VALUE, null, 0);
-    return write(VersionEdit.builder(), memtables, deletions, rules, target, cancelled);
+    return write(
+        CompactionReason.FLUSH,
+        VersionEdit.builder(),
+        memtables,
+        deletions,
+        rules,
+        target,
+        cancelled);
   }
 
   /**
@@ -120,7 +127,7 @@ public final class CompactionJob {
             level, isBottommost, plan.targetFileBytes(), plan.cut(), plan.inputs().get(0).level());
     try (TableInput input = tables.read()) {
       List<Cursor> cursors = cursors(input, plan, deletions, rules);
-      return write(plan.edit(), cursors, deletions, rules, target, cancelled);
+      return write(plan.reason(), plan.edit(), cursors, deletions, rules, target, cancelled);
     }
   }
 
@@ -150,6 +157,7 @@ public final class CompactionJob {
   }
 
   private VersionEdit.Builder write(
+      CompactionReason reason,
       VersionEdit.Builder edit,
       List<? extends Cursor> sources,
       List<RangeTombstone> deletions,
@@ -158,7 +166,8 @@ public final class CompactionJob {
       BooleanSupplier cancelled) {
     RangeTombstones deleted = RangeTombstones.of(order, deletions);
     List<RangeTombstone> remaining = CompactionMerge.remainingDeletions(deleted, rules);
-    OutputTables output = new OutputTables(order, tables, remaining, target, limiter);
+    OutputTables output =
+        new OutputTables(order, tables, remaining, target, bytes -> limiter.accept(reason, bytes));
     try {
       new CompactionMerge(order, deleted, rules, output)
           .run(new MergingCursor(order, sources), cancelled);

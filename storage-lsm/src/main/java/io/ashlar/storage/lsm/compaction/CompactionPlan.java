@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A planned compaction: its input files and what to do with them.
  *
+ * @param reason why the compaction is needed
  * @param action what to do with the files
  * @param inputs the files by sorted run, newest run first
  * @param outputLevel the destination level, ignored if the files are dropped
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Plans differ in their files.
 public record CompactionPlan(
+    CompactionReason reason,
     Action action,
     List<SortedRun> inputs,
     int outputLevel,
@@ -27,8 +29,12 @@ public record CompactionPlan(
     byte @Nullable [] cut) {
   /** Creates a plan whose whole output goes to one level. */
   public CompactionPlan(
-      Action action, List<SortedRun> inputs, int outputLevel, long targetFileBytes) {
-    this(action, inputs, outputLevel, targetFileBytes, null);
+      CompactionReason reason,
+      Action action,
+      List<SortedRun> inputs,
+      int outputLevel,
+      long targetFileBytes) {
+    this(reason, action, inputs, outputLevel, targetFileBytes, null);
   }
 
   /** What to do with the files of a plan. */
@@ -50,20 +56,23 @@ public record CompactionPlan(
             .map(run -> SortedRun.of(run.level(), run.files().stream().filter(isObsolete).toList()))
             .filter(run -> !run.files().isEmpty())
             .toList();
-    return inputs.isEmpty() ? null : new CompactionPlan(Action.DELETE_ONLY, inputs, 0, 0);
+    return inputs.isEmpty()
+        ? null
+        : new CompactionPlan(CompactionReason.OBSOLETE_TABLES, Action.DELETE_ONLY, inputs, 0, 0);
   }
 
   /** Returns a plan that merges adjacent files into one file of the same level. */
-  static CompactionPlan rewrite(int level, List<FileMetadata> files) {
+  static CompactionPlan rewrite(CompactionReason reason, int level, List<FileMetadata> files) {
     List<SortedRun> inputs =
         level == 0 ? oneRunEach(0, files) : List.of(SortedRun.of(level, files));
-    return new CompactionPlan(Action.MERGE, inputs, level, Long.MAX_VALUE);
+    return new CompactionPlan(reason, Action.MERGE, inputs, level, Long.MAX_VALUE);
   }
 
   /** Returns a plan that assigns files to a lower level, in which they overlap nothing. */
-  static CompactionPlan trivialMove(int level, List<FileMetadata> files, int outputLevel) {
+  static CompactionPlan trivialMove(
+      CompactionReason reason, int level, List<FileMetadata> files, int outputLevel) {
     return new CompactionPlan(
-        Action.TRIVIAL_MOVE, oneRunEach(level, files), outputLevel, Long.MAX_VALUE);
+        reason, Action.TRIVIAL_MOVE, oneRunEach(level, files), outputLevel, Long.MAX_VALUE);
   }
 
   /** Returns each file as a sorted run of its own, as level 0 requires. */

@@ -38,7 +38,8 @@ public record Garbage(
     Set<FileMetadata> current = new HashSet<>(version.files());
     for (FileMetadata file : cluttered) {
       if (current.contains(file) && !busy.test(file)) {
-        return CompactionPlan.rewrite(version.bottommostLevel(), List.of(file));
+        return CompactionPlan.rewrite(
+            CompactionReason.RANGE_TOMBSTONES, version.bottommostLevel(), List.of(file));
       }
     }
     List<DeadData> available =

@@ -93,8 +93,10 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     }
     for (int level : overfullLevels(version, busy)) {
       boolean staysInLevel0 = level == 0 && version.bytes(0) < usualFlushBytes();
+      CompactionReason reason =
+          level == 0 ? CompactionReason.LEVEL0_FILES : CompactionReason.LEVEL_SIZE;
       CompactionPlan plan =
-          staysInLevel0 ? mergeSmallFiles(version, 0, busy) : compact(version, level, busy);
+          staysInLevel0 ? mergeSmallFiles(version, 0, busy) : compact(reason, version, level, busy);
       if (plan != null) {
         return plan;
       }
@@ -146,7 +148,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         }
       }
       if (end > from) {
-        return CompactionPlan.rewrite(level, files.subList(from, end));
+        return CompactionPlan.rewrite(
+            CompactionReason.SMALL_FILES, level, files.subList(from, end));
       }
     }
     return null;
@@ -173,7 +176,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         to++;
       }
       if (total >= fullBytes || to - from >= TreeShape.FEW_FILES) {
-        return CompactionPlan.rewrite(level, files.subList(from, to));
+        return CompactionPlan.rewrite(CompactionReason.FILE_COUNT, level, files.subList(from, to));
       }
       from = to + 1;
     }
@@ -243,11 +246,14 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   private @Nullable CompactionPlan compact(
-      Version version, int level, Predicate<FileMetadata> busy) {
-    return level == 0 ? compactLevel0(version, busy) : compactLevel(version, level, busy);
+      CompactionReason reason, Version version, int level, Predicate<FileMetadata> busy) {
+    return level == 0
+        ? compactLevel0(reason, version, busy)
+        : compactLevel(reason, version, level, busy);
   }
 
-  private @Nullable CompactionPlan compactLevel0(Version version, Predicate<FileMetadata> busy) {
+  private @Nullable CompactionPlan compactLevel0(
+      CompactionReason reason, Version version, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(0);
     if (files.stream().anyMatch(busy)) {
       return compactIntraL0(version, busy);
@@ -257,7 +263,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     for (int level : new int[] {version.bottommostLevel(), base}) {
       List<FileMetadata> movable = triviallyMovable(version, level);
       if (!movable.isEmpty()) {
-        return CompactionPlan.trivialMove(0, movable, level);
+        return CompactionPlan.trivialMove(reason, 0, movable, level);
       }
     }
     List<FileMetadata> below = version.overlapping(base, KeyRange.of(files, version.order()));
@@ -268,7 +274,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     inputs.add(SortedRun.of(base, below));
     int output = extendToLowerLevels(version, targets, inputs, busy);
     return new CompactionPlan(
-        CompactionPlan.Action.MERGE, inputs, output, shape.fileBytesFor(version.bytes(output)));
+        reason,
+        CompactionPlan.Action.MERGE,
+        inputs,
+        output,
+        shape.fileBytesFor(version.bytes(output)));
   }
 
   /**
@@ -312,9 +322,11 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       return null;
     }
     Tiers tiers = new Tiers(version, busy, shape);
-    CompactionPlan all = tiers.merge(0, free);
+    CompactionPlan all = tiers.merge(CompactionReason.LEVEL0_BLOCKED, 0, free);
     boolean leavesLevel0 = all != null && all.outputLevel() > 0;
-    return leavesLevel0 ? all : tiers.mergeSimilar(2 * shape.runs(), free);
+    return leavesLevel0
+        ? all
+        : tiers.mergeSimilar(CompactionReason.LEVEL0_BLOCKED, 2 * shape.runs(), free);
   }
 
   /**
@@ -349,7 +361,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   private @Nullable CompactionPlan compactLevel(
-      Version version, int level, Predicate<FileMetadata> busy) {
+      CompactionReason reason, Version version, int level, Predicate<FileMetadata> busy) {
     FileMetadata best = null;
     double leastCost = Double.MAX_VALUE;
     for (FileMetadata file : version.level(level)) {
@@ -360,7 +372,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         leastCost = cost;
       }
     }
-    return best == null ? null : compactFile(version, level, best, busy);
+    return best == null ? null : compactFile(reason, version, level, best, busy);
   }
 
   /** Returns the number of bytes rewritten for each byte that moves down. */
@@ -374,19 +386,23 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    * beyond the edges are rewritten only once for all of them.
    */
   private CompactionPlan compactFile(
-      Version version, int level, FileMetadata file, Predicate<FileMetadata> busy) {
+      CompactionReason reason,
+      Version version,
+      int level,
+      FileMetadata file,
+      Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(level);
     int from = files.indexOf(file);
     int to = from + 1;
-    CompactionPlan plan = intoNextLevel(version, level, files.subList(from, to));
+    CompactionPlan plan = intoNextLevel(reason, version, level, files.subList(from, to));
     while (to < files.size()
         && isCheaper(version, level, files.subList(from, to + 1), plan, busy)) {
       to++;
-      plan = intoNextLevel(version, level, files.subList(from, to));
+      plan = intoNextLevel(reason, version, level, files.subList(from, to));
     }
     while (from > 0 && isCheaper(version, level, files.subList(from - 1, to), plan, busy)) {
       from--;
-      plan = intoNextLevel(version, level, files.subList(from, to));
+      plan = intoNextLevel(reason, version, level, files.subList(from, to));
     }
     return plan;
   }
@@ -397,7 +413,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       List<FileMetadata> more,
       CompactionPlan plan,
       Predicate<FileMetadata> busy) {
-    CompactionPlan larger = intoNextLevel(version, level, more);
+    CompactionPlan larger = intoNextLevel(plan.reason(), version, level, more);
     long maxBytes =
         Math.max(
             MAX_MERGE_FILES * shape.fileBytes(), MAX_MERGE_GROWN_FILES * larger.targetFileBytes());
@@ -412,13 +428,15 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /** Moves adjacent files of a level to the next one. */
-  private CompactionPlan intoNextLevel(Version version, int level, List<FileMetadata> files) {
+  private CompactionPlan intoNextLevel(
+      CompactionReason reason, Version version, int level, List<FileMetadata> files) {
     List<FileMetadata> below = version.overlapping(level + 1, KeyRange.of(files, version.order()));
     if (below.isEmpty()
         && files.stream().noneMatch(f -> wouldKeepTombstones(version, f, level + 1))) {
-      return CompactionPlan.trivialMove(level, files, level + 1);
+      return CompactionPlan.trivialMove(reason, level, files, level + 1);
     }
     return new CompactionPlan(
+        reason,
         CompactionPlan.Action.MERGE,
         List.of(SortedRun.of(level, files), SortedRun.of(level + 1, below)),
         level + 1,
@@ -452,7 +470,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     if (level == 0 || mustMoveDown) {
       return compactKey(version, level, key, busy);
     }
-    return CompactionPlan.rewrite(level, List.of(dead.file()));
+    return CompactionPlan.rewrite(CompactionReason.DEAD_DATA, level, List.of(dead.file()));
   }
 
   private static int levelOf(Version version, FileMetadata file) {
@@ -471,9 +489,15 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   private @Nullable CompactionPlan compactKey(
       Version version, int level, KeyRange key, Predicate<FileMetadata> busy) {
     if (level == 0) {
-      return compactLevel0(version, busy);
+      return compactLevel0(CompactionReason.DEAD_DATA, version, busy);
     }
-    CompactionPlan plan = compactFile(version, level, version.overlapping(level, key).get(0), busy);
+    CompactionPlan plan =
+        compactFile(
+            CompactionReason.DEAD_DATA,
+            version,
+            level,
+            version.overlapping(level, key).get(0),
+            busy);
     return plan.files().stream().anyMatch(busy) ? null : plan;
   }
 
@@ -486,7 +510,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
       return null;
     }
     for (int level = 0; level < bottommost; level++) {
-      CompactionPlan plan = version.bytes(level) > 0 ? compact(version, level, busy) : null;
+      CompactionPlan plan =
+          version.bytes(level) > 0 ? compact(CompactionReason.IDLE, version, level, busy) : null;
       if (plan != null) {
         return plan;
       }

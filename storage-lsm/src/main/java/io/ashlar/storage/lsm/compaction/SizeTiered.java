@@ -29,8 +29,12 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
       return null;
     }
     CompactionPlan everything =
-        tiers.newerOverOldest() > MAX_NEWER_RATIO ? tiers.merge(0, runs) : null;
-    return everything != null ? everything : tiers.mergeSimilar(shape.runs(), runs);
+        tiers.newerOverOldest() > MAX_NEWER_RATIO
+            ? tiers.merge(CompactionReason.SIZE_RATIO, 0, runs)
+            : null;
+    return everything != null
+        ? everything
+        : tiers.mergeSimilar(CompactionReason.SIMILAR_RUNS, shape.runs(), runs);
   }
 
   @Override
@@ -42,7 +46,7 @@ public record SizeTiered(TreeShape shape) implements CompactionStrategy {
   public @Nullable CompactionPlan reclaim(
       Version version, DeadData dead, Predicate<FileMetadata> busy) {
     Tiers tiers = new Tiers(version, busy, shape);
-    return tiers.merge(0, tiers.runs().size());
+    return tiers.merge(CompactionReason.DEAD_DATA, 0, tiers.runs().size());
   }
 
   @Override

@@ -57,7 +57,8 @@ public final class StepwiseCompaction {
             .limit(1)
             .map(file -> SortedRun.of(bottommost, List.of(file)))
             .toList();
-    return new CompactionPlan(CompactionPlan.Action.MERGE, untouched, bottommost, tableBytes);
+    return new CompactionPlan(
+        CompactionReason.FULL_DISK, CompactionPlan.Action.MERGE, untouched, bottommost, tableBytes);
   }
 
   private CompactionPlan compactIntoLowerLevel(Version version, int level, FileMetadata file) {
@@ -70,6 +71,7 @@ public final class StepwiseCompaction {
     List<SortedRun> inputs =
         List.of(SortedRun.of(level, List.of(file)), SortedRun.of(lower, overlap.subList(0, count)));
     byte[] cut = count < overlap.size() ? overlap.get(count).smallest() : null;
-    return new CompactionPlan(CompactionPlan.Action.MERGE, inputs, lower, tableBytes, cut);
+    return new CompactionPlan(
+        CompactionReason.FULL_DISK, CompactionPlan.Action.MERGE, inputs, lower, tableBytes, cut);
   }
 }

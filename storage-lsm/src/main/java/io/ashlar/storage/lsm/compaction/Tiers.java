@@ -49,7 +49,7 @@ final class Tiers {
    * @param count the minimum number of runs
    * @param end the index before which the runs must be
    */
-  @Nullable CompactionPlan mergeSimilar(int count, int end) {
+  @Nullable CompactionPlan mergeSimilar(CompactionReason reason, int count, int end) {
     for (int from = 0; from + count <= end; from++) {
       long total = 0;
       long largest = 0;
@@ -57,7 +57,7 @@ final class Tiers {
         total += runs.get(i).bytes();
         largest = Math.max(largest, runs.get(i).bytes());
         if (i - from + 1 >= count && 2 * largest <= total) {
-          return merge(from, i + 1);
+          return merge(reason, from, i + 1);
         }
       }
     }
@@ -65,7 +65,7 @@ final class Tiers {
   }
 
   /** Merges runs, or returns null if one of them is busy. */
-  @Nullable CompactionPlan merge(int from, int to) {
+  @Nullable CompactionPlan merge(CompactionReason reason, int from, int to) {
     for (int i = from; i < to; i++) {
       if (!isFree(i)) {
         return null;
@@ -73,6 +73,7 @@ final class Tiers {
     }
     int level = outputLevel(to);
     return new CompactionPlan(
+        reason,
         CompactionPlan.Action.MERGE,
         runs.subList(from, to),
         level,

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.memtable.MemoryRun;
@@ -21,6 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemorySource {
   /** The number of skipped entries that takes about as long as a small flush. */
   private static final long MAX_STEPS = 500_000;
+
+  /** The result of {@link #newestKindOf} for a key that the memtable does not change. */
+  public static final int NO_WRITE = -1;
 
   public final MemoryRun entries;
 
@@ -78,5 +82,21 @@ public final class MemorySource {
     return rangeTombstones().newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE) >= 0
         || (entries.get(key, 0, key.length, head, Trailer.seek(Trailer.MAX_SEQUENCE), found)
             && Trailer.kind(found.trailer()) != Trailer.MERGE);
+  }
+
+  /**
+   * Returns the {@linkplain Trailer#kind kind} of a key's newest write, or {@link #NO_WRITE}. A
+   * range tombstone counts as {@link Trailer#DELETE}.
+   */
+  public int newestKindOf(byte[] key, KeyComparator order) {
+    long deletedAt = rangeTombstones().newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE);
+    FoundEntry found = new FoundEntry();
+    long newest = Trailer.seek(Trailer.MAX_SEQUENCE);
+    if (entries.mayContain(KeyHash.of(key, 0, key.length))
+        && entries.get(key, 0, key.length, order.head(key, 0, key.length), newest, found)
+        && Trailer.sequence(found.trailer()) > deletedAt) {
+      return Trailer.kind(found.trailer());
+    }
+    return deletedAt >= 0 ? Trailer.DELETE : NO_WRITE;
   }
 }

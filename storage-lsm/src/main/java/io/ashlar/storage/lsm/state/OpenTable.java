@@ -4,6 +4,7 @@ import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.RangeTombstones;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * An open table file, shared by the {@link TableSet}s that contain it. When the last of them
@@ -15,10 +16,10 @@ public final class OpenTable {
   public final RangeTombstones rangeTombstones;
 
   /**
-   * For each sampled entry, the sequence number of a write that hides it, or 0. Owned by the survey
-   * of dead data in progress.
+   * For each sampled entry, the sequence number of a write that hides it, or 0. Written by the
+   * survey of dead data in progress, and read by the statistics.
    */
-  public final long[] hiddenAt;
+  public final AtomicLongArray hiddenAt;
 
   /** The sample has been compared with all writes up to this number. Owned by the same survey. */
   public long surveyedSequence;
@@ -36,7 +37,7 @@ public final class OpenTable {
     this.file = file;
     this.reader = reader;
     this.rangeTombstones = rangeTombstones;
-    hiddenAt = new long[reader.sample().size()];
+    hiddenAt = new AtomicLongArray(reader.sample().size());
   }
 
   /** Returns the memory that the table uses in addition to its cached blocks. */

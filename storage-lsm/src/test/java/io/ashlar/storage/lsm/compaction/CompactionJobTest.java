@@ -30,7 +30,7 @@ class CompactionJobTest {
           () -> snapshots.stream().mapToLong(Long::longValue).toArray(),
           () -> 7,
           null,
-          reported::add);
+          (reason, bytes) -> reported.add(bytes));
 
   private void add(int level, FileMetadata... files) {
     VersionEdit.Builder edit = VersionEdit.builder();
@@ -43,6 +43,7 @@ class CompactionJobTest {
   private void merge(int fromRun, int toRun, int outputLevel, long fileBytes) {
     CompactionPlan plan =
         new CompactionPlan(
+            CompactionReason.MANUAL,
             CompactionPlan.Action.MERGE,
             version.runs().subList(fromRun, toRun),
             outputLevel,
@@ -167,7 +168,9 @@ class CompactionJobTest {
     List<Entry> many =
         IntStream.range(0, 5000).mapToObj(i -> put("%04d".formatted(i), i, "")).toList();
     add(0, tables.add(many));
-    CompactionPlan plan = new CompactionPlan(CompactionPlan.Action.MERGE, version.runs(), 1, 1000);
+    CompactionPlan plan =
+        new CompactionPlan(
+            CompactionReason.MANUAL, CompactionPlan.Action.MERGE, version.runs(), 1, 1000);
 
     assertThatThrownBy(() -> job.compact(version, plan, () -> true))
         .isInstanceOf(CancellationException.class);
@@ -193,7 +196,8 @@ class CompactionJobTest {
     add(0, file);
     tables.tables.clear();
     CompactionPlan move =
-        new CompactionPlan(CompactionPlan.Action.TRIVIAL_MOVE, version.runs(), 2, 1);
+        new CompactionPlan(
+            CompactionReason.MANUAL, CompactionPlan.Action.TRIVIAL_MOVE, version.runs(), 2, 1);
     version = version.apply(job.compact(version, move, () -> false).build());
 
     assertThat(version.level(2)).containsExactly(file);

@@ -127,7 +127,8 @@ class CompactionMergeTest {
   }
 
   private static CompactionPlan everything(Version version) {
-    return new CompactionPlan(CompactionPlan.Action.MERGE, version.runs(), 1, 1);
+    return new CompactionPlan(
+        CompactionReason.MANUAL, CompactionPlan.Action.MERGE, version.runs(), 1, 1);
   }
 
   private static Merge merging() {
@@ -297,7 +298,9 @@ class CompactionMergeTest {
     List<SortedRun> runs = version.runs();
     OlderEntries older =
         OlderEntries.outside(
-            new CompactionPlan(CompactionPlan.Action.MERGE, runs.subList(1, 2), 0, 1), version);
+            new CompactionPlan(
+                CompactionReason.MANUAL, CompactionPlan.Action.MERGE, runs.subList(1, 2), 0, 1),
+            version);
 
     assertThat(older.mayLieIn(SomeFiles.file(0, "b", "b").keys())).isTrue();
     assertThat(older.mayLieIn(SomeFiles.file(0, "d", "l").keys())).isFalse();

@@ -78,7 +78,7 @@ class CompactionModelTest {
             () -> snapshots.stream().mapToLong(Long::longValue).toArray(),
             () -> nowMillis,
             CompactionMergeTest.LIST,
-            bytes -> {});
+            (reason, bytes) -> {});
     CompactionStrategy strategy = strategy(random);
     for (int step = 0; step < STEPS; step++) {
       switch (random.nextInt(40)) {
@@ -176,12 +176,14 @@ class CompactionModelTest {
     int runs = tiers.runs().size();
     int from = random.nextInt(runs + 1);
     int to = from + random.nextInt(runs - from + 1);
-    return from == to ? null : tiers.merge(from, to);
+    return from == to ? null : tiers.merge(CompactionReason.MANUAL, from, to);
   }
 
   private @Nullable CompactionPlan everything() {
     Tiers tiers = new Tiers(version, file -> false, SHAPE);
-    return tiers.runs().isEmpty() ? null : tiers.merge(0, tiers.runs().size());
+    return tiers.runs().isEmpty()
+        ? null
+        : tiers.merge(CompactionReason.MANUAL, 0, tiers.runs().size());
   }
 
   private void begin(CompactionJob job, @Nullable CompactionPlan plan) {

@@ -56,7 +56,7 @@ final class LevelPicture {
     }
     add(
         svg,
-        "<text class=\"note\" x=\"%d\" y=\"%d\">%s in all, at most %.0f %% of it outdated."
+        "<text class=\"note\" x=\"%d\" y=\"%d\">%s in all, about %.0f %% of it dead."
             + " A bar twice as long stands for four times as much.</text>",
         MARGIN,
         height - MARGIN,

@@ -177,7 +177,11 @@ public final class LsmTool implements Runnable {
             row.tombstones());
       }
       printLog(directory);
-      out.printf(Locale.ROOT, "space amplification at most %.2f%n", stats.spaceAmplification());
+      out.printf(
+          Locale.ROOT,
+          "space amplification about %.1f, with about %d dead bytes (estimated from samples)%n",
+          stats.spaceAmplification(),
+          stats.deadBytes());
       if (svg.isPresent()) {
         Files.writeString(svg.get(), LevelPicture.draw(stats));
       }

@@ -1,0 +1,101 @@
+package io.ashlar.storage.lsm.background;
+
+import io.ashlar.storage.lsm.compaction.CompactionPlan;
+import io.ashlar.storage.lsm.compaction.CompactionReason;
+import io.ashlar.storage.lsm.version.FileMetadata;
+import io.ashlar.storage.lsm.version.SortedRun;
+import io.ashlar.storage.lsm.version.VersionEdit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs one debug line for each flush and compaction of a store. Thread-safe. */
+public final class WorkLog {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkLog.class);
+
+  private final Object storeName;
+  private final LongSupplier nanoTime;
+
+  public WorkLog(Object storeName, LongSupplier nanoTime) {
+    this.storeName = storeName;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Returns the time to pass to the other methods when the work that begins now has ended. */
+  long now() {
+    return nanoTime.getAsLong();
+  }
+
+  void flushed(int memTables, long memoryBytes, VersionEdit edit, long beginNanos) {
+    if (LOG.isDebugEnabled()) {
+      String input = count(memTables, "memtable") + " (" + size(memoryBytes) + ")";
+      log(CompactionReason.FLUSH, "wrote " + input + " to " + outputOf(edit), beginNanos);
+    }
+  }
+
+  void compacted(CompactionPlan plan, VersionEdit edit, long beginNanos) {
+    if (LOG.isDebugEnabled()) {
+      String input = inputOf(plan);
+      String work =
+          switch (plan.action()) {
+            case MERGE -> "merged " + input + " into " + outputOf(edit);
+            case TRIVIAL_MOVE -> "moved " + input + " to L" + plan.outputLevel();
+            case DELETE_ONLY -> "dropped " + input;
+          };
+      log(plan.reason(), work, beginNanos);
+    }
+  }
+
+  private void log(CompactionReason reason, String work, long beginNanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(now() - beginNanos);
+    LOG.debug("{}: {}: {} in {} ms", storeName, reason.label(), work, millis);
+  }
+
+  private static String inputOf(CompactionPlan plan) {
+    Map<Integer, List<FileMetadata>> levels = new TreeMap<>();
+    for (SortedRun run : plan.inputs()) {
+      run.files().forEach(file -> add(levels, run.level(), file));
+    }
+    return describe(levels);
+  }
+
+  private static String outputOf(VersionEdit edit) {
+    Map<Integer, List<FileMetadata>> levels = new TreeMap<>();
+    edit.added().forEach(addition -> add(levels, addition.level(), addition.file()));
+    return describe(levels);
+  }
+
+  private static void add(Map<Integer, List<FileMetadata>> levels, int level, FileMetadata file) {
+    levels.computeIfAbsent(level, absent -> new ArrayList<>()).add(file);
+  }
+
+  /** Returns a text such as "L0 (4 tables, 3.9 MB) + L6 (1 table, 950 B)". */
+  private static String describe(Map<Integer, List<FileMetadata>> levels) {
+    StringJoiner text = new StringJoiner(" + ").setEmptyValue("no table");
+    levels.forEach((level, files) -> {
+      long bytes = files.stream().mapToLong(FileMetadata::sizeBytes).sum();
+      text.add("L" + level + " (" + count(files.size(), "table") + ", " + size(bytes) + ")");
+    });
+    return text.toString();
+  }
+
+  private static String count(int number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private static String size(long bytes) {
+    if (bytes < 1_000) {
+      return bytes + " B";
+    }
+    return bytes < 1_000_000
+        ? String.format(Locale.ROOT, "%.1f kB", bytes / 1e3)
+        : String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+  }
+}
