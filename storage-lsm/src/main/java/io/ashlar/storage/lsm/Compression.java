@@ -34,6 +34,7 @@ public final class Compression {
    *
    * @param level 1 (fastest) to 22 (smallest)
    * @throws io.ashlar.storage.log.StorageException if the library is missing
+   * @throws IllegalArgumentException if the level is out of range
    */
   public static CompressionCodec zstd(int level) {
     return Codecs.zstd(level);

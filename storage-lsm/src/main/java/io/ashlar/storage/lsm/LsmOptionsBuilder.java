@@ -71,6 +71,7 @@ public final class LsmOptionsBuilder {
    *
    * @param comparator default: unsigned bytes from left to right
    * @return this builder
+   * @throws IllegalArgumentException if the comparator's name is null or empty
    */
   public LsmOptionsBuilder comparator(KeyComparator comparator) {
     this.comparator = Objects.requireNonNull(comparator, "comparator");
@@ -84,6 +85,7 @@ public final class LsmOptionsBuilder {
    *
    * @param operator by default there is none, and {@code merge} is not supported
    * @return this builder
+   * @throws IllegalArgumentException if the operator's name is null or empty
    */
   public LsmOptionsBuilder mergeOperator(MergeOperator operator) {
     mergeOperator = Objects.requireNonNull(operator, "operator");
@@ -116,6 +118,7 @@ public final class LsmOptionsBuilder {
    * @param codec a codec from {@link Compression}, or a custom one, which must then be set each
    *     time the store is opened. Default: {@link Compression#lz4}
    * @return this builder
+   * @throws IllegalArgumentException if the id of a custom codec is not from 64 to 127
    */
   public LsmOptionsBuilder compression(CompressionCodec codec) {
     compression = Objects.requireNonNull(codec, "codec");
@@ -133,6 +136,7 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes at least 1 MiB. Default: a quarter of the heap, at most 512 MiB
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder memoryBytes(long bytes) {
     memoryBytes = check("memoryBytes", bytes, MemoryBudget.MIN_BYTES, Long.MAX_VALUE);
@@ -160,6 +164,7 @@ public final class LsmOptionsBuilder {
    * @param bytes from 4 KiB to 1 GiB, at most an eighth of {@link #memoryBytes}. Default: a
    *     sixteenth of it, or of a shared {@link #memory}, at most 64 MiB
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder memTableBytes(long bytes) {
     memTableBytes = check("memTableBytes", bytes, 4 << 10, 1 << 30);
@@ -172,6 +177,7 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes at least 4 KiB. Default: {@link #memTableBytes}
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder tableBytes(long bytes) {
     tableBytes = check("tableBytes", bytes, 4 << 10, Long.MAX_VALUE);
@@ -183,6 +189,7 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes from 64 bytes to 16 MiB, before compression. Default: 4096
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder blockBytes(int bytes) {
     blockBytes = (int) check("blockBytes", bytes, 64, 16 << 20);
@@ -196,6 +203,7 @@ public final class LsmOptionsBuilder {
    *     10, with a false positive rate of one in a hundred. The small levels above use 1.5 times as
    *     many
    * @return this builder
+   * @throws IllegalArgumentException if the number is out of range
    */
   public LsmOptionsBuilder filterBitsPerKey(int bits) {
     filterBitsPerKey = (int) check("filterBitsPerKey", bits, 0, 64);
@@ -220,6 +228,7 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes on disk, at least 4 KiB. Default: the size of ten flushes, after compression
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder baseLevelBytes(long bytes) {
     baseLevelBytes = check("baseLevelBytes", bytes, 4 << 10, Long.MAX_VALUE);
@@ -231,6 +240,7 @@ public final class LsmOptionsBuilder {
    *
    * @param ratio from 2 to 100. Default: 10
    * @return this builder
+   * @throws IllegalArgumentException if the ratio is out of range
    */
   public LsmOptionsBuilder levelRatio(int ratio) {
     levelRatio = (int) check("levelRatio", ratio, 2, 100);
@@ -247,6 +257,7 @@ public final class LsmOptionsBuilder {
    *     plus the size of the data, counted up to 16 times {@link #memTableBytes}, or up to eight
    *     tables if that is more
    * @return this builder
+   * @throws IllegalArgumentException if the size is out of range
    */
   public LsmOptionsBuilder reserveBytes(long bytes) {
     reserveBytes = check("reserveBytes", bytes, 0, Long.MAX_VALUE);
@@ -260,6 +271,7 @@ public final class LsmOptionsBuilder {
    *
    * @param tables at least 16. Default: 1000
    * @return this builder
+   * @throws IllegalArgumentException if the number is out of range
    */
   public LsmOptionsBuilder maxOpenTables(int tables) {
     maxOpenTables = (int) check("maxOpenTables", tables, 16, Integer.MAX_VALUE);
@@ -274,6 +286,7 @@ public final class LsmOptionsBuilder {
    *     styles other than {@link CompactionStyle#LEVELED}: with only one thread, new tables would
    *     pile up while the whole store is merged
    * @return this builder
+   * @throws IllegalArgumentException if the number is out of range
    */
   public LsmOptionsBuilder compactionThreads(int threads) {
     compactionThreads = (int) check("compactionThreads", threads, 1, 64);
@@ -289,6 +302,7 @@ public final class LsmOptionsBuilder {
    *
    * @param bytes per second, at least 64 KiB. By default there is no limit
    * @return this builder
+   * @throws IllegalArgumentException if the rate is out of range
    */
   public LsmOptionsBuilder compactionBytesPerSecond(long bytes) {
     compactionBytesPerSecond = check("compactionBytesPerSecond", bytes, 64 << 10, Long.MAX_VALUE);
@@ -347,6 +361,7 @@ public final class LsmOptionsBuilder {
    *
    * @param timeout from zero to one day. Default: 30 s
    * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
    */
   public LsmOptionsBuilder closeTimeout(Duration timeout) {
     if (timeout.isNegative() || timeout.compareTo(MAX_TIMEOUT) > 0) {

@@ -120,6 +120,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @param key at most {@link WriteBatch#MAX_KEY_BYTES} bytes, may be empty; copied
    * @param value may be empty; copied
+   * @throws IllegalArgumentException if the key or the value is too long, or the comparator rejects
+   *     the key
    */
   public void put(byte[] key, byte[] value) {
     writeAlone(batch().put(key, value));
@@ -133,6 +135,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param value may be empty; copied
    * @param timeToLive the positive duration after which the value expires, with a precision of
    *     milliseconds
+   * @throws IllegalArgumentException if the time to live is not positive, the key or the value is
+   *     too long, or the comparator rejects the key
    */
   public void put(byte[] key, byte[] value, Duration timeToLive) {
     long until = expiryMillisAfter(timeToLive);
@@ -158,6 +162,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Removes a key and its value. Does nothing if the key does not exist.
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key is too long or the comparator rejects it
    */
   public void delete(byte[] key) {
     writeAlone(batch().delete(key));
@@ -169,6 +174,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param from the first key to remove
    * @param to the end of the range, exclusive, or null for all keys from {@code from} on. If it is
    *     not greater than {@code from}, the range is empty
+   * @throws IllegalArgumentException if a bound is longer than {@link WriteBatch#MAX_KEY_BYTES}
    */
   public void deleteRange(byte[] from, byte @Nullable [] to) {
     if (to == null) {
@@ -203,7 +209,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * default comparator, which sorts such keys next to each other.
    *
    * @param prefix the first bytes of the keys. If it is empty, all keys are removed
-   * @throws IllegalArgumentException if the store has another comparator
+   * @throws IllegalArgumentException if the store has another comparator, or the prefix is longer
+   *     than a key may be
    */
   public void deletePrefix(byte[] prefix) {
     engine.reads.requireBytewiseOrder("a prefix");
@@ -218,7 +225,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *
    * @param key the key
    * @param operand an operand that the merge operator understands
-   * @throws IllegalArgumentException if the store was opened without a merge operator
+   * @throws IllegalArgumentException if the store was opened without a merge operator, the key or
+   *     the operand is too long, or the comparator rejects the key
    */
   public void merge(byte[] key, byte[] operand) {
     writeAlone(batch().merge(key, operand));
@@ -241,6 +249,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Applies all changes of a batch atomically.
    *
    * @param batch the changes, which must not be modified until this method returns
+   * @throws IllegalArgumentException if the batch changes a view of another store, has a key that
+   *     the comparator rejects, or has operands although the store has no merge operator
    */
   public void write(WriteBatch batch) {
     write(batch, writeOptions);
@@ -256,6 +266,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     Nothing was changed
    * @throws io.ashlar.storage.log.StorageException if the write fails. If it may have been applied
    *     without the requested durability, the store is read-only from then on
+   * @throws IllegalArgumentException if the batch changes a view of another store, has a key that
+   *     the comparator rejects, or has operands although the store has no merge operator
    */
   public void write(WriteBatch batch, WriteOptions options) {
     WriteSide writeSide = engine.writeSide();
@@ -284,7 +296,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     deleted, even if its value is the same again. An expired value does not count as a change,
    *     and a key that was inserted and deleted again since the snapshot may go undetected
    * @return false if a key has changed, and nothing was written
-   * @throws IllegalArgumentException if the snapshot belongs to another store
+   * @throws IllegalArgumentException if the snapshot belongs to another store, or {@link
+   *     #write(WriteBatch)} would reject the batch
+   * @throws IllegalStateException if the snapshot is closed
    */
   public boolean writeIfUnchanged(WriteBatch batch, Snapshot since, List<byte[]> keys) {
     long sequence = since.sequence(engine.reads);
@@ -303,6 +317,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param key the key
    * @param value the value
    * @return whether the value was set
+   * @throws IllegalArgumentException if the key or the value is too long, or the comparator rejects
+   *     the key
    */
   public boolean putIfAbsent(byte[] key, byte[] value) {
     WriteBatch batch = new WriteBatch().put(key, value);
@@ -321,6 +337,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     or null to delete the key. If another thread changes the key at the same time, it is called
    *     again
    * @return the new value, or null if the key was deleted
+   * @throws IllegalArgumentException if the key or the new value is too long, or the comparator
+   *     rejects the key
    */
   public byte @Nullable [] update(
       byte[] key, Function<byte @Nullable [], byte @Nullable []> function) {
@@ -354,9 +372,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @return a view, which need not be closed
-   * @throws IllegalArgumentException if the key codec cannot read that key or is {@link
-   *     StorageCodec#recordValues}, or if the store has a custom comparator, which would neither
-   *     keep the keys of a view together nor sort them as their codec does
+   * @throws IllegalArgumentException if the name is empty or too long, if the key codec cannot read
+   *     that key or is {@link StorageCodec#recordValues}, or if the store has a custom comparator,
+   *     which would neither keep the keys of a view together nor sort them as their codec does
    */
   public <K, V> TypedStore<K, V> typed(String name, StorageCodec<K> keys, StorageCodec<V> values) {
     engine.reads.requireBytewiseOrder("a typed view");

@@ -86,6 +86,7 @@ public final class MemoryBudget {
    *
    * @param bytes at least 1 MiB
    * @return the budget, to be passed to {@link LsmOptionsBuilder#memory}
+   * @throws IllegalArgumentException if the size is less than 1 MiB
    */
   public static MemoryBudget ofBytes(long bytes) {
     if (bytes < MIN_BYTES) {

@@ -32,6 +32,7 @@ public final class StallPolicy {
    * longer}
    *
    * @param maxWait the maximum delay of a write, at least zero
+   * @throws IllegalArgumentException if the duration is negative
    */
   public static StallPolicy maxWait(Duration maxWait) {
     Objects.requireNonNull(maxWait, "maxWait");

@@ -68,6 +68,9 @@ public final class TypedReader<K, V> {
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    * @return the cursor, which must be closed
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type
+   * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
     return new TypedCursor<>(snapshot, space, space.prefixRange(leading));
@@ -91,6 +94,9 @@ public final class TypedReader<K, V> {
    *
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type
+   * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public Iterable<Map.Entry<K, V>> entriesWithPrefix(Object... leading) {
     KeySpace.Range range = space.prefixRange(leading);

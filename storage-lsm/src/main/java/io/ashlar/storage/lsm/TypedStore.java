@@ -92,6 +92,9 @@ public final class TypedStore<K, V> {
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    * @return the cursor, which must be closed
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type
+   * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
     return new TypedCursor<>(store, space, space.prefixRange(leading));
@@ -128,6 +131,7 @@ public final class TypedStore<K, V> {
    * @param snapshot an open snapshot of this view's store
    * @return a reader, which is valid until the snapshot is closed
    * @throws IllegalArgumentException if the snapshot belongs to another store
+   * @throws IllegalStateException if the snapshot is closed
    */
   public TypedReader<K, V> at(Snapshot snapshot) {
     store.requireOwn(snapshot);
@@ -139,6 +143,7 @@ public final class TypedStore<K, V> {
    *
    * @param key the key
    * @param value the value
+   * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public void put(K key, V value) {
     store.put(space.rawKey(key), space.rawValue(value));
@@ -150,6 +155,8 @@ public final class TypedStore<K, V> {
    * @param key the key
    * @param value the value
    * @param timeToLive the positive duration after which the value expires
+   * @throws IllegalArgumentException if the time to live is not positive, or the encoded key or
+   *     value is too long
    */
   public void put(K key, V value, Duration timeToLive) {
     store.put(space.rawKey(key), space.rawValue(value), timeToLive);
@@ -161,6 +168,7 @@ public final class TypedStore<K, V> {
    * @param key the key
    * @param value the value
    * @return whether the value was set
+   * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public boolean putIfAbsent(K key, V value) {
     return store.putIfAbsent(space.rawKey(key), space.rawValue(value));
@@ -175,6 +183,7 @@ public final class TypedStore<K, V> {
    * @param function receives the present value or null, and returns the new one, or null to delete
    *     the key. It may be called more than once
    * @return the new value, or null if the key was deleted
+   * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public @Nullable V update(K key, Function<@Nullable V, @Nullable V> function) {
     return space.valueOrNull(
@@ -190,6 +199,7 @@ public final class TypedStore<K, V> {
    * Removes a key and its value. Does nothing if the key does not exist.
    *
    * @param key the key
+   * @throws IllegalArgumentException if the encoded key is too long
    */
   public void delete(K key) {
     store.delete(space.rawKey(key));
@@ -201,6 +211,7 @@ public final class TypedStore<K, V> {
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
+   * @throws IllegalArgumentException if an encoded bound is too long
    */
   public void deleteRange(@Nullable K from, @Nullable K to) {
     KeySpace.Range range = space.range(from, to);
@@ -213,6 +224,9 @@ public final class TypedStore<K, V> {
    *
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type
+   * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public void deletePrefix(Object... leading) {
     KeySpace.Range range = space.prefixRange(leading);

@@ -51,6 +51,8 @@ public final class WriteBatch {
    * @param key at most {@link #MAX_KEY_BYTES} bytes, may be empty
    * @param value may be empty
    * @return this batch
+   * @throws IllegalArgumentException if the key is longer than {@link #MAX_KEY_BYTES}, or the batch
+   *     would exceed {@link #MAX_BYTES}
    */
   public WriteBatch put(byte[] key, byte[] value) {
     return add(Trailer.PUT, key, value);
@@ -64,6 +66,8 @@ public final class WriteBatch {
    * @param value may be empty
    * @param until when the value expires, by the store's clock, with a precision of milliseconds
    * @return this batch
+   * @throws IllegalArgumentException if the key is longer than {@link #MAX_KEY_BYTES}, or the batch
+   *     would exceed {@link #MAX_BYTES}
    */
   public WriteBatch put(byte[] key, byte[] value, Instant until) {
     return put(key, value, saturatedMillis(until));
@@ -78,6 +82,8 @@ public final class WriteBatch {
    * @param <K> the type of the view's keys
    * @param <V> the type of the view's values
    * @return this batch
+   * @throws IllegalArgumentException if the batch changes a view of another store, or a key or the
+   *     batch is too long
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value) {
     KeySpace<K, V> space = spaceOf(view);
@@ -94,6 +100,8 @@ public final class WriteBatch {
    * @param <K> the type of the view's keys
    * @param <V> the type of the view's values
    * @return this batch
+   * @throws IllegalArgumentException if the batch changes a view of another store, or a key or the
+   *     batch is too long
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Instant until) {
     KeySpace<K, V> space = spaceOf(view);
@@ -111,6 +119,8 @@ public final class WriteBatch {
    * @param <K> the type of the view's keys
    * @param <V> the type of the view's values
    * @return this batch
+   * @throws IllegalArgumentException if the time to live is not positive, the batch changes a view
+   *     of another store, or a key or the batch is too long
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Duration timeToLive) {
     return put(view, key, value, Instant.ofEpochMilli(view.store.expiryMillisAfter(timeToLive)));
@@ -138,6 +148,8 @@ public final class WriteBatch {
    *
    * @param key the key
    * @return this batch
+   * @throws IllegalArgumentException if the key is longer than {@link #MAX_KEY_BYTES}, or the batch
+   *     would exceed {@link #MAX_BYTES}
    */
   public WriteBatch delete(byte[] key) {
     begin(Trailer.DELETE, key, 0);
@@ -152,6 +164,8 @@ public final class WriteBatch {
    * @param <K> the type of the view's keys
    * @param <V> the type of the view's values
    * @return this batch
+   * @throws IllegalArgumentException if the batch changes a view of another store, or a key or the
+   *     batch is too long
    */
   public <K, V> WriteBatch delete(TypedStore<K, V> view, K key) {
     return delete(spaceOf(view).rawKey(key));
@@ -164,6 +178,8 @@ public final class WriteBatch {
    * @param to the end of the range, exclusive. If it is not greater than {@code from}, the range is
    *     empty
    * @return this batch
+   * @throws IllegalArgumentException if a bound is longer than {@link #MAX_KEY_BYTES}, or the batch
+   *     would exceed {@link #MAX_BYTES}
    */
   public WriteBatch deleteRange(byte[] from, byte[] to) {
     checkKey(to);
@@ -179,6 +195,8 @@ public final class WriteBatch {
    * @param <K> the type of the view's keys
    * @param <V> the type of the view's values
    * @return this batch
+   * @throws IllegalArgumentException if the batch changes a view of another store, or a key or the
+   *     batch is too long
    */
   public <K, V> WriteBatch deleteRange(TypedStore<K, V> view, @Nullable K from, @Nullable K to) {
     KeySpace.Range range = spaceOf(view).range(from, to);
@@ -193,6 +211,9 @@ public final class WriteBatch {
    *     io.ashlar.storage.log.StorageCodec#recordKeys record key}, at least one. They are matched
    *     exactly, so "ann" does not match "anna"
    * @return this batch
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type, or the batch changes a view of another store
+   * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public WriteBatch deletePrefix(TypedStore<?, ?> view, Object... leading) {
     KeySpace.Range range = spaceOf(view).prefixRange(leading);
@@ -221,6 +242,8 @@ public final class WriteBatch {
    * @param key the key
    * @param operand an operand that the merge operator understands
    * @return this batch
+   * @throws IllegalArgumentException if the key is longer than {@link #MAX_KEY_BYTES}, or the batch
+   *     would exceed {@link #MAX_BYTES}
    */
   public WriteBatch merge(byte[] key, byte[] operand) {
     add(Trailer.MERGE, key, operand);
