@@ -23,6 +23,8 @@ public final class BlockCache {
    */
   private static final int OBSOLETE_PART = 8;
 
+  final ObjectPool<SpareBlock> spares = new ObjectPool<>();
+
   private final CacheShard[] shards;
   private final AtomicLong nextId = new AtomicLong(1);
   private final AtomicLong obsoleteBytes = new AtomicLong();

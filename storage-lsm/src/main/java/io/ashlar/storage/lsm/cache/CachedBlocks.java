@@ -72,7 +72,8 @@ public final class CachedBlocks<T extends CacheEntry> {
     cache.shard(id).remove(id);
   }
 
-  private long id(int index) {
+  /** Returns a positive number that no other block of any file in this cache ever has. */
+  public long id(int index) {
     return firstId + index;
   }
 }

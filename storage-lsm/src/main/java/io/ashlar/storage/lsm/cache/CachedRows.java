@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.cache;
 
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,18 @@ public final class CachedRows {
     cache.countMiss();
     cache.shard(row.id).add(row);
     return row;
+  }
+
+  /**
+   * Returns a spare block for the exclusive use of the caller, usually the one it has used last.
+   */
+  public SpareBlock takeSpare() {
+    return Objects.requireNonNullElseGet(cache.spares.take(), SpareBlock::new);
+  }
+
+  /** Returns a spare block, which the caller must not use again. */
+  public void give(SpareBlock spare) {
+    cache.spares.give(spare);
   }
 
   /** The ids of rows are negative, and those of blocks positive. */

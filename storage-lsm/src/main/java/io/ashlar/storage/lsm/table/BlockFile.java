@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.lsm.cache.ObjectPool;
 import io.ashlar.storage.lsm.compression.Codecs;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import java.lang.invoke.MethodHandles;
@@ -13,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class BlockFile {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** Twice the default size of a block, which ends only after it has reached that size. */
+  private static final int POOLED_BYTES = 8 << 10;
+
+  /** Lookups read blocks into these buffers. Allocating one would make a miss a fifth slower. */
+  private static final ObjectPool<byte[]> BUFFERS = new ObjectPool<>();
 
   private final ReadableFile file;
   private final long uniqueId;
@@ -50,6 +57,18 @@ final class BlockFile {
     }
     byte[] data = unpack(kind, position, stored, 0, length);
     return new ByteSource(data, 0, data.length - Block.SLACK);
+  }
+
+  /** Reads one data block, and replaces the content of the target. */
+  void load(Block target, long position, int length) {
+    boolean isPooled = length <= POOLED_BYTES;
+    byte[] spare = isPooled ? BUFFERS.take() : null;
+    byte[] stored = spare != null ? spare : new byte[Math.max(length, POOLED_BYTES)];
+    read(position, stored, length);
+    read(target, position, stored, 0, length);
+    if (isPooled) {
+      BUFFERS.give(stored);
+    }
   }
 
   /**

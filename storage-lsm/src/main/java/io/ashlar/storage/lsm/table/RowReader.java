@@ -2,12 +2,10 @@ package io.ashlar.storage.lsm.table;
 
 import io.ashlar.storage.lsm.cache.CachedBlocks;
 import io.ashlar.storage.lsm.cache.CachedRows;
-import io.ashlar.storage.lsm.cache.ObjectPool;
+import io.ashlar.storage.lsm.cache.SpareBlock;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.spi.KeyComparator;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Looks up keys in a table of large entries, and caches only the entry that was requested instead
@@ -18,8 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * hit needs no index. With small entries, the overhead of a row would outweigh that.
  *
  * <p>Keys that are read in order would cost one read each. A thread therefore keeps the block that
- * it has read last. If it needs that block again, it caches all of it. So it does if the key is
- * absent, which no row could tell the next reader.
+ * it has read last. If it needs that block again, it caches all of it, and the next few blocks as
+ * well. It also caches the whole block if the key is absent, because no row could tell that to the
+ * next reader.
  */
 final class RowReader {
   private static final int MIN_ENTRIES_PER_BLOCK = 2;
@@ -28,32 +27,19 @@ final class RowReader {
   /** Longer blocks are cached whole, so that the spare blocks of all threads stay small. */
   private static final int MAX_BLOCK_BYTES = 16 << 10;
 
-  private static final ObjectPool<SpareBlock> SPARES = new ObjectPool<>();
-
-  /** Numbers the data blocks of all tables, so that a spare block need not refer to its table. */
-  private static final AtomicLong NEXT_BLOCK_ID = new AtomicLong(1);
-
-  /** The memory into which one thread at a time reads a block. */
-  private static final class SpareBlock {
-    final ReadBuffer stored = new ReadBuffer(bytes -> {});
-    final Block block = new Block(KeyComparator.bytewise());
-
-    /** The id of the block's content, or 0. */
-    long id;
-  }
+  /** After two keys of one block, so many misses cache whole blocks before a row is tried again. */
+  private static final int WHOLE_BLOCK_MISSES = 16;
 
   private final BlockFile file;
   private final TableIndex index;
   private final CachedBlocks<Block> blocks;
   private final CachedRows rows;
-  private final long firstBlockId;
 
   RowReader(BlockFile file, TableIndex index, CachedBlocks<Block> blocks, CachedRows rows) {
     this.file = file;
     this.index = index;
     this.blocks = blocks;
     this.rows = rows;
-    firstBlockId = NEXT_BLOCK_ID.getAndAdd(index.blocks());
   }
 
   /**
@@ -85,18 +71,26 @@ final class RowReader {
       return cached.get(key, offset, length, head, seekTrailer, found);
     }
 
-    SpareBlock spare = Objects.requireNonNullElseGet(SPARES.take(), SpareBlock::new);
-    boolean wasReadLast = spare.id == firstBlockId + number;
-    if (!wasReadLast) {
-      read(spare, number, fences.position(inPartition), fences.length(inPartition));
-    }
-    boolean isFound = spare.block.get(key, offset, length, head, seekTrailer, found);
-    if (isFound && !wasReadLast && spare.block.memoryBytes() <= MAX_BLOCK_BYTES) {
-      rows.add(key, offset, length, hash, found).read(found);
-      SPARES.give(spare);
+    SpareBlock spare = rows.takeSpare();
+    Block block =
+        spare.block instanceof Block reused ? reused : new Block(KeyComparator.bytewise());
+    if (spare.id == blocks.id(number)) {
+      spare.wholeBlockMisses = WHOLE_BLOCK_MISSES;
     } else {
-      blocks.add(number, spare.block); // It is shared now, so it must not serve as a spare again.
+      file.load(block, fences.position(inPartition), fences.length(inPartition));
     }
+    boolean isFound = block.get(key, offset, length, head, seekTrailer, found);
+    if (isFound && spare.wholeBlockMisses == 0 && block.memoryBytes() <= MAX_BLOCK_BYTES) {
+      rows.add(key, offset, length, hash, found).read(found);
+      spare.block = block;
+      spare.id = blocks.id(number);
+    } else {
+      blocks.add(number, block);
+      spare.block = null; // The block is shared now, and must not be overwritten.
+      spare.id = 0;
+      spare.wholeBlockMisses = Math.max(0, spare.wholeBlockMisses - 1);
+    }
+    rows.give(spare);
     return isFound;
   }
 
@@ -106,15 +100,6 @@ final class RowReader {
     }
     row.read(found);
     return true;
-  }
-
-  private void read(SpareBlock spare, int number, long position, int length) {
-    if (spare.stored.bytes().length < length) {
-      spare.stored.grow(length);
-    }
-    file.read(position, spare.stored.bytes(), length);
-    file.read(spare.block, position, spare.stored.bytes(), 0, length);
-    spare.id = firstBlockId + number;
   }
 
   void close() {

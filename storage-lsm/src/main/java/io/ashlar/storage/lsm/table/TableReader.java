@@ -280,10 +280,8 @@ public final class TableReader implements AutoCloseable {
   }
 
   private Block load(int number, long position, int length) {
-    byte[] stored = new byte[length];
-    file.read(position, stored, length);
     Block block = new Block(order);
-    file.read(block, position, stored, 0, length);
+    file.load(block, position, length);
     cached.add(number, block);
     return block;
   }
