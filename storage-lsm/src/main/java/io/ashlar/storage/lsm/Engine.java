@@ -32,7 +32,6 @@ import io.ashlar.storage.lsm.state.SnapshotList;
 import io.ashlar.storage.lsm.state.TableFiles;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.table.TableOptions;
-import io.ashlar.storage.lsm.version.DeadRanges;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
@@ -68,15 +67,6 @@ final class Engine implements AutoCloseable {
 
   /** The interval at which the store checks whether it is idle. */
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  /**
-   * The ranges of deleted keys that iterators remember may take one part in this many of the
-   * budget.
-   */
-  private static final int DEAD_RANGES_PART = 32;
-
-  /** Enough for a few thousand ranges. Each change copies the list of all of them. */
-  private static final long MAX_DEAD_RANGE_BYTES = 512 << 10;
 
   final LsmOptions options;
   final StoreDirectory directory;
@@ -166,7 +156,7 @@ final class Engine implements AutoCloseable {
                   options.comparator,
                   manifest,
                   files,
-                  new DeadRanges(options.comparator, deadRangeBytes()),
+                  memory.newDeadRanges(options.comparator),
                   new MemorySource(options.comparator, active, replay.lastSequence()),
                   replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
@@ -255,10 +245,6 @@ final class Engine implements AutoCloseable {
   /** Adds a component while the store is being opened. It is closed even if opening fails. */
   void closeWithStore(AutoCloseable part) {
     parts.add(part);
-  }
-
-  private long deadRangeBytes() {
-    return Math.min(options.memoryBytes / DEAD_RANGES_PART, MAX_DEAD_RANGE_BYTES);
   }
 
   private TableOptions tableOptions() {

@@ -4,7 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.lsm.background.BackgroundThreads;
 import io.ashlar.storage.lsm.background.MemTableQuota;
 import io.ashlar.storage.lsm.cache.BlockCache;
+import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.state.WorkBuffers;
+import io.ashlar.storage.lsm.version.DeadRanges;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A memory limit and a set of background threads that any number of stores share. The limit covers
@@ -26,10 +31,12 @@ import io.ashlar.storage.lsm.state.WorkBuffers;
  * KiB and five of its keys, and the top level of its index about a ten-thousandth of its data
  * before compression. A store can have several hundred tables, so allow at least 5,000 times the
  * length of a key. Open iterators also take what they need, for data read ahead and for flushed
- * memtables that they retain. The remainder is a cache of data blocks, indexes and filters, shared
- * by all stores according to use. A read-only store also takes the writes that were still in its
- * log, because it cannot flush them. Only these writes, the stores themselves, their tables and
- * their iterators can exceed the budget, and the cache is then empty.
+ * memtables that they retain. The runs of deleted keys that they remember take up to a
+ * thirty-second of the budget, in equal parts for each store. The remainder is a cache of data
+ * blocks, indexes and filters, shared by all stores according to use. A read-only store also takes
+ * the writes that were still in its log, because it cannot flush them. Only these writes, the
+ * stores themselves, their tables and their iterators can exceed the budget, and the cache is then
+ * empty.
  *
  * <p><b>Threads.</b> The stores share at most four threads for flushes, three for short tasks, and
  * one more for compactions than {@link LsmOptionsBuilder#compactionThreads}. The threads end when
@@ -58,6 +65,14 @@ public final class MemoryBudget {
   /** The objects of an open store, apart from its data. */
   private static final long STORE_BYTES = 48 << 10;
 
+  /**
+   * The runs of deleted keys that iterators remember take one part in this many, for all stores.
+   */
+  private static final int DEAD_RANGES_PART = 32;
+
+  /** Enough for a few thousand runs in one store. Each change copies the list of all of them. */
+  private static final long MAX_DEAD_RANGE_BYTES = 512 << 10;
+
   private final long bytes;
   private final BlockCache cache;
   private final MemTableQuota quota;
@@ -74,6 +89,10 @@ public final class MemoryBudget {
   /** The memory used by open tables and iterators. */
   @GuardedBy("this")
   private long otherBytes;
+
+  /** One for each open store. */
+  @GuardedBy("this")
+  private final List<DeadRanges> deadRanges = new ArrayList<>();
 
   private MemoryBudget(long bytes) {
     this.bytes = bytes;
@@ -131,6 +150,15 @@ public final class MemoryBudget {
     quota.setReservedBytes(memTableBytes());
   }
 
+  /** Gives each store an equal part, so that a store with many queues cannot starve the others. */
+  @GuardedBy("this")
+  private void divideDeadRangeMemory() {
+    for (DeadRanges ranges : deadRanges) {
+      long equalPart = bytes / DEAD_RANGES_PART / deadRanges.size();
+      ranges.setMaxBytes(Math.min(equalPart, MAX_DEAD_RANGE_BYTES));
+    }
+  }
+
   @Override
   public String toString() {
     return "MemoryBudget[" + bytes + " bytes]";
@@ -145,6 +173,9 @@ public final class MemoryBudget {
 
     @GuardedBy("MemoryBudget.this")
     private boolean closed;
+
+    @GuardedBy("MemoryBudget.this")
+    private @Nullable DeadRanges ownDeadRanges;
 
     private Share(long ownMemTableBytes) {
       this.ownMemTableBytes = ownMemTableBytes;
@@ -165,6 +196,19 @@ public final class MemoryBudget {
 
     WorkBuffers buffers() {
       return buffers;
+    }
+
+    /**
+     * Creates the store's dead ranges, whose limit changes with the number of stores. Called once.
+     */
+    DeadRanges newDeadRanges(KeyComparator order) {
+      DeadRanges ranges = new DeadRanges(order);
+      synchronized (MemoryBudget.this) {
+        ownDeadRanges = ranges;
+        deadRanges.add(ranges);
+        divideDeadRangeMemory();
+      }
+      return ranges;
     }
 
     /** Returns the current maximum size of the block cache of all stores. */
@@ -192,6 +236,8 @@ public final class MemoryBudget {
       synchronized (MemoryBudget.this) {
         if (!closed) {
           stores--;
+          deadRanges.remove(ownDeadRanges);
+          divideDeadRangeMemory();
           wantedMemTableBytes -= ownMemTableBytes;
           divide(0);
           closed = true;

@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +67,33 @@ class FootprintTest extends InMemoryStoreFixture {
       LsmStats stats = store.stats();
       long tables = stats.levels().stream().mapToInt(LsmStats.Level::tables).sum();
       assertThat(stats.indexBytes()).isBetween(tables * 300_000, tables * 310_000);
+    }
+  }
+
+  /** Fails if each store of a budget may remember as many deleted keys as all of them together. */
+  @Test
+  void theRememberedDeletionsOfAllStoresTakeAThirtySecondOfTheirBudget() {
+    MemoryBudget budget = MemoryBudget.ofBytes(4 << 20);
+    List<LsmStore> stores = new ArrayList<>();
+    try {
+      for (int i = 0; i < 6; i++) {
+        LsmStore store = LsmStore.open(disk.getPath("/" + i), options().memory(budget).build());
+        stores.add(store);
+        for (int queue = 0; queue < 400; queue++) {
+          int first = 200 * queue;
+          WriteBatch takes = new WriteBatch().put(key(first + 199), VALUE);
+          IntStream.range(first, first + 130).forEach(number -> takes.delete(key(number)));
+          store.write(takes);
+          try (LsmIterator iterator = store.iterator()) {
+            iterator.seek(key(first));
+          }
+        }
+      }
+
+      assertThat(stores.stream().mapToLong(store -> store.stats().iteratorBytes()).sum())
+          .isBetween(budget.bytes() / 64, budget.bytes() / 32);
+    } finally {
+      stores.forEach(LsmStore::close);
     }
   }
 }

@@ -42,7 +42,9 @@ import org.jspecify.annotations.Nullable;
  * record therefore includes the latest expiry in its range, and readers compare it with the time.
  *
  * <p><b>Memory</b> is limited. Writes into a deleted range leave many fragments that no reader
- * needs, so ranges that no reader has skipped are discarded first.
+ * needs, so ranges that no reader has skipped are discarded first. A split also costs its writer a
+ * copy of the list. Each recording therefore pays for a limited number of splits. Beyond that, a
+ * write only cuts its range short, so refilling a deleted range soon costs nothing.
  *
  * <p>Thread-safe. If there are no records and no searches, {@link #isEmpty} costs a writer two
  * volatile reads. Otherwise each written key costs a binary search, without a lock.
@@ -87,9 +89,19 @@ public final class DeadRanges {
   /** The number of random ranges among which an eviction looks for one that was never skipped. */
   private static final int EVICTION_CANDIDATES = 8;
 
+  /** The number of splits that each recorded run allows, and the number that can be saved up. */
+  private static final int SPLITS_PER_RECORD = 64;
+
+  private static final int MAX_SAVED_SPLITS = 4096;
+
   private final KeyComparator order;
-  private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private long maxBytes;
+
+  @GuardedBy("lock")
+  private int splitsLeft;
 
   @GuardedBy("lock")
   private final SplittableRandom random = new SplittableRandom(0);
@@ -104,14 +116,22 @@ public final class DeadRanges {
   private volatile List<Search> searches = List.of();
 
   /**
-   * Creates an empty set of ranges.
-   *
-   * @param order the store's comparator
-   * @param maxBytes the memory beyond which ranges are discarded
+   * Creates an empty set of ranges, which records none until it is {@linkplain #setMaxBytes given
+   * memory}.
    */
-  public DeadRanges(KeyComparator order, long maxBytes) {
+  public DeadRanges(KeyComparator order) {
     this.order = order;
-    this.maxBytes = maxBytes;
+  }
+
+  /** Sets the memory limit, and discards the ranges that exceed it. */
+  public void setMaxBytes(long maxBytes) {
+    lock.lock();
+    try {
+      this.maxBytes = maxBytes;
+      evictExcess();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -145,15 +165,28 @@ public final class DeadRanges {
       searches.forEach(search -> search.stopAt(copy));
       int index = indexOf(ranges, copy, 0, length);
       if (index >= 0) {
-        Range whole = ranges[index];
-        Range lower = new Range(whole.after, copy, whole.sequence, whole.expiryMillis);
-        Range upper = new Range(copy, whole.before, whole.sequence, whole.expiryMillis);
-        replace(index, index + 1, lower, upper);
-        evictExcess();
+        split(index, copy);
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private void split(int index, byte[] key) {
+    Range whole = ranges[index];
+    Range lower = new Range(whole.after, key, whole.sequence, whole.expiryMillis);
+    if (splitsLeft > 0) {
+      splitsLeft--;
+      replace(
+          index,
+          index + 1,
+          lower,
+          new Range(key, whole.before, whole.sequence, whole.expiryMillis));
+    } else {
+      replace(index, index + 1, lower);
+    }
+    evictExcess();
   }
 
   /**
@@ -323,6 +356,7 @@ public final class DeadRanges {
     }
     if (isLess(merged.after, merged.before)) {
       merged.wasSkipped = true; // Its reader has just needed it.
+      splitsLeft = Math.min(splitsLeft + SPLITS_PER_RECORD, MAX_SAVED_SPLITS);
       replace(from, to, merged);
       evictExcess();
     }

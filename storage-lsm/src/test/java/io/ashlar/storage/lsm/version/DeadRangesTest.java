@@ -7,6 +7,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,12 @@ class DeadRangesTest {
   /** For ranges in which no value has expired. */
   private static final long NEVER = Long.MIN_VALUE;
 
-  private DeadRanges dead = new DeadRanges(Entry.ORDER, 1 << 20);
+  private final DeadRanges dead = new DeadRanges(Entry.ORDER);
+
+  @BeforeEach
+  void giveMemory() {
+    dead.setMaxBytes(1 << 20);
+  }
 
   private void write(String key) {
     dead.written(Entry.bytes(key), 0, key.length());
@@ -94,17 +100,32 @@ class DeadRangesTest {
   }
 
   @Test
-  void keepsTheRangesThatReadersSkipWhileWritesFillItsMemoryWithFragments() {
-    dead = new DeadRanges(Entry.ORDER, 20_000);
+  void evictsFragmentsBeforeTheRangesThatReadersSkip() {
+    dead.setMaxBytes(20_000);
     find("a", "c", 5);
-    find("m", "n", 5);
+    for (int i = 0; i < 60; i++) {
+      find("m", "n", 5); // Each recording allows further splits.
+    }
 
-    for (int i = 1000; i < 9000; i++) {
+    for (int i = 1000; i < 4000; i++) {
       write("m" + i);
       assertThat(dead.memoryBytes()).isLessThanOrEqualTo(20_000);
     }
 
     assertThat(around("b", 9)).isEqualTo("a-c");
+  }
+
+  /** Fails if each of the writes that refill a deleted range splits it again. */
+  @Test
+  void oneRecordingAllowsOnlyAFewSplits() {
+    find("m", "n", 5);
+
+    for (int i = 1000; i < 4000; i++) {
+      write("m" + i);
+      assertThat(around("m" + i, 9)).isNull();
+    }
+
+    assertThat(dead.memoryBytes()).isLessThan(10_000);
   }
 
   @Test
@@ -124,7 +145,7 @@ class DeadRangesTest {
   @Tag("generated")
   @Seeds(50)
   void neverHidesAValue(SeededRandom random) {
-    dead = new DeadRanges(Entry.ORDER, 100L << random.nextInt(8));
+    dead.setMaxBytes(100L << random.nextInt(8));
     TreeSet<String> live = new TreeSet<>();
     for (int sequence = 0; sequence < 300; sequence++) {
       int number = random.nextInt(50);
