@@ -81,9 +81,10 @@ public final class ReadOptions {
    * the memtables and tables whose Bloom filters exclude the prefix, and returns the same keys as
    * it would without filters. Replaces {@link #prefix}.
    *
-   * <p>A key that begins with these bytes, but has a longer or shorter prefix, is left out. With a
-   * custom comparator, also set {@link #from} and {@link #to}, because the store cannot know where
-   * the keys of a prefix are.
+   * <p>A key that begins with these bytes, but has a longer or shorter prefix, is left out, but the
+   * iterator has to pass over it. Let prefixes end with a separator, or exclude such keys with
+   * {@link #from} and {@link #to}. With a custom comparator, always set these bounds, because the
+   * store cannot know where the keys of a prefix are.
    *
    * @param prefix the prefix; copied
    * @return new options, which a store without an extractor rejects

@@ -146,23 +146,23 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void aPrefixFilterLetsAScanSkipTables() {
-    List<String> visits = new ArrayList<>();
+  void scansTheKeysOfOnePrefixWithTheHelpOfFilters() {
     // snippet: prefix-filter
-    PrefixExtractor withoutDate = PrefixExtractor.withoutSuffix("/2027-01-01".length());
+    PrefixExtractor withoutDate = PrefixExtractor.withoutSuffix("2027-01-01".length());
     LsmOptions options = LsmOptions.builder().prefixExtractor(withoutDate).build();
+    ReadOptions visitsOfAnn = ReadOptions.ofDefaults().exactPrefix(bytes("ann/"));
+    // end
     try (LsmStore store = LsmStore.open(directory, options)) {
       store.put(bytes("ann/2027-01-01"), bytes("Hyde Park"));
-      store.put(bytes("anna/2027-01-01"), bytes("Kew"));
-      try (LsmIterator ann = store.iterator(ReadOptions.ofDefaults().exactPrefix(bytes("ann")))) {
-        for (ann.seekToFirst(); ann.isValid(); ann.next()) {
-          visits.add(text(ann.value()));
-        }
+      store.put(bytes("bob/2027-01-01"), bytes("Kew"));
+
+      try (LsmIterator visits = store.iterator(visitsOfAnn)) {
+        visits.seekToFirst();
+        assertThat(text(visits.value())).isEqualTo("Hyde Park");
+        visits.next();
+        assertThat(visits.isValid()).isFalse();
       }
     }
-    // end
-
-    assertThat(visits).containsExactly("Hyde Park");
   }
 
   @Test
