@@ -14,7 +14,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Tells the {@link LeaseLifecycle} about the cancellation and the {@link Upload} of a call through
+ * Reports to the {@link LeaseLifecycle} the cancellation and the {@link Upload} of a call through
  * the reactive Gateway. It runs just outside Gateway's balancing filter, once for each attempt.
  */
 final class ReactiveGatewayFilter implements GlobalFilter, Ordered {

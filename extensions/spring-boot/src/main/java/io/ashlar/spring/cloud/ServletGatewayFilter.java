@@ -10,7 +10,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Tells the {@link LeaseLifecycle} about the {@link Upload} of a call through Gateway MVC. */
+/** Reports the {@link Upload} of a call through Gateway MVC to the {@link LeaseLifecycle}. */
 final class ServletGatewayFilter extends OncePerRequestFilter {
   @Override
   protected void doFilterInternal(

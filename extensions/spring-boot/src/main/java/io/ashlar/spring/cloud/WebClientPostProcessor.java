@@ -15,7 +15,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * Tells the {@link LeaseLifecycle} about the cancellation of a {@code WebClient}'s call.
+ * Reports the cancellation of a {@code WebClient}'s call to the {@link LeaseLifecycle}.
  *
  * <p>It wraps Spring Cloud's filter bean rather than the {@code @LoadBalanced} builders, because
  * applications also add that bean to builders of their own. They inject it by its class, so the
