@@ -31,7 +31,7 @@ class CacheExampleTest {
     Users repository = new Users();
 
     // snippet: first
-    Cache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
+    LocalCache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
     User user = users.get(42L); // asks the repository
     User again = users.get(42L); // does not
     users.invalidate(42L); // the user has changed

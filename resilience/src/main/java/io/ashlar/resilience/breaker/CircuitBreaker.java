@@ -169,10 +169,16 @@ public final class CircuitBreaker implements Guard {
     try {
       result = Calls.make(call);
     } catch (Throwable failure) {
-      finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeFor(caller, null, failure));
+      finish(
+          permit,
+          start,
+          admitted,
+          isLate ? Outcome.NONE : outcomeFor(caller, null, failure),
+          null,
+          failure);
       throw failure;
     }
-    finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeOf(result, null));
+    finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeOf(result, null), result, null);
     return result;
   }
 
@@ -202,7 +208,9 @@ public final class CircuitBreaker implements Guard {
                 permit,
                 start,
                 admitted,
-                isLate ? Outcome.NONE : outcomeFor(caller, result, failure)));
+                isLate ? Outcome.NONE : outcomeFor(caller, result, failure),
+                result,
+                failure));
   }
 
   /** The expiry of the caller's time limit can surface as any exception of the client. */
@@ -378,12 +386,17 @@ public final class CircuitBreaker implements Guard {
    * @param outcome the outcome; {@link Outcome#NONE} returns the permit without counting the call
    */
   public void release(long permit, long startNanos, Outcome outcome) {
-    finish(permit, startNanos, null, outcome);
+    finish(permit, startNanos, null, outcome, null, null);
   }
 
   /** A lease must cover the wait in an inner guard, but a call is slow only from its admission. */
   private void finish(
-      long permit, long startNanos, @Nullable AtomicLong admitted, Outcome outcome) {
+      long permit,
+      long startNanos,
+      @Nullable AtomicLong admitted,
+      Outcome outcome,
+      @Nullable Object result,
+      @Nullable Throwable failure) {
     if (outcome == Outcome.NONE) {
       giveBack(permit);
       return;
@@ -395,7 +408,12 @@ public final class CircuitBreaker implements Guard {
     long now = (began != UNTIMED && usesDuration) || present.datesCalls ? ticker.getAsLong() : 0;
     int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
     boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
-    report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
+    boolean isRecorded =
+        report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
+    if (isRecorded && outcome != Outcome.SUCCESS && !options.failureListeners().isEmpty()) {
+      Throwable cause = failure == null ? null : Calls.cause(failure);
+      notify(options.failureListeners(), new CircuitFailure(name, outcome, result, cause));
+    }
   }
 
   private void giveBack(long permit) {
@@ -408,26 +426,30 @@ public final class CircuitBreaker implements Guard {
     }
   }
 
-  private void report(Phase present, long permit, int outcome, long startNanos, long nowNanos) {
+  /** Returns whether the outcome was recorded. */
+  private boolean report(Phase present, long permit, int outcome, long startNanos, long nowNanos) {
     int failed = outcome & CallWindow.FAILED;
     if (PermitEncoding.phase(permit) != present.permit) {
       learnLatency(failed, startNanos, nowNanos);
       stale.increment();
-      return;
+      return false;
     }
     CallWindow window = present.window();
     if (window != null) {
       if (window.add(outcome, nowNanos) && present.state == CircuitState.CLOSED) {
         openIfThresholdsReached(present, window, nowNanos);
       }
-    } else if (present instanceof HalfOpenPhase halfOpen) {
+      return true;
+    }
+    if (present instanceof HalfOpenPhase halfOpen) {
       learnLatency(failed, startNanos, nowNanos);
       if (halfOpen.report(permit, outcome)) {
         conclude(halfOpen);
-      } else {
-        stale.increment();
+        return true;
       }
+      stale.increment();
     }
+    return false;
   }
 
   /** A probe that succeeds after its lease has ended shows that the lease was too short. */
@@ -522,7 +544,7 @@ public final class CircuitBreaker implements Guard {
     if (before.state != next.state) {
       log(before.state, next.state, reason);
       notify(
-          options.listeners(),
+          options.transitionListeners(),
           new CircuitTransition(
               name, before.state, next.state, PermitEncoding.number(next.permit)));
     }
@@ -539,13 +561,12 @@ public final class CircuitBreaker implements Guard {
     }
   }
 
-  private void notify(
-      List<Consumer<? super CircuitTransition>> listeners, CircuitTransition transition) {
-    for (Consumer<? super CircuitTransition> listener : listeners) {
+  private <E> void notify(List<Consumer<? super E>> listeners, E event) {
+    for (Consumer<? super E> listener : listeners) {
       try {
-        listener.accept(transition);
+        listener.accept(event);
       } catch (Throwable failure) {
-        // Any exception: the transition is made, and the caller's call is not affected.
+        // Any exception: the event has happened, and the caller's call is not affected.
         failedCallbacks.add("a listener failed", failure);
       }
     }

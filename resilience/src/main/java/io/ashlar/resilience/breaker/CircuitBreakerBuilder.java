@@ -47,7 +47,8 @@ public final class CircuitBreakerBuilder {
       @Nullable Predicate<? super Throwable> ignoreIf,
       @Nullable Predicate<? super Throwable> failureIf,
       @Nullable Predicate<? super @Nullable Object> failureIfResult,
-      List<Consumer<? super CircuitTransition>> listeners) {
+      List<Consumer<? super CircuitTransition>> transitionListeners,
+      List<Consumer<? super CircuitFailure>> failureListeners) {
 
     boolean timesCalls() {
       return thresholds.slowMillionths() != Thresholds.OFF;
@@ -102,7 +103,8 @@ public final class CircuitBreakerBuilder {
   private @Nullable Predicate<? super Throwable> ignoreIf;
   private @Nullable Predicate<? super Throwable> failureIf;
   private @Nullable Predicate<? super @Nullable Object> failureIfResult;
-  private final List<Consumer<? super CircuitTransition>> listeners = new ArrayList<>();
+  private final List<Consumer<? super CircuitTransition>> transitionListeners = new ArrayList<>();
+  private final List<Consumer<? super CircuitFailure>> failureListeners = new ArrayList<>();
 
   CircuitBreakerBuilder() {}
 
@@ -341,7 +343,21 @@ public final class CircuitBreakerBuilder {
    * @return this builder
    */
   public CircuitBreakerBuilder onTransition(Consumer<? super CircuitTransition> listener) {
-    listeners.add(Objects.requireNonNull(listener, "listener"));
+    transitionListeners.add(Objects.requireNonNull(listener, "listener"));
+    return this;
+  }
+
+  /**
+   * Adds a listener for calls that the breaker records as failures. Rejected, ignored and merely
+   * slow calls are not reported, and neither are calls that began before the last transition.
+   * Default: none.
+   *
+   * @param listener called by the thread that recorded the failure, after any transition that the
+   *     failure has caused; its exceptions are logged
+   * @return this builder
+   */
+  public CircuitBreakerBuilder onFailure(Consumer<? super CircuitFailure> listener) {
+    failureListeners.add(Objects.requireNonNull(listener, "listener"));
     return this;
   }
 
@@ -400,7 +416,8 @@ public final class CircuitBreakerBuilder {
         ignoreIf,
         failureIf,
         failureIfResult,
-        List.copyOf(listeners));
+        List.copyOf(transitionListeners),
+        List.copyOf(failureListeners));
   }
 
   private static int inRange(String option, int value, int most) {

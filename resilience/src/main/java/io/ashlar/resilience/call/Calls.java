@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The one place where guards make the calls they are given. */
@@ -77,6 +78,16 @@ public final class Calls {
       inner = next;
     }
     return inner;
+  }
+
+  /**
+   * Returns whether a call has failed because a deadline that it inherited has passed, or because
+   * it was cancelled. Clients report both with a {@link CancellationException} among the causes.
+   */
+  public static boolean isCausedByCancellation(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(CancellationException.class::isInstance);
   }
 
   /**

@@ -115,8 +115,10 @@ public final class Retry implements Guard {
     CallContext before = CallContext.current().trackingEndpoints().enter();
     try {
       AttemptResult<T> first = attempt(call);
-      return (isFinal(first.result(), first.failure(), false) ? first : repeat(call, start, first))
-          .<X>get();
+      if (!isFinal(first.result(), first.failure(), false)) {
+        return repeat(call, start, first).<X>get();
+      }
+      return (first.failure() == null ? first : giveUp(1, first)).<X>get();
     } finally {
       CallContext.restore(before);
     }
@@ -143,13 +145,13 @@ public final class Retry implements Guard {
     for (int attempt = 1; ; attempt++) {
       delay = waitedDelay(attempt, delay, startNanos, last);
       if (delay == GIVES_UP) {
-        return last.after(executed);
+        return giveUp(attempt, last.after(executed));
       }
       executed = last.maybeExecuted() ? last : executed;
       CallContext.current().repeated().enter(); // restored with the first one
       last = attempt(call);
       if (isFinal(last.result(), last.failure(), true)) {
-        return last.after(executed);
+        return last.failure() == null ? last : giveUp(attempt + 1, last.after(executed));
       }
     }
   }
@@ -340,12 +342,12 @@ public final class Retry implements Guard {
   }
 
   private void notifyListener(int attempt, long delay, AttemptResult<?> last) {
-    if (options.listener() == null) {
+    if (options.onRetry() == null) {
       return;
     }
     try {
       options
-          .listener()
+          .onRetry()
           .accept(
               new RetryEvent(
                   options.name(),
@@ -356,6 +358,19 @@ public final class Retry implements Guard {
     } catch (Throwable broken) {
       failedCallbacks.add("the listener failed", broken);
     }
+  }
+
+  /** Reports the outcome of a call that has failed for good, and returns it. */
+  <T extends @Nullable Object> AttemptResult<T> giveUp(int attempts, AttemptResult<T> outcome) {
+    if (options.onGiveUp() != null) {
+      Throwable failure = outcome.failure() == null ? null : Calls.cause(outcome.failure());
+      try {
+        options.onGiveUp().accept(new GiveUpEvent(name(), attempts, outcome.result(), failure));
+      } catch (Throwable broken) {
+        failedCallbacks.add("the listener failed", broken);
+      }
+    }
+    return outcome;
   }
 
   /** Returns false if the thread is interrupted; the flag stays set. */

@@ -34,7 +34,8 @@ public final class RetryBuilder {
       @Nullable Predicate<? super @Nullable Object> retryIfResult,
       Function<? super Throwable, ? extends @Nullable Duration> retryAfter,
       @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration> retryAfterResult,
-      @Nullable Consumer<? super RetryEvent> listener,
+      @Nullable Consumer<? super RetryEvent> onRetry,
+      @Nullable Consumer<? super GiveUpEvent> onGiveUp,
       LongSupplier ticker,
       RandomGenerator random,
       LongConsumer park,
@@ -52,7 +53,8 @@ public final class RetryBuilder {
   private Function<? super Throwable, ? extends @Nullable Duration> retryAfter = failure -> null;
   private @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration>
       retryAfterResult;
-  private @Nullable Consumer<? super RetryEvent> listener;
+  private @Nullable Consumer<? super RetryEvent> onRetry;
+  private @Nullable Consumer<? super GiveUpEvent> onGiveUp;
   private LongSupplier ticker = System::nanoTime;
   private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
   private LongConsumer park = LockSupport::parkNanos;
@@ -205,7 +207,21 @@ public final class RetryBuilder {
    * @return this builder
    */
   public RetryBuilder onRetry(Consumer<? super RetryEvent> listener) {
-    this.listener = Objects.requireNonNull(listener, "listener");
+    this.onRetry = Objects.requireNonNull(listener, "listener");
+    return this;
+  }
+
+  /**
+   * Sets a listener for calls that the retry gives up, whatever the reason: the attempts, the time
+   * or the budget are exhausted, the exception is not retried, or the caller has left. Default:
+   * none.
+   *
+   * @param listener called once for each such call, before the caller gets the outcome; its
+   *     exceptions are logged
+   * @return this builder
+   */
+  public RetryBuilder onGiveUp(Consumer<? super GiveUpEvent> listener) {
+    this.onGiveUp = Objects.requireNonNull(listener, "listener");
     return this;
   }
 
@@ -280,7 +296,8 @@ public final class RetryBuilder {
             retryIfResult,
             retryAfter,
             retryAfterResult,
-            listener,
+            onRetry,
+            onGiveUp,
             ticker,
             random,
             park,

@@ -55,17 +55,22 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
   protected void onResult(@Nullable T result, @Nullable Throwable failure) {
     Retry.AttemptResult<T> last = new Retry.AttemptResult<>(result, failure);
     try {
-      if (!retry.isFinal(result, failure, attempt > 1) && !isUnwanted() && planNext(last)) {
+      boolean isFinal = retry.isFinal(result, failure, attempt > 1);
+      if (isFinal && failure == null) {
+        deliver(result, null);
+        return;
+      }
+      if (!isFinal && !isUnwanted() && planNext(last)) {
         return;
       }
     } catch (RuntimeException | Error noTimer) {
-      // The caller gets the outcome of the attempt.
+      isWaiting.set(false); // The caller gets the outcome of the attempt.
     }
-    finish(last);
+    giveUp(last.after(executed));
   }
 
   private boolean planNext(Retry.AttemptResult<T> last) {
-    delay = retry.nextDelay(attempt++, delay, begin, last, context, context.deadline());
+    delay = retry.nextDelay(attempt, delay, begin, last, context, context.deadline());
     if (delay == Retry.GIVES_UP) {
       return false;
     }
@@ -83,15 +88,17 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
       return;
     }
     if (isUnwanted() || context.hasExpired()) {
-      finish(last);
+      giveUp(last.after(executed));
     } else {
+      attempt++;
       context = context.repeated();
       var unused = follow(caller.begin(() -> context.<T>begin(call)));
     }
   }
 
-  private void finish(Retry.AttemptResult<T> last) {
-    deliver(last.result(), last.after(executed).failure());
+  private void giveUp(Retry.AttemptResult<T> outcome) {
+    retry.giveUp(attempt, outcome);
+    deliver(outcome.result(), outcome.failure());
   }
 
   @Override
@@ -101,7 +108,9 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
       pending.cancel(false);
     }
     if (isWaiting.getAndSet(false)) {
-      deliver(null, new CallAbandonedException("the caller left before the next attempt", null));
+      giveUp(
+          new Retry.AttemptResult<>(
+              null, new CallAbandonedException("the caller left before the next attempt", null)));
     }
   }
 }

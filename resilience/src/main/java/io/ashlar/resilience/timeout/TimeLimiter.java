@@ -200,9 +200,14 @@ public final class TimeLimiter implements Guard {
       return stopped;
     }
 
-    /** A time limiter inside treats this limit as its deadline, and may notice the expiry first. */
+    /**
+     * A time limiter or a client inside treats this limit as its deadline, and may notice the
+     * expiry first. Its exception says that the caller gave up, which is not true outside.
+     */
     private boolean isExpiry(@Nullable Throwable failure) {
-      return failure instanceof CallAbandonedException && attempt.hasExpired();
+      return failure != null
+          && (failure instanceof CallAbandonedException || Calls.isCausedByCancellation(failure))
+          && attempt.hasExpired();
     }
 
     <T extends @Nullable Object, X extends Exception> T callInWorker(

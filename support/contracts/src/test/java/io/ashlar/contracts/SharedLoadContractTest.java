@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.rpc.RpcClient;
+import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.RpcServer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A handler's cache loader calls a second service on behalf of whichever caller came first. When
@@ -43,14 +47,18 @@ class SharedLoadContractTest {
   enum Loader {
     BLOCKING,
     ASYNC,
-    TIME_LIMITED
+    TIME_LIMITED,
+    SHORT_TIME_LIMIT,
+    SHORT_PIPELINE_DEADLINE,
+    SHORT_BARE_DEADLINE
   }
 
   enum Ending {
     CALLER_CANCELS,
     CALLERS_DEADLINE,
     METHODS_TIMEOUT,
-    TIMEOUT_IN_THE_BACKEND
+    TIMEOUT_IN_THE_BACKEND,
+    LIMIT_IN_THE_LOADER
   }
 
   private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
@@ -71,7 +79,8 @@ class SharedLoadContractTest {
     "ASYNC, CALLER_CANCELS",
     "BLOCKING, CALLERS_DEADLINE",
     "ASYNC, CALLERS_DEADLINE",
-    "TIME_LIMITED, CALLERS_DEADLINE"
+    "TIME_LIMITED, CALLERS_DEADLINE",
+    "SHORT_BARE_DEADLINE, LIMIT_IN_THE_LOADER"
   })
   void waiterTakesOverWhenTheFirstCallerGivesUp(Loader loader, Ending ending) {
     assertThat(callersThatWait(loader, ending)).map(CompletableFuture::join).containsOnly("7");
@@ -84,6 +93,14 @@ class SharedLoadContractTest {
     assertThat(callersThatWait(loader, ending))
         .allSatisfy(
             call -> assertThatThrownBy(call::join).hasMessageContaining("DEADLINE_EXCEEDED"));
+    assertThat(loads).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SHORT_TIME_LIMIT", "SHORT_PIPELINE_DEADLINE"})
+  void expiryOfTheLoadersOwnGuardIsShared(Loader loader) {
+    assertThat(callersThatWait(loader, Ending.LIMIT_IN_THE_LOADER))
+        .allSatisfy(call -> assertThatThrownBy(call::join).hasCauseInstanceOf(RpcException.class));
     assertThat(loads).hasValue(1);
   }
 
@@ -115,7 +132,16 @@ class SharedLoadContractTest {
       case TIME_LIMITED ->
           completedFuture(
               cache.get(item, key -> TimeLimiter.of(LONG).call(() -> backend.price(key).join())));
+      case SHORT_TIME_LIMIT -> loadThrough(TimeLimiter.of(SHORT), item, backend);
+      case SHORT_PIPELINE_DEADLINE ->
+          loadThrough(Pipeline.builder().deadline(SHORT).build(), item, backend);
+      case SHORT_BARE_DEADLINE ->
+          cache.async().get(item, key -> Deadline.after(SHORT).call(() -> backend.price(key)));
     };
+  }
+
+  private CompletableFuture<String> loadThrough(Guard guard, String item, Prices backend) {
+    return cache.async().get(item, key -> guard.callAsync(() -> backend.price(key)));
   }
 
   /** Returns a client that is already connected, so that a short deadline is not spent on that. */
