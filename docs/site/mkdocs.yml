@@ -48,6 +48,7 @@ nav:
       - Cache: cache/
       - Resilience: resilience/
       - Load balancing: loadbalancer/
+      - docs/stores.md
       - LSM store: storage-lsm/
       - B+tree store: storage-btree/
       - RPC: rpc/

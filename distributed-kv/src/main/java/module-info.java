@@ -9,8 +9,8 @@ module io.ashlar.kv {
   requires transitive io.ashlar.loadbalancer;
   requires transitive io.ashlar.resilience;
   requires transitive io.ashlar.network;
+  requires transitive io.ashlar.storage.log;
   requires io.ashlar.raft;
-  requires io.ashlar.storage.log;
   requires io.ashlar.storage.lsm;
   requires org.slf4j;
   requires static micrometer.core;

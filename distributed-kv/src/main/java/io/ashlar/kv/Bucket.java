@@ -1,10 +1,11 @@
 package io.ashlar.kv;
 
+import io.ashlar.storage.log.Entries;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,27 @@ public interface Bucket<K, V> {
    * @throws OverloadedException if the node has too many calls in flight
    */
   @Nullable V get(K key);
+
+  /**
+   * {@return the value of a key, or a default}
+   *
+   * @param key the key
+   * @param absent the result if the key has no value
+   * @throws KvException as {@link #get} does
+   */
+  default V getOrDefault(K key, V absent) {
+    return Objects.requireNonNullElse(get(key), absent);
+  }
+
+  /**
+   * {@return whether a key has a value} This costs as much as {@link #get}.
+   *
+   * @param key the key
+   * @throws KvException as {@link #get} does
+   */
+  default boolean containsKey(K key) {
+    return get(key) != null;
+  }
 
   /**
    * Returns the value of a key without waiting for it.
@@ -161,6 +183,17 @@ public interface Bucket<K, V> {
   }
 
   /**
+   * Deletes all entries, by scanning the bucket and deleting each key that it finds. <b>This is not
+   * atomic</b>: readers can see a part of the entries, a concurrent write may survive, and after an
+   * exception some entries remain. Unlike {@link #drop}, it leaves the bucket usable.
+   *
+   * @throws KvException as {@link #scan} and {@link #delete} do
+   */
+  default void clear() {
+    entries().forEach(entry -> delete(entry.getKey()));
+  }
+
+  /**
    * Returns a page of the entries. A scan returns each key at most once, and every key that exists
    * from its start to its end. It is not a snapshot.
    *
@@ -171,10 +204,10 @@ public interface Bucket<K, V> {
   Page<K, V> scan(String cursor);
 
   /**
-   * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
-   * needs them}
+   * {@return all entries, in no meaningful order} They are read {@linkplain #scan page by page} as
+   * the iteration proceeds, so a scan may or may not see concurrent writes.
    */
-  default Stream<Map.Entry<K, V>> scan() {
+  default Entries<K, V> entries() {
     return Page.all(this::scan);
   }
 
@@ -183,7 +216,7 @@ public interface Bucket<K, V> {
    * and rarely needs to read the values.
    */
   default long size() {
-    return scan().count();
+    return entries().stream().count();
   }
 
   /**

@@ -1,15 +1,12 @@
 package io.ashlar.kv;
 
+import io.ashlar.storage.log.Entries;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * One page of a scan.
@@ -31,9 +28,9 @@ public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<String> next) {
     entries = List.copyOf(entries);
   }
 
-  /** Returns the entries of all pages, which are read as the stream needs them. */
-  static <K, V> Stream<Map.Entry<K, V>> all(Function<String, Page<K, V>> scan) {
-    Iterator<Map.Entry<K, V>> entries =
+  /** Returns the entries of all pages, which are read as an iteration needs them. */
+  static <K, V> Entries<K, V> all(Function<String, Page<K, V>> scan) {
+    return () ->
         new Iterator<>() {
           private Iterator<Map.Entry<K, V>> page = Collections.emptyIterator();
           private Optional<String> cursor = Optional.of("");
@@ -54,7 +51,5 @@ public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<String> next) {
             return page.next();
           }
         };
-    return StreamSupport.stream(
-        Spliterators.spliteratorUnknownSize(entries, Spliterator.NONNULL), false);
   }
 }

@@ -1,10 +1,9 @@
 package io.ashlar.kv;
 
+import io.ashlar.storage.log.Entries;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +50,16 @@ public interface SiblingBucket<K, V> {
    * @throws OverloadedException if the node has too many calls in flight
    */
   Versions<V> get(K key);
+
+  /**
+   * {@return whether a key has at least one value} This costs as much as {@link #get}.
+   *
+   * @param key the key
+   * @throws KvException as {@link #get} does
+   */
+  default boolean containsKey(K key) {
+    return !get(key).values().isEmpty();
+  }
 
   /**
    * Returns the values of a key without waiting for them.
@@ -132,6 +141,17 @@ public interface SiblingBucket<K, V> {
   }
 
   /**
+   * Deletes all entries, by scanning the bucket and deleting each key that it finds. <b>This is not
+   * atomic</b>: readers can see a part of the entries, a concurrent write may survive, and after an
+   * exception some entries remain. Unlike {@link #drop}, it leaves the bucket usable.
+   *
+   * @throws KvException as {@link #scan} and {@link #delete} do
+   */
+  default void clear() {
+    entries().forEach(entry -> delete(entry.getKey(), entry.getValue().context()));
+  }
+
+  /**
    * Returns a page of the entries. A scan returns each key at most once, and every key that exists
    * from its start to its end. It is not a snapshot.
    *
@@ -142,10 +162,10 @@ public interface SiblingBucket<K, V> {
   Page<K, Versions<V>> scan(String cursor);
 
   /**
-   * {@return all entries, which are read {@linkplain #scan(String) page by page} as the stream
-   * needs them}
+   * {@return all entries, in no meaningful order} They are read {@linkplain #scan page by page} as
+   * the iteration proceeds, so a scan may or may not see concurrent writes.
    */
-  default Stream<Map.Entry<K, Versions<V>>> scan() {
+  default Entries<K, Versions<V>> entries() {
     return Page.all(this::scan);
   }
 
@@ -154,7 +174,7 @@ public interface SiblingBucket<K, V> {
    * and rarely needs to read the values.
    */
   default long size() {
-    return scan().count();
+    return entries().stream().count();
   }
 
   /**

@@ -93,6 +93,34 @@ class BucketTest {
     assertThat(writer.explain("k").toString()).contains("by a client, a tombstone");
   }
 
+  @Test
+  void clearEmptiesABucketOfSeveralPagesAndLeavesItUsable() {
+    BucketOptions options = DEFAULTS.withStorage(BucketStorage.MEMORY);
+    Bucket<Integer, String> bucket = ada.bucket("cleared", Integer.class, String.class, options);
+    Map<Integer, String> entries = new HashMap<>();
+    IntStream.range(0, 600).forEach(key -> entries.put(key, "value"));
+    bucket.putAll(entries);
+
+    client.bucket("cleared", Integer.class, String.class).clear();
+
+    assertThat(bucket.entries()).isEmpty();
+    bucket.put(1, "again");
+    assertThat(bucket.getOrDefault(1, "none")).isEqualTo("again");
+  }
+
+  @Test
+  void clearDeletesAllSiblings() {
+    SiblingBucket<String, String> carts =
+        ada.siblingBucket("cleared carts", String.class, String.class);
+    carts.put("ann", "tea", carts.emptyContext("ann"));
+    carts.put("ann", "milk", carts.emptyContext("ann"));
+    assertThat(carts.containsKey("ann")).isTrue();
+
+    carts.clear();
+
+    assertThat(carts.containsKey("ann")).isFalse();
+  }
+
   @ParameterizedTest
   @EnumSource
   @Tag("ci")
@@ -117,7 +145,7 @@ class BucketTest {
     assertThat(found.size()).isEqualTo(entries.size());
     assertThat(Set.copyOf(found).equals(entries.entrySet())).isTrue();
     assertThat(bucket.size()).isEqualTo(entries.size());
-    assertThat(bucket.scan().count()).isEqualTo(entries.size());
+    assertThat(bucket.entries().stream().count()).isEqualTo(entries.size());
     assertThat(bucket.getAll(List.of(78, 77, 76)))
         .containsExactly(Map.entry(78, "v78"), Map.entry(76, "v76"));
     assertThatIllegalArgumentException()
@@ -147,7 +175,7 @@ class BucketTest {
 
       assertThat(bucket.get("usual")).isNull();
       assertThat(bucket.explain("usual").toString()).contains("no value");
-      assertThat(bucket.scan().map(Map.Entry::getKey))
+      assertThat(bucket.entries().stream().map(Map.Entry::getKey))
           .containsExactlyInAnyOrder("longer", "longest");
       assertThat(bucket.size()).isEqualTo(2);
     }
@@ -367,7 +395,7 @@ class BucketTest {
         .isEqualTo(context)
         .hasSameHashCodeAs(context)
         .hasToString(token);
-    assertThat(notes.scan().map(entry -> entry.getValue().values()))
+    assertThat(notes.entries().stream().map(entry -> entry.getValue().values()))
         .containsExactly(List.of("both"));
     assertThat(notes.explain("k").toString()).contains("1 siblings");
     assertThatIllegalArgumentException()
@@ -416,7 +444,7 @@ class BucketTest {
         client.siblingBucket("crowded", String.class, byte[].class);
     assertThatThrownBy(() -> outside.put("k", new byte[1], outside.emptyContext("k")))
         .hasMessageContaining("1 MB for a client");
-    assertThat(outside.scan().count()).isOne();
+    assertThat(outside.entries().stream().count()).isOne();
     assertThat(outside.merge("k", siblings -> new byte[siblings.size()])).hasSize(2);
     bucket.drop();
   }
@@ -473,7 +501,7 @@ class BucketTest {
 
     bucket.put(new byte[32_768], new byte[1_000_000]);
 
-    assertThat(bucket.scan().count()).isOne();
+    assertThat(bucket.entries().stream().count()).isOne();
     bucket.drop();
   }
 }

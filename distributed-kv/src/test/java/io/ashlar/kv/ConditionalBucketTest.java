@@ -162,7 +162,7 @@ class ConditionalBucketTest {
           Supplier<List<String>> keys =
               () ->
                   script.nodes.callBlocking(
-                      "n0", store -> codes.scan().map(Map.Entry::getKey).toList());
+                      "n0", store -> codes.entries().stream().map(Map.Entry::getKey).toList());
           Duration brief = Duration.ofSeconds(2);
           Duration longer = Duration.ofSeconds(5);
           BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(longer);

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The interfaces as an application's tests use them, and what the exceptions say to a guard. */
 class DefaultMethodsTest {
   @Test
-  void asynchronousMethodsOfABucketDefaultToTheBlockingOnes() {
+  void fakeBucketNeedsOnlyTheBasicBlockingMethods() {
     Map<String, String> map = new HashMap<>();
     Bucket<String, String> fake =
         new Bucket<>() {
@@ -41,7 +42,7 @@ class DefaultMethodsTest {
 
           @Override
           public Page<String, String> scan(String cursor) {
-            throw new UnsupportedOperationException();
+            return new Page<>(List.copyOf(Map.copyOf(map).entrySet()), Optional.empty());
           }
 
           @Override
@@ -60,10 +61,15 @@ class DefaultMethodsTest {
     fake.deleteAsync("k").join();
 
     assertThat(map).isEmpty();
+
+    fake.putAll(Map.of("a", "1", "b", "2"));
+    assertThat(fake.size()).isEqualTo(2);
+    fake.clear();
+    assertThat(map).isEmpty();
   }
 
   @Test
-  void asynchronousMethodsOfASiblingBucketDefaultToTheBlockingOnes() {
+  void fakeSiblingBucketNeedsOnlyTheBasicBlockingMethods() {
     List<String> values = new ArrayList<>();
     SiblingBucket<String, String> fake =
         new SiblingBucket<>() {
@@ -90,7 +96,7 @@ class DefaultMethodsTest {
 
           @Override
           public Page<String, Versions<String>> scan(String cursor) {
-            throw new UnsupportedOperationException();
+            return new Page<>(List.of(Map.entry("k", get("k"))), Optional.empty());
           }
 
           @Override
@@ -108,6 +114,9 @@ class DefaultMethodsTest {
     fake.deleteAsync("k", fake.getAsync("k").join().context()).join();
 
     assertThat(fake.merge("k", List::toString)).isEqualTo("[]");
+    assertThat(fake.containsKey("k")).isTrue();
+    fake.clear();
+    assertThat(fake.containsKey("k")).isFalse();
   }
 
   @Test

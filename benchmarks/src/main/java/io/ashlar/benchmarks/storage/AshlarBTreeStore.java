@@ -26,7 +26,7 @@ final class AshlarBTreeStore implements MeasuredStore {
 
   @Override
   public void commit(byte[][] keys, byte[][] values) {
-    store.update(transaction -> {
+    store.useTransaction(transaction -> {
       Tree<byte[], byte[]> tree = transaction.tree(TREE);
       for (int i = 0; i < keys.length; i++) {
         tree.put(keys[i], values[i]);

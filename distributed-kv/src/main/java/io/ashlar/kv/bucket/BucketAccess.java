@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -180,6 +181,25 @@ public final class BucketAccess<K, V> {
         .cells()
         .forEach((key, cell) -> entries.add(Map.entry(decodeKey(key), converter.apply(key, cell))));
     return new Page<>(entries, cells.next());
+  }
+
+  /**
+   * Deletes the live cells page by page, with many deletions in flight. Nothing is decoded, so this
+   * also removes entries that this release cannot read.
+   *
+   * @param deletion creates the deletion of a cell, from its encoded key
+   */
+  void clear(int quorum, BiFunction<byte[], Cell, Operation<@Nullable Void>> deletion) {
+    for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
+      Scanner.Cells page = scanner.next(cursor.get(), quorum);
+      try (CallWindow window = new CallWindow(runtime)) {
+        page.cells()
+            .forEach((key, cell) ->
+                window.<@Nullable Void>add(
+                    () -> deletion.apply(KeyLayout.encoded(key), cell), done -> {}));
+      }
+      cursor = page.next();
+    }
   }
 
   void drop() {

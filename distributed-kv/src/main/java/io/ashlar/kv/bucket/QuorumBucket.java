@@ -152,6 +152,11 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   }
 
   @Override
+  public void clear() {
+    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), 0));
+  }
+
+  @Override
   public Page<K, V> scan(String cursor) {
     return access.scan(cursor, readQuorum, (key, cell) -> access.decodeValue(cell.payload()));
   }

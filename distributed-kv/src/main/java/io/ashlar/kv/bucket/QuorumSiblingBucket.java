@@ -105,6 +105,18 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   }
 
   @Override
+  public void clear() {
+    access.clear(
+        readQuorum,
+        (key, cell) -> {
+          KeyContext seen =
+              KeyContext.of(access.name(), key, access.scanner.bound(), SiblingSet.of(cell));
+          return new SiblingWrite(
+              access.runtime.coordinator(), access.binding, key, seen, null, writeQuorum);
+        });
+  }
+
+  @Override
   public Page<K, Versions<V>> scan(String cursor) {
     return access.scan(cursor, readQuorum, (key, cell) -> versions(KeyLayout.encoded(key), cell));
   }

@@ -141,7 +141,7 @@ class KvExampleTest {
       KvClient client = KvClient.connect(Cluster.ofClient(members));
       Bucket<String, Session> sessions = client.bucket("sessions", String.class, Session.class);
       sessions.put("7f3a", new Session("eve"), Duration.ofMinutes(30));
-      sessions.scan().forEach(System.out::println);
+      sessions.entries().forEach(System.out::println);
       // end
 
       assertThat(sessions.size()).isEqualTo(2);

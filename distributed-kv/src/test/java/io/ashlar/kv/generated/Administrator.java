@@ -38,10 +38,13 @@ final class Administrator {
     PUT_ALL,
     PUT_WITH_EXPIRY,
     GET,
+    CONTAINS_KEY,
     GET_ALL,
     WITH_QUORUMS,
     DELETE,
+    CLEAR,
     SCAN,
+    ABANDONED_SCAN,
     SIZE,
     EXPLAIN,
     STATUS,
@@ -204,6 +207,19 @@ final class Administrator {
         contents.verify("getAll", recent, open(store, model).getAll(recent));
       }
       case DELETE -> delete(open(store, model), model);
+      case CLEAR -> clear(open(store, model), model);
+      case CONTAINS_KEY -> {
+        int key = keys.isEmpty() ? -1 : any(keys);
+        boolean isFound = open(store, model).containsKey(key);
+        contents.verify(
+            "containsKey", List.of(key), isFound ? Map.of(key, valueOf(key)) : Map.of());
+      }
+      case ABANDONED_SCAN ->
+          open(store, model)
+              .firstKey()
+              .ifPresentOrElse(
+                  key -> contents.verify("a scan", List.of(key), Map.of(key, valueOf(key))),
+                  () -> contents.verify("a scan", keys, Map.of()));
       case SCAN -> contents.verify("a scan", keys, open(store, model).scan());
       case SIZE -> {
         long size = open(store, model).size();
@@ -249,14 +265,24 @@ final class Administrator {
   }
 
   private void delete(BlockingBucket bucket, Model model) {
+    int key = anyKey(buckets.get(model));
+    delete(model, Set.of(key), () -> bucket.delete(key));
+  }
+
+  private void clear(BlockingBucket bucket, Model model) {
+    delete(model, Set.copyOf(buckets.get(model).present), bucket::clear);
+  }
+
+  private void delete(Model model, Set<Integer> deleted, Runnable call) {
     Contents contents = buckets.get(model);
-    int key = anyKey(contents);
-    boolean wasCertain = contents.uncertain.add(key);
-    bucket.delete(key);
-    contents.present.remove(key);
-    // With timestamps, the deletion can lose to a write from a process whose clock is ahead.
-    if (wasCertain && model != Model.LAST_WRITE_WINS) {
-      contents.uncertain.remove(key);
+    Set<Integer> wereCertain = new TreeSet<>(deleted);
+    wereCertain.removeAll(contents.uncertain);
+    contents.uncertain.addAll(deleted);
+    call.run();
+    contents.present.removeAll(deleted);
+    // With timestamps, a deletion can lose to a write from a process whose clock is ahead.
+    if (model != Model.LAST_WRITE_WINS) {
+      contents.uncertain.removeAll(wereCertain);
     }
   }
 

@@ -11,12 +11,12 @@ import io.ashlar.kv.Explanation;
 import io.ashlar.kv.KvStore;
 import io.ashlar.kv.SiblingBucket;
 import io.ashlar.kv.topology.Model;
+import io.ashlar.storage.log.Entries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +84,7 @@ record BlockingBucket(
 
   Optional<String> get(int key) {
     return plain != null
-        ? Optional.ofNullable(plain.get(key))
+        ? Optional.of(plain.getOrDefault(key, "")).filter(value -> !value.isEmpty())
         : siblings.get(key).values().stream().findFirst();
   }
 
@@ -99,18 +99,36 @@ record BlockingBucket(
 
   Map<Integer, String> scan() {
     return plain != null
-        ? collect(plain.scan(), value -> value)
-        : collect(siblings.scan(), versions -> versions.values().get(0));
+        ? collect(plain.entries(), value -> value)
+        : collect(siblings.entries(), versions -> versions.values().get(0));
   }
 
   private static <V> Map<Integer, String> collect(
-      Stream<Map.Entry<Integer, V>> entries, Function<V, String> text) {
+      Entries<Integer, V> entries, Function<V, String> text) {
     Map<Integer, String> found = new TreeMap<>();
     entries.forEach(entry ->
         assertThat(found.put(entry.getKey(), text.apply(entry.getValue())))
             .as("an earlier entry of the key %d in one scan", entry.getKey())
             .isNull());
     return found;
+  }
+
+  /** Abandons a scan after its first entry. */
+  Optional<Integer> firstKey() {
+    Entries<Integer, ?> entries = plain != null ? plain.entries() : siblings.entries();
+    return entries.stream().findFirst().map(Map.Entry::getKey);
+  }
+
+  boolean containsKey(int key) {
+    return plain != null ? plain.containsKey(key) : siblings.containsKey(key);
+  }
+
+  void clear() {
+    if (plain != null) {
+      plain.clear();
+    } else {
+      siblings.clear();
+    }
   }
 
   long size() {

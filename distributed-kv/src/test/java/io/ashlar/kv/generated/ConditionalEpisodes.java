@@ -206,8 +206,7 @@ final class ConditionalEpisodes {
           stage.blocking(
               CLIENT,
               at ->
-                  at.conditional()
-                      .scan()
+                  at.conditional().entries().stream()
                       .filter(entry -> entry.getKey().equals(key.name()))
                       .map(Map.Entry::getValue)
                       .toList());

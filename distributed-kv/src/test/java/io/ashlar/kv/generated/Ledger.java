@@ -500,11 +500,9 @@ final class Ledger {
     for (Model model : Model.values()) {
       Map<String, List<String>> found =
           model == Model.SIBLINGS
-              ? at.all()
-                  .scan()
+              ? at.all().entries().stream()
                   .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().values()))
-              : at.bucketOf(model)
-                  .scan()
+              : at.bucketOf(model).entries().stream()
                   .collect(Collectors.toMap(Map.Entry::getKey, entry -> List.of(entry.getValue())));
       List<Key> keys = entries.keySet().stream().filter(key -> key.model == model).toList();
       keys.forEach(key -> requirePossible("a scan", key, found.getOrDefault(key.name, List.of())));

@@ -66,7 +66,7 @@ class IdsInABTreeTest {
         }
         List<byte[]> keys =
             IntStream.range(batch * BATCH, (batch + 1) * BATCH).mapToObj(ids).toList();
-        store.update(
+        store.useTransaction(
             transaction -> keys.forEach(key -> transaction.tree("rows").put(key, new byte[8])));
       }
       store.checkpoint();

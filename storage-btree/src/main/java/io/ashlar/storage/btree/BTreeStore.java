@@ -13,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (BTreeStore store = BTreeStore.open(directory)) {
- *   store.update(tx -> tx.tree("users", longs(), strings()).put(42L, "Ann"));
+ *   store.useTransaction(tx -> tx.tree("users", longs(), strings()).put(42L, "Ann"));
  *   String name = store.read(snapshot -> snapshot.tree("users", longs(), strings()).get(42L));
  * }
  * }</pre>
@@ -42,9 +40,9 @@ public final class BTreeStore implements AutoCloseable {
   private final KeyCodecCheck keyCodecs = new KeyCodecCheck();
   private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
 
-  /** Set while a thread runs the function of an update. */
-  @SuppressWarnings("ThreadLocalUsage") // An update may use another store.
-  private final ThreadLocal<Boolean> updating = ThreadLocal.withInitial(() -> false);
+  /** Set while a thread runs the function of a transaction. */
+  @SuppressWarnings("ThreadLocalUsage") // A function may use another store.
+  private final ThreadLocal<Boolean> isInFunction = ThreadLocal.withInitial(() -> false);
 
   private BTreeStore(Path directory, BTreeOptions options) {
     this.directory = directory;
@@ -94,22 +92,28 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   /**
-   * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   * Runs a serializable transaction, as {@link #inTransaction(Isolation, CheckedFunction)} does.
    *
    * @param transaction the body of the transaction, which <b>may run up to four times</b>
+   * @param <X> the type of the function's checked exceptions
+   * @throws X if the function throws it
    */
-  public void update(Consumer<Transaction> transaction) {
-    update(Isolation.SERIALIZABLE, transaction);
+  public <X extends Exception> void useTransaction(CheckedConsumer<Transaction, X> transaction)
+      throws X {
+    useTransaction(Isolation.SERIALIZABLE, transaction);
   }
 
   /**
-   * Runs a transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   * Runs a transaction, as {@link #inTransaction(Isolation, CheckedFunction)} does.
    *
    * @param isolation the isolation level
    * @param transaction the body of the transaction, which <b>may run up to four times</b>
+   * @param <X> the type of the function's checked exceptions
+   * @throws X if the function throws it
    */
-  public void update(Isolation isolation, Consumer<Transaction> transaction) {
-    updateAndGet(
+  public <X extends Exception> void useTransaction(
+      Isolation isolation, CheckedConsumer<Transaction, X> transaction) throws X {
+    inTransaction(
         isolation,
         tx -> {
           transaction.accept(tx);
@@ -118,19 +122,22 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   /**
-   * Runs a serializable transaction, as {@link #updateAndGet(Isolation, Function)} does.
+   * Runs a serializable transaction, as {@link #inTransaction(Isolation, CheckedFunction)} does.
    *
    * @param transaction the body of the transaction, which <b>may run up to four times</b>
    * @param <R> the type of the result
+   * @param <X> the type of the function's checked exceptions
    * @return the result of the attempt that committed
+   * @throws X if the function throws it
    */
-  public <R extends @Nullable Object> R updateAndGet(Function<Transaction, R> transaction) {
-    return updateAndGet(Isolation.SERIALIZABLE, transaction);
+  public <R extends @Nullable Object, X extends Exception> R inTransaction(
+      CheckedFunction<Transaction, R, X> transaction) throws X {
+    return inTransaction(Isolation.SERIALIZABLE, transaction);
   }
 
   /**
    * Runs a function in a transaction, and commits it. If the function throws, the transaction is
-   * rolled back, and the exception is rethrown.
+   * rolled back, and the exception is rethrown as it is, even a checked one.
    *
    * <p><b>After a conflict the function runs again, so it must have no side effects outside the
    * transaction</b>, such as sending mail. After three conflicts it runs exclusively: other commits
@@ -140,13 +147,16 @@ public final class BTreeStore implements AutoCloseable {
    * @param isolation the isolation level
    * @param transaction the body of the transaction
    * @param <R> the type of the result
+   * @param <X> the type of the function's checked exceptions
    * @return the result of the attempt that committed
-   * @throws IllegalStateException if this thread is already inside an update of this store
+   * @throws X if the function throws it
+   * @throws IllegalStateException if this thread is already inside a transaction's function of this
+   *     store
    * @throws StorageException as {@link Transaction#commit} does
    */
-  public <R extends @Nullable Object> R updateAndGet(
-      Isolation isolation, Function<Transaction, R> transaction) {
-    requireOutsideUpdate();
+  public <R extends @Nullable Object, X extends Exception> R inTransaction(
+      Isolation isolation, CheckedFunction<Transaction, R, X> transaction) throws X {
+    requireOutsideFunction();
     for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS; attempt++) {
       try (Transaction tx = begin(isolation)) {
         R result = run(transaction, tx);
@@ -155,13 +165,14 @@ public final class BTreeStore implements AutoCloseable {
         }
       }
     }
-    return engine.runExclusively(() -> {
-      try (Transaction tx = begin(isolation)) {
-        R result = run(transaction, tx);
-        tx.finish();
-        return result;
-      }
-    });
+    engine.beginExclusive();
+    try (Transaction tx = begin(isolation)) {
+      R result = run(transaction, tx);
+      tx.finish();
+      return result;
+    } finally {
+      engine.endExclusive();
+    }
   }
 
   /** Only the commit's conflict causes a retry, never an exception of the function. */
@@ -174,20 +185,20 @@ public final class BTreeStore implements AutoCloseable {
     }
   }
 
-  private <R extends @Nullable Object> R run(Function<Transaction, R> function, Transaction tx) {
-    updating.set(true);
+  private <R extends @Nullable Object, X extends Exception> R run(
+      CheckedFunction<Transaction, R, X> function, Transaction tx) throws X {
+    isInFunction.set(true);
     try {
       return function.apply(tx);
     } finally {
-      updating.set(false);
+      isInFunction.set(false);
     }
   }
 
-  private void requireOutsideUpdate() {
-    if (updating.get()) {
+  private void requireOutsideFunction() {
+    if (isInFunction.get()) {
       throw new IllegalStateException(
-          "read, snapshot, update, begin and commit cannot be nested inside update"
-              + " (the limit is one transaction); use the transaction that was passed in, which update commits");
+          "read, snapshot, commit and further transactions cannot be nested inside useTransaction or inTransaction; use the transaction that was passed in, which commits when the function returns");
     }
   }
 
@@ -196,27 +207,30 @@ public final class BTreeStore implements AutoCloseable {
    *
    * @param isolation the isolation level
    * @return the transaction, whose snapshot is taken now
-   * @throws IllegalStateException if this thread is inside an update of this store
+   * @throws IllegalStateException if this thread is inside a transaction's function of this store
    */
   public Transaction begin(Isolation isolation) {
-    requireOutsideUpdate();
+    requireOutsideFunction();
     return new Transaction(
         new TransactionState(engine, isolation),
         keyCodecs,
         engine.options().durability(),
-        this::requireOutsideUpdate);
+        this::requireOutsideFunction);
   }
 
   /**
    * Runs a function once on a snapshot.
    *
-   * @param reads the function to run. It must not return a tree, a cursor or a lazy iterable,
-   *     because the snapshot is closed when the function returns
+   * @param reads the function to run. It must not return a tree, a cursor or its entries, because
+   *     the snapshot is closed when the function returns
    * @param <R> the type of the result
+   * @param <X> the type of the function's checked exceptions
    * @return the function's result
-   * @throws IllegalStateException if this thread is inside an update of this store
+   * @throws X if the function throws it
+   * @throws IllegalStateException if this thread is inside a transaction's function of this store
    */
-  public <R extends @Nullable Object> R read(Function<Snapshot, R> reads) {
+  public <R extends @Nullable Object, X extends Exception> R read(
+      CheckedFunction<Snapshot, R, X> reads) throws X {
     try (Snapshot snapshot = snapshot()) {
       return reads.apply(snapshot);
     }
@@ -225,11 +239,11 @@ public final class BTreeStore implements AutoCloseable {
   /**
    * {@return a snapshot with all acknowledged commits, which the caller closes}
    *
-   * @throws IllegalStateException if this thread is inside an update of this store
+   * @throws IllegalStateException if this thread is inside a transaction's function of this store
    */
   public Snapshot snapshot() {
-    // An update would not notice conflicts with what it has read through another snapshot.
-    requireOutsideUpdate();
+    // A transaction would not notice conflicts with what it has read through another snapshot.
+    requireOutsideFunction();
     return new Snapshot(engine, keyCodecs);
   }
 

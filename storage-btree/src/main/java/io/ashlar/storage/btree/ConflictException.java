@@ -4,8 +4,8 @@ import io.ashlar.storage.log.StorageException;
 
 /**
  * Thrown by {@link Transaction#commit} if another transaction has changed data on which this one
- * depends. Nothing was written, and the transaction can be retried, as {@link BTreeStore#update}
- * does.
+ * depends. Nothing was written, and the transaction can be retried, as {@link
+ * BTreeStore#inTransaction} does.
  */
 public final class ConflictException extends StorageException {
   private static final long serialVersionUID = 1L;

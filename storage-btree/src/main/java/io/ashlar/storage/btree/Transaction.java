@@ -63,7 +63,7 @@ public final class Transaction extends ReadView {
    *     right after a failed write, the commit may nevertheless be recovered when the store is
    *     opened again
    * @throws IllegalStateException if the transaction has ended, or if this method is called inside
-   *     {@link BTreeStore#update}
+   *     {@link BTreeStore#useTransaction} or {@link BTreeStore#inTransaction}
    */
   public long commit() {
     beforeCommit.run();

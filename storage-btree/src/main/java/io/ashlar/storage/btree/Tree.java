@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.StorageCodec;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,42 @@ public final class Tree<K, V> extends TreeReader<K, V> {
   }
 
   /**
+   * Sets the value of a key if it has none. This is atomic at every isolation level, because the
+   * key is read {@linkplain #getForUpdate for update}.
+   *
+   * @param key the key
+   * @param value the value
+   * @return whether the value was set
+   */
+  public boolean putIfAbsent(K key, V value) {
+    requireNonNull(value, "value");
+    if (transaction.getForUpdate(stored(key)) != null) {
+      return false;
+    }
+    put(key, value);
+    return true;
+  }
+
+  /**
+   * Computes a new value for a key from its current value. This is atomic at every isolation level,
+   * because the key is read {@linkplain #getForUpdate for update}.
+   *
+   * @param key the key
+   * @param function receives the present value or null, and returns the new one, or null to delete
+   *     the key. It is called once for each attempt of the transaction
+   * @return the new value, or null if the key was deleted
+   */
+  public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
+    V value = function.apply(getForUpdate(key));
+    if (value == null) {
+      delete(key);
+    } else {
+      put(key, value);
+    }
+    return value;
+  }
+
+  /**
    * Deletes a key if it exists.
    *
    * @param key the key
@@ -43,9 +80,14 @@ public final class Tree<K, V> extends TreeReader<K, V> {
     transaction.write(stored(key), null);
   }
 
+  /** Deletes all entries, which drops the tree. This counts as one small write. */
+  public void clear() {
+    deleteRange(null, null);
+  }
+
   /**
    * Deletes all entries in a range. This counts as one small write, regardless of the number of
-   * entries. {@code deleteRange(null, null)} drops the tree.
+   * entries.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound

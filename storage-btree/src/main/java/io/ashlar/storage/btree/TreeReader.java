@@ -9,8 +9,8 @@ import io.ashlar.storage.btree.cow.PageShapes;
 import io.ashlar.storage.btree.mvcc.ReadState;
 import io.ashlar.storage.btree.picture.TreeShape;
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +71,15 @@ public sealed class TreeReader<K, V> permits Tree {
     return Objects.requireNonNullElse(get(key), absent);
   }
 
+  /**
+   * {@return whether a key has a value}
+   *
+   * @param key the key
+   */
+  public final boolean containsKey(K key) {
+    return state.get(stored(key)) != null;
+  }
+
   /** {@return the number of entries, in O(log n)} */
   public final long size() {
     return countRange(null, null);
@@ -111,13 +120,19 @@ public sealed class TreeReader<K, V> permits Tree {
     return new Cursor<>(this, range(from, to));
   }
 
+  /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
+  public final Entries<K, V> entries() {
+    return entries(null, null);
+  }
+
   /**
-   * {@return the entries of a range in ascending order} They are read as the iteration proceeds.
+   * {@return the entries of a range in ascending order} They are read as the iteration proceeds. A
+   * scan never sees the concurrent writes of others, and always sees those of its own transaction.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public final Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
+  public final Entries<K, V> entries(@Nullable K from, @Nullable K to) {
     KeyRange range = range(from, to);
     return () -> new Cursor<>(this, range).iterator();
   }
@@ -152,7 +167,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    */
-  public final Iterable<Map.Entry<K, V>> entriesWithPrefix(Object... leading) {
+  public final Entries<K, V> entriesWithPrefix(Object... leading) {
     KeyRange range = prefixRange(leading);
     return () -> new Cursor<>(this, range).iterator();
   }

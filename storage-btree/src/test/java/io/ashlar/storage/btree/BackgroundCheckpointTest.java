@@ -271,7 +271,7 @@ class BackgroundCheckpointTest {
   private static void updateAfterConflicts(
       BTreeStore store, int conflicts, Runnable inLastAttempt, String value) {
     AtomicInteger attempts = new AtomicInteger();
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       Stores.tree(tx).getForUpdate(1);
       int attempt = attempts.incrementAndGet();
       if (attempt <= conflicts) {

@@ -41,7 +41,7 @@ class CommitCostTest {
     fill(entries);
     Transaction report = store.begin(Isolation.SERIALIZABLE);
     Stores.tree(report).put(-1, "rows: " + Stores.toMap(Stores.tree(report)).size());
-    store.update(tx -> tx.tree("u").put(new byte[1], new byte[1]));
+    store.useTransaction(tx -> tx.tree("u").put(new byte[1], new byte[1]));
     store.checkpoint();
 
     assertThat(pagesReadBy(report::commit)).isLessThan(25);
@@ -54,7 +54,7 @@ class CommitCostTest {
     Stores.put(store, 500, 501, "large".repeat(100));
     store.checkpoint();
     Thread deleting =
-        new Thread(() -> store.update(tx -> Stores.tree(tx).deleteRange(10, entries - 10)));
+        new Thread(() -> store.useTransaction(tx -> Stores.tree(tx).deleteRange(10, entries - 10)));
     AtomicLong readBeforeLock = new AtomicLong();
 
     holdCommitLock(() -> {
@@ -71,7 +71,7 @@ class CommitCostTest {
   /** Provokes three conflicts, after which an update runs alone. Leaves one more entry. */
   private void holdCommitLock(Runnable action) {
     AtomicInteger attempts = new AtomicInteger();
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       int attempt = attempts.incrementAndGet();
       if (attempt > 3) {
         action.run();
@@ -89,7 +89,7 @@ class CommitCostTest {
     fill(entries);
     long pages =
         pagesReadBy(() ->
-            store.update(tx -> {
+            store.useTransaction(tx -> {
               Tree<Integer, String> queue = Stores.tree(tx);
               Cursor<Integer, String> cursor = queue.cursor(null, null);
               for (int i = 0; i < entries / 2; i++) {

@@ -55,10 +55,11 @@ class FormatSamplesTest {
   private void record() throws Exception {
     CrashFileSystem disk = CrashFileSystem.create();
     try (BTreeStore store = BTreeStore.open(disk.getPath("/store"))) {
-      store.update(tx -> IntStream.range(0, 1_000).forEach(i -> texts(tx).put(i, "text " + i)));
-      store.update(tx -> texts(tx).put(-1, "overflow".repeat(10_000)));
+      store.useTransaction(
+          tx -> IntStream.range(0, 1_000).forEach(i -> texts(tx).put(i, "text " + i)));
+      store.useTransaction(tx -> texts(tx).put(-1, "overflow".repeat(10_000)));
       store.checkpoint();
-      store.update(tx -> texts(tx).put(-2, "only in the log"));
+      store.useTransaction(tx -> texts(tx).put(-2, "only in the log"));
 
       // Closing the store would empty its log, so the sample is taken after a power loss.
       Path image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1)).getPath("/store");

@@ -15,10 +15,11 @@ class NestedReadTest {
   void updateCannotOpenASecondSnapshot(@TempDir Path directory) {
     try (BTreeStore store = BTreeStore.open(directory)) {
       assertThatIllegalStateException()
-          .isThrownBy(() -> store.update(tx -> store.read(view -> view.tree("accounts").size())))
+          .isThrownBy(
+              () -> store.useTransaction(tx -> store.read(view -> view.tree("accounts").size())))
           .withMessageContaining("use the transaction that was passed in");
       assertThatIllegalStateException()
-          .isThrownBy(() -> store.update(tx -> store.snapshot().close()));
+          .isThrownBy(() -> store.useTransaction(tx -> store.snapshot().close()));
     }
   }
 }

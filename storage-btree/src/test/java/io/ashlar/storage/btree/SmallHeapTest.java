@@ -31,7 +31,7 @@ class SmallHeapTest {
         BTreeStore store = BTreeStore.open(Path.of(arguments[0]));
         SplittableRandom random = new SplittableRandom(1);
         for (int left = Integer.parseInt(arguments[2]); left > 0; left--) {
-          store.update(tx ->
+          store.useTransaction(tx ->
               random
                   .longs(Integer.parseInt(arguments[3]))
                   .forEach(key -> tx.tree("rows", longs(), bytes()).put(key, new byte[1_000])));

@@ -58,7 +58,7 @@ class StorePitfallsTest {
   void keyBeyondAnUnfinishedScanDoesNotConflict() {
     Stores.put(store, 0, 3, "old");
     Transaction tx = store.begin(SERIALIZABLE);
-    tree(tx).put(0, tree(tx).entries(null, null).iterator().next().getValue() + "!");
+    tree(tx).put(0, tree(tx).entries().iterator().next().getValue() + "!");
 
     Stores.put(store, 1, 3, "new");
 
@@ -97,7 +97,7 @@ class StorePitfallsTest {
     Stores.put(store, 0, 100, "old");
     List<Integer> seen = new ArrayList<>();
 
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       for (Map.Entry<Integer, String> entry : tree(tx).entries(95, null)) {
         seen.add(entry.getKey());
         tree(tx).delete(entry.getKey());
@@ -167,7 +167,7 @@ class StorePitfallsTest {
 
   @Test
   void ascendingInsertsFillTheirLeavesEvenBeforeAnotherTree() {
-    store.update(tx -> tx.tree("u").put(new byte[1], new byte[1]));
+    store.useTransaction(tx -> tx.tree("u").put(new byte[1], new byte[1]));
     IntStream.range(0, 300).forEach(key -> Stores.put(store, key, key + 1, "x".repeat(38)));
 
     assertThat(store.verify().treePages()).isLessThan(300 / 5 * 3 / 2);
@@ -197,7 +197,7 @@ class StorePitfallsTest {
               Stores.inParallel(
                   4,
                   i ->
-                      stalled.update(tx -> {
+                      stalled.useTransaction(tx -> {
                         tx.setDurability(i == 0 ? Durability.OS_BUFFERED : Durability.SYNC);
                         tree(tx).put(i + 1, "new");
                       })));
@@ -220,7 +220,7 @@ class StorePitfallsTest {
   void fourthAttemptRunsAloneAndCannotConflict() {
     AtomicInteger runs = new AtomicInteger();
 
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       tree(tx).put(2, tree(tx).getOrDefault(1, ""));
       if (runs.incrementAndGet() < 4) {
         Stores.inThread(() -> Stores.put(store, 1, 2, "rival " + runs)).join();

@@ -47,12 +47,12 @@ public final class Stores {
   }
 
   public static void put(BTreeStore store, int from, int to, String value) {
-    store.update(tx -> IntStream.range(from, to).forEach(key -> tree(tx).put(key, value)));
+    store.useTransaction(tx -> IntStream.range(from, to).forEach(key -> tree(tx).put(key, value)));
   }
 
   public static <K, V> Map<K, V> toMap(TreeReader<K, V> tree) {
     Map<K, V> entries = new LinkedHashMap<>();
-    tree.entries(null, null).forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+    tree.entries().forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
     return entries;
   }
 

@@ -28,14 +28,14 @@ class TransactionTest {
       for (Throwable thrown :
           List.of(new IOException(), new StackOverflowError(), new ConflictException("own"))) {
         assertThatThrownBy(() ->
-                store.update(tx -> {
+                store.useTransaction(tx -> {
                   tree(tx).put(1, "x");
                   TransactionTest.<RuntimeException>sneak(thrown);
                 }))
             .isSameAs(thrown);
       }
 
-      assertThat(store.<String>updateAndGet(tx -> null)).isNull();
+      assertThat(store.<String, RuntimeException>inTransaction(tx -> null)).isNull();
       assertThat(Stores.content(store)).isEmpty();
       assertThat(store.stats().openReaders() + store.stats().exclusiveRuns()).isZero();
     }
@@ -52,7 +52,7 @@ class TransactionTest {
       Stores.put(store, 0, 10, "x");
       List<Long> estimates = new ArrayList<>();
 
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         tree(tx).put(20, "own");
         estimates.add(tree(tx).estimate(3, null));
         Stores.inThread(() -> Stores.put(store, 10, 12, "other")).join();
@@ -67,7 +67,7 @@ class TransactionTest {
     try (BTreeStore store =
         BTreeStore.open(directory, Stores.tiny().maxWait(Duration.ofMillis(50)).build())) {
       assertThatThrownBy(() ->
-              store.update(tx -> {
+              store.useTransaction(tx -> {
                 String next = tree(tx).getOrDefault(1, "") + "x";
                 tree(tx).put(2, next);
                 Stores.inThread(() -> Stores.put(store, 1, 2, next)).join();
@@ -79,11 +79,11 @@ class TransactionTest {
   @Test
   void misuseIsRejectedWithAMessageThatSuggestsAFix() {
     BTreeStore store = Stores.open(disk);
-    assertThatThrownBy(() -> store.update(tx -> store.update(inner -> {})))
+    assertThatThrownBy(() -> store.useTransaction(tx -> store.useTransaction(inner -> {})))
         .hasMessageContaining("nested");
-    assertThatThrownBy(() -> store.update(Transaction::commit))
-        .hasMessageContaining("update commits");
-    assertThatThrownBy(() -> store.updateAndGet(Stores::tree).get(1))
+    assertThatThrownBy(() -> store.useTransaction(Transaction::commit))
+        .hasMessageContaining("commits when the function returns");
+    assertThatThrownBy(() -> store.inTransaction(Stores::tree).get(1))
         .hasMessageContaining("has ended");
     assertThatThrownBy(() -> store.read(Stores::reader).size())
         .hasMessageContaining("snapshot is closed");
@@ -103,8 +103,9 @@ class TransactionTest {
   void oversizedKeysAndTransactionsAreRejectedWithTheirLimitAndCannotCommit() {
     try (BTreeStore store =
         BTreeStore.open(directory, Stores.tiny().maxTransactionBytes(2_000).build())) {
-      store.update(tx -> tx.tree("r").put(new byte[62], new byte[0]));
-      assertThatThrownBy(() -> store.update(tx -> tx.tree("t").put(new byte[63], new byte[0])))
+      store.useTransaction(tx -> tx.tree("r").put(new byte[62], new byte[0]));
+      assertThatThrownBy(
+              () -> store.useTransaction(tx -> tx.tree("t").put(new byte[63], new byte[0])))
           .hasMessageContaining("key length 63 exceeds the maximum of 62");
 
       Transaction tx = store.begin(Isolation.SERIALIZABLE);
@@ -131,15 +132,16 @@ class TransactionTest {
   @Test
   void arraysOfTheCallerAreNeverShared() {
     try (BTreeStore store = Stores.open(disk)) {
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         byte[] bytes = {1};
         tx.tree("t").put(bytes, bytes);
         bytes[0] = 2;
         tx.tree("t").get(new byte[] {1})[0] = 3;
-        tx.tree("t").entries(null, null).iterator().next().getValue()[0] = 4;
+        tx.tree("t").entries().iterator().next().getValue()[0] = 4;
       });
 
-      assertThat(store.<byte[]>read(view -> view.tree("t").get(new byte[] {1}))).containsExactly(1);
+      assertThat(store.<byte[], RuntimeException>read(view -> view.tree("t").get(new byte[] {1})))
+          .containsExactly(1);
     }
   }
 
@@ -165,7 +167,7 @@ class TransactionTest {
       assertThatThrownBy(
               () -> store.read(view -> view.tree("t", StorageCodec.ints(), broken).get(0)))
           .hasMessageContaining("codec of tree t");
-      assertThatThrownBy(() -> store.update(tx -> tx.tree("u", broken, broken).delete("")))
+      assertThatThrownBy(() -> store.useTransaction(tx -> tx.tree("u", broken, broken).delete("")))
           .hasMessageContaining("codec of tree u");
     }
   }

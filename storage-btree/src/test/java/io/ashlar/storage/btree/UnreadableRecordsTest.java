@@ -25,25 +25,27 @@ class UnreadableRecordsTest {
   @Test
   void entrySurvivesAValueBeyondALimitAndAChangedKey(@TempDir Path directory) {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.update(
+      store.useTransaction(
           tx -> tx.tree("accounts", KEYS, VALUES).put(new Id(1), new Account(BigInteger.TEN)));
 
       assertThatThrownBy(() ->
-              store.update(tx ->
+              store.useTransaction(tx ->
                   tx.tree("accounts", KEYS, VALUES)
                       .put(new Id(1), new Account(BigInteger.TEN.pow(1_000)))))
           .hasMessageContaining("1001 characters");
       assertThatThrownBy(
               () -> store.read(view -> view.tree("accounts", recordKeys(LongId.class), VALUES)))
           .hasMessageContainingAll("LongId.id", "new name");
-      assertThatThrownBy(
-              () -> store.update(tx -> tx.tree("accounts", recordKeys(LongId.class), VALUES)))
+      assertThatThrownBy(() ->
+              store.useTransaction(tx -> tx.tree("accounts", recordKeys(LongId.class), VALUES)))
           .hasMessageContainingAll("LongId.id", "new name");
       assertThatThrownBy(
               () -> store.read(view -> view.tree("accounts", recordValues(Id.class), VALUES)))
           .hasMessageContaining("recordKeys");
 
-      assertThat(store.<Account>read(view -> view.tree("accounts", KEYS, VALUES).get(new Id(1))))
+      assertThat(
+              store.<Account, RuntimeException>read(
+                  view -> view.tree("accounts", KEYS, VALUES).get(new Id(1))))
           .isEqualTo(new Account(BigInteger.TEN));
     }
   }

@@ -8,9 +8,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a range of a typed view in a snapshot. A for-each loop can end at any time without
- * notice, so this class never keeps an {@link LsmIterator} open between two calls. It reads a page
- * of entries at a time, and the snapshot makes the pages consistent with each other.
+ * Iterates over a range of a typed view. A for-each loop can end at any time without notice, so
+ * this class never keeps an {@link LsmIterator} open between two calls. It reads a page of entries
+ * at a time. The pages are consistent with each other only if the source is a snapshot.
  */
 final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   /** Enough entries to amortize the seek, and few enough for a loop that ends early. */
@@ -18,7 +18,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
 
   private static final int PAGE_BYTES = 256 << 10;
 
-  private final Snapshot snapshot;
+  private final LsmView source;
   private final KeySpace<K, V> space;
   private final ReadOptions bounds;
   private final Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>();
@@ -26,8 +26,8 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   /** Where the next page begins, or null after the last page. */
   private byte @Nullable [] nextKey;
 
-  PagedEntries(Snapshot snapshot, KeySpace<K, V> space, KeySpace.Range range) {
-    this.snapshot = snapshot;
+  PagedEntries(LsmView source, KeySpace<K, V> space, KeySpace.Range range) {
+    this.source = source;
     this.space = space;
     bounds = range.readOptions();
     nextKey = range.from();
@@ -35,7 +35,9 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
 
   @Override
   public boolean hasNext() {
-    snapshot.requireOpen(); // Otherwise only ranges of several pages would reveal this mistake.
+    if (source instanceof Snapshot snapshot) {
+      snapshot.requireOpen(); // Otherwise only ranges of several pages would reveal this mistake.
+    }
     if (page.isEmpty() && nextKey != null) {
       readPage(nextKey);
     }
@@ -43,7 +45,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   }
 
   private void readPage(byte[] from) {
-    try (LsmIterator iterator = snapshot.iterator(bounds)) {
+    try (LsmIterator iterator = source.iterator(bounds)) {
       long bytes = 0;
       iterator.seek(from);
       while (iterator.isValid() && page.size() < PAGE_ENTRIES && bytes < PAGE_BYTES) {

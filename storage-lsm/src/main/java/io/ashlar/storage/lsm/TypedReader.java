@@ -1,13 +1,13 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of a {@link TypedStore} in a {@link Snapshot}. After the snapshot is closed, the
- * reader and its iterables throw an {@link IllegalStateException}. Thread-safe, except for its
+ * reader and its entries throw an {@link IllegalStateException}. Thread-safe, except for its
  * cursors and iterators.
  *
  * <pre>{@code
@@ -51,6 +51,15 @@ public final class TypedReader<K, V> {
   }
 
   /**
+   * {@return whether a key has a value}
+   *
+   * @param key the key
+   */
+  public boolean containsKey(K key) {
+    return snapshot.get(space.rawKey(key)) != null;
+  }
+
+  /**
    * Returns a cursor over a range. Call one of its seek methods before reading from it.
    *
    * @param from the inclusive lower bound, or null for no lower bound
@@ -76,6 +85,11 @@ public final class TypedReader<K, V> {
     return new TypedCursor<>(snapshot, space, space.prefixRange(leading));
   }
 
+  /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
+  public Entries<K, V> entries() {
+    return entries(null, null);
+  }
+
   /**
    * {@return the entries of a range in ascending order} They are read as the iteration proceeds. A
    * loop may end early, because there is nothing to close but the snapshot.
@@ -83,7 +97,7 @@ public final class TypedReader<K, V> {
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public Iterable<Map.Entry<K, V>> entries(@Nullable K from, @Nullable K to) {
+  public Entries<K, V> entries(@Nullable K from, @Nullable K to) {
     KeySpace.Range range = space.range(from, to);
     return () -> new PagedEntries<>(snapshot, space, range);
   }
@@ -98,7 +112,7 @@ public final class TypedReader<K, V> {
    *     type
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
-  public Iterable<Map.Entry<K, V>> entriesWithPrefix(Object... leading) {
+  public Entries<K, V> entriesWithPrefix(Object... leading) {
     KeySpace.Range range = space.prefixRange(leading);
     return () -> new PagedEntries<>(snapshot, space, range);
   }

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.time.Duration;
@@ -75,6 +76,50 @@ public final class TypedStore<K, V> {
   }
 
   /**
+   * {@return whether a key has a value}
+   *
+   * @param key the key
+   */
+  public boolean containsKey(K key) {
+    return store.get(space.rawKey(key)) != null;
+  }
+
+  /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
+  public Entries<K, V> entries() {
+    return entries(null, null);
+  }
+
+  /**
+   * {@return the entries of a range in ascending order} They are read page by page as the iteration
+   * proceeds. A scan returns each key at most once, and every key that exists from its start to its
+   * end. <b>It is not a snapshot</b>: it may or may not see a concurrent write, and can see a part
+   * of a batch. For a consistent scan, use {@link #forEach(Object, Object, BiConsumer) forEach} or
+   * {@link #at}.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   */
+  public Entries<K, V> entries(@Nullable K from, @Nullable K to) {
+    KeySpace.Range range = space.range(from, to);
+    return () -> new PagedEntries<>(store, space, range);
+  }
+
+  /**
+   * {@return the entries whose keys begin with some components, in ascending order} Like {@link
+   * #entries(Object, Object)}, this is not a snapshot.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   * @throws IllegalArgumentException if the values do not match the first components in number or
+   *     type
+   * @throws UnsupportedOperationException if the view's key codec has no components
+   */
+  public Entries<K, V> entriesWithPrefix(Object... leading) {
+    KeySpace.Range range = space.prefixRange(leading);
+    return () -> new PagedEntries<>(store, space, range);
+  }
+
+  /**
    * Returns a cursor over a range. Call one of its seek methods before reading from it.
    *
    * @param from the inclusive lower bound, or null for no lower bound
@@ -125,8 +170,8 @@ public final class TypedStore<K, V> {
   }
 
   /**
-   * Returns this view as of a snapshot. The result also offers {@link TypedReader#entries entries}
-   * for a for-each loop.
+   * Returns this view as of a snapshot. All reads of the result, including its scans, see the same
+   * moment.
    *
    * @param snapshot an open snapshot of this view's store
    * @return a reader, which is valid until the snapshot is closed
@@ -163,7 +208,7 @@ public final class TypedStore<K, V> {
   }
 
   /**
-   * Sets the value of a key if it has none.
+   * Atomically sets the value of a key if it has none.
    *
    * @param key the key
    * @param value the value
@@ -185,7 +230,7 @@ public final class TypedStore<K, V> {
    * @return the new value, or null if the key was deleted
    * @throws IllegalArgumentException if the encoded key or value is too long
    */
-  public @Nullable V update(K key, Function<@Nullable V, @Nullable V> function) {
+  public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     return space.valueOrNull(
         store.update(
             space.rawKey(key),
@@ -205,9 +250,13 @@ public final class TypedStore<K, V> {
     store.delete(space.rawKey(key));
   }
 
+  /** Atomically removes all entries, at a cost that does not depend on their number. */
+  public void clear() {
+    deleteRange(null, null);
+  }
+
   /**
-   * Removes all entries in a range, at a cost that does not depend on their number. {@code
-   * deleteRange(null, null)} drops the view.
+   * Removes all entries in a range, at a cost that does not depend on their number.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound

@@ -91,7 +91,8 @@ class DirectoryContractTest {
       }
       case BTREE -> {
         BTreeStore store = BTreeStore.open(directory);
-        yield new Opened(() -> store.update(tx -> tx.tree("t").put(BYTES, BYTES)), store::close);
+        yield new Opened(
+            () -> store.useTransaction(tx -> tx.tree("t").put(BYTES, BYTES)), store::close);
       }
       case RAFT -> {
         RaftNode node = RaftNode.builder(alone(directory)).stateMachine(new Echo()).build();

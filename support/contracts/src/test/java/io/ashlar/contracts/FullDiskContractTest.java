@@ -124,7 +124,7 @@ class FullDiskContractTest {
     static Store of(BTreeStore store) {
       return new Store(
           changes ->
-              store.update(tx ->
+              store.useTransaction(tx ->
                   changes.forEach((key, value) -> {
                     if (value == null) {
                       tx.tree("t").delete(ints().encode(key));
@@ -132,7 +132,7 @@ class FullDiskContractTest {
                       tx.tree("t").put(ints().encode(key), value);
                     }
                   })),
-          end -> store.update(tx -> tx.tree("t").deleteRange(null, ints().encode(end))),
+          end -> store.useTransaction(tx -> tx.tree("t").deleteRange(null, ints().encode(end))),
           key -> store.read(view -> view.tree("t").get(ints().encode(key)) != null),
           () -> {
             store.compact();

@@ -7,6 +7,7 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
+import io.ashlar.cache.LocalCache;
 import io.ashlar.capacity.Percent;
 import io.ashlar.capacity.Rate;
 import io.ashlar.capacity.Traffic;
@@ -83,7 +84,7 @@ class ReadmeExampleTest {
   void cacheLoadsAUserOnce() {
     Database database = new Database();
     // snippet: cache
-    Cache<Long, User> users =
+    LocalCache<Long, User> users =
         Cache.builder()
             .maximumSize(100_000)
             .expireAfterWrite(Duration.ofMinutes(10))
@@ -131,7 +132,7 @@ class ReadmeExampleTest {
   void btreeCommitsBothSidesOfATransfer() {
     // snippet: btree
     try (BTreeStore store = BTreeStore.open(folder)) {
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         Tree<String, Long> balances = tx.tree("balances", strings(), longs());
         balances.put("Ann", balances.getOrDefault("Ann", 0L) - 30);
         balances.put("Bob", balances.getOrDefault("Bob", 0L) + 30);

@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -346,14 +345,25 @@ public final class Engine implements AutoCloseable {
     versions.publish(version);
   }
 
-  /** Runs transactions while no other thread can commit, so that they cannot conflict. */
-  public <R extends @Nullable Object> R runExclusively(Supplier<R> transaction) {
-    return commitLock.call(() -> {
+  /**
+   * Keeps other threads from committing until {@link #endExclusive}, so that a transaction which
+   * this thread begins meanwhile sees the latest version and cannot conflict.
+   */
+  public void beginExclusive() {
+    commitLock.lock();
+    try {
       requireWritable();
       exclusiveRuns.increment();
       publish(versions.retainLatest());
-      return transaction.get();
-    });
+    } catch (Throwable e) {
+      commitLock.unlock();
+      throw e;
+    }
+  }
+
+  /** Lets other threads commit again. */
+  public void endExclusive() {
+    commitLock.unlock();
   }
 
   private void checkpointIfDue() {

@@ -30,7 +30,7 @@ class BTreeStoreExampleTest {
     StorageCodec<Stock> values = StorageCodec.recordValues(Stock.class);
     StockKey apples = new StockKey("Oslo", "apple");
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.update(tx -> tx.tree("stock", keys, values).put(apples, new Stock(3, "A7")));
+      store.useTransaction(tx -> tx.tree("stock", keys, values).put(apples, new Stock(3, "A7")));
     }
 
     try (BTreeStore store = BTreeStore.open(directory);
@@ -43,7 +43,7 @@ class BTreeStoreExampleTest {
   void exceptionRollsBackAllTrees() {
     try (BTreeStore store = BTreeStore.open(directory)) {
       assertThatThrownBy(() ->
-              store.update(tx -> {
+              store.useTransaction(tx -> {
                 tx.tree("orders", ints(), strings()).put(1, "apple");
                 tx.tree("stock", strings(), ints()).put("apple", -1);
                 throw new IllegalStateException("sold out");
@@ -57,7 +57,7 @@ class BTreeStoreExampleTest {
   @Test
   void rangesAreScannedAndCounted() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         // snippet: ranges
         Tree<Integer, String> finishers = tx.tree("finishers", ints(), strings());
         finishers.put(310, "Ann"); // seconds
@@ -85,7 +85,7 @@ class BTreeStoreExampleTest {
       IntStream.range(0, 100)
           .parallel()
           .forEach(i ->
-              store.update(tx -> {
+              store.useTransaction(tx -> {
                 Tree<String, Integer> counters = tx.tree("counters", strings(), ints());
                 counters.put("visits", counters.getOrDefault("visits", 0) + 1);
               }));
@@ -98,9 +98,9 @@ class BTreeStoreExampleTest {
   @Test
   void backupIsAStoreOfItsOwn() {
     try (BTreeStore store = BTreeStore.open(directory.resolve("live"))) {
-      store.update(tx -> tx.tree("stock", strings(), ints()).put("apple", 3));
+      store.useTransaction(tx -> tx.tree("stock", strings(), ints()).put("apple", 3));
       store.backup(directory.resolve("backup"));
-      store.update(tx -> tx.tree("stock").deleteRange(null, null));
+      store.useTransaction(tx -> tx.tree("stock").clear());
     }
 
     try (BTreeStore restored = BTreeStore.open(directory.resolve("backup"))) {

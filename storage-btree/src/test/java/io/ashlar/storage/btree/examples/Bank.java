@@ -22,11 +22,11 @@ class Bank {
     AccountKey checking = new AccountKey("Ann", 1);
     AccountKey savings = new AccountKey("Ann", 2);
     try (BTreeStore store = BTreeStore.open(Path.of(arguments[0]))) {
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         tx.tree("accounts", KEYS, VALUES).put(checking, new Account("checking", 100));
         tx.tree("accounts", KEYS, VALUES).put(savings, new Account("savings", 0));
       });
-      store.update(tx -> { // serializable, durable, and run again after a conflict
+      store.useTransaction(tx -> { // serializable, durable, and run again after a conflict
         Tree<AccountKey, Account> accounts = tx.tree("accounts", KEYS, VALUES);
         accounts.put(checking, accounts.get(checking).plus(-30));
         accounts.put(savings, accounts.get(savings).plus(30));

@@ -45,7 +45,7 @@ class ExperimentsExampleTest {
   }
 
   private void setBalance(int cents) {
-    store.update(tx -> tx.tree("accounts", strings(), ints()).put("Ann", cents));
+    store.useTransaction(tx -> tx.tree("accounts", strings(), ints()).put("Ann", cents));
   }
 
   private static int balance(ReadView view) {
@@ -149,7 +149,7 @@ class ExperimentsExampleTest {
   /** Stores each row under its id, and an index entry without a value under its city and id. */
   static void createUsers(BTreeStore store) {
     List<String> cities = List.of("Rome", "Oslo", "Bern", "Riga");
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       for (int id = 1; id <= 12; id++) {
         String city = cities.get(id % 4);
         tx.tree("users", ints(), strings()).put(id, city + ", " + "x".repeat(40));

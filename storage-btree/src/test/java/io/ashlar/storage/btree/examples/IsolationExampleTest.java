@@ -137,7 +137,8 @@ class IsolationExampleTest {
     String[] results = {"", "", ""};
     Transaction[] transactions = new Transaction[3];
     try (BTreeStore store = BTreeStore.open(CrashFileSystem.create().getPath("/store"))) {
-      store.update(tx -> Map.of(1, 10, 2, 20).forEach(tx.tree("test", ints(), ints())::put));
+      store.useTransaction(
+          tx -> Map.of(1, 10, 2, 20).forEach(tx.tree("test", ints(), ints())::put));
       for (String step : steps) {
         int i = step.charAt(0) - '1';
         transactions[i] =
@@ -156,7 +157,7 @@ class IsolationExampleTest {
       }
       case 's' -> {
         List<Integer> values = new ArrayList<>();
-        rows.entries(null, null).forEach(row -> values.add(row.getValue()));
+        rows.entries().forEach(row -> values.add(row.getValue()));
         return values.stream()
             .filter(value -> value % 3 == 0)
             .map(value -> value + " ")

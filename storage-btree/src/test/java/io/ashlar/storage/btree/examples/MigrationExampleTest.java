@@ -41,7 +41,7 @@ class MigrationExampleTest {
     CrashFileSystem disk = CrashFileSystem.create();
     CrashFileSystem afterKill;
     try (BTreeStore store = BTreeStore.open(disk.getPath("/shop"))) {
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         for (int id = 0; id < 250; id++) {
           tx.tree("orders", OLD_KEYS, OLD_ORDERS)
               .put(new OldKey(id), new OldOrder("ann", 100L * id));
@@ -64,7 +64,7 @@ class MigrationExampleTest {
         assertThat(snapshot.treeNames()).containsExactly("orders-2");
         snapshot
             .tree("orders-2", KEYS, ORDERS)
-            .entries(null, null)
+            .entries()
             .forEach(entry -> orders.put(entry.getKey(), entry.getValue()));
       }
       assertThat(orders)
@@ -76,7 +76,7 @@ class MigrationExampleTest {
 
   /** Moves the next orders, and returns false if none were left. */
   private static boolean migrateSome(BTreeStore store) {
-    return store.updateAndGet(tx -> {
+    return store.inTransaction(tx -> {
       Tree<OldKey, OldOrder> source = tx.tree("orders", OLD_KEYS, OLD_ORDERS);
       Tree<OrderKey, Order> target = tx.tree("orders-2", KEYS, ORDERS);
       Cursor<OldKey, OldOrder> cursor = source.cursor(null, null);

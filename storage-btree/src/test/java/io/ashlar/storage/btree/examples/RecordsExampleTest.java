@@ -39,10 +39,10 @@ class RecordsExampleTest {
 
   // snippet: due
   static List<Job> takeDueJobs(BTreeStore store, Instant now) {
-    return store.updateAndGet(tx -> {
+    return store.inTransaction(tx -> {
       Tree<JobKey, Job> jobs = tx.tree("jobs", JOB_KEYS, JOBS);
       List<Job> due = new ArrayList<>();
-      for (Map.Entry<JobKey, Job> entry : jobs.entries(null, null)) {
+      for (Map.Entry<JobKey, Job> entry : jobs.entries()) {
         if (entry.getKey().dueAt().isAfter(now)) {
           break; // all remaining jobs are due later
         }
@@ -96,7 +96,7 @@ class RecordsExampleTest {
   @Test
   void schedulerFindsAllDueJobsInOrder() {
     Instant now = Instant.parse("2030-01-01T12:00:00Z");
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       for (long id = 1; id <= 400; id++) {
         Instant dueAt = now.plusMillis(1_500 * (id - 200));
         tx.tree("jobs", JOB_KEYS, JOBS).put(new JobKey(dueAt, id), new Job("job " + id));
@@ -112,7 +112,7 @@ class RecordsExampleTest {
   void valueSurvivesReorderedFieldsAndANewFieldWithADefault() {
     record Product(int price, int stock) {}
     record LaterProduct(int stock, int price, @Default("EUR") String currency) {}
-    store.update(tx ->
+    store.useTransaction(tx ->
         tx.tree("products", strings(), recordValues(Product.class))
             .put("tea", new Product(450, 3)));
 
@@ -127,7 +127,7 @@ class RecordsExampleTest {
 
   @Test
   void secondaryIndexMatchesWholeComponents() {
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       setCity(tx, 1, "Bern");
       setCity(tx, 2, "Bernau");
       setCity(tx, 3, "Oslo");
@@ -145,7 +145,7 @@ class RecordsExampleTest {
     record OrderKey(long customerId, int number) {}
     StorageCodec<OrderKey> keys = StorageCodec.recordKeys(OrderKey.class);
 
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       Tree<OrderKey, String> orders = tx.tree("orders", keys, strings());
       orders.put(new OrderKey(254, 1), "tea");
       orders.put(new OrderKey(255, 1), "milk");
@@ -158,9 +158,7 @@ class RecordsExampleTest {
       assertThat(orders.countPrefix(255)).isEqualTo(2);
 
       orders.deletePrefix(255);
-      assertThat(orders.entries(null, null))
-          .extracting(Map.Entry::getValue)
-          .containsExactly("tea", "salt");
+      assertThat(orders.entries()).extracting(Map.Entry::getValue).containsExactly("tea", "salt");
     });
   }
 }

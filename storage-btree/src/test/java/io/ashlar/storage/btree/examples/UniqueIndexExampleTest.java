@@ -43,12 +43,12 @@ class UniqueIndexExampleTest {
   @Test
   void indexFollowsAChangeAndRejectsADuplicate() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.update(tx -> setEmail(tx, 1, "ann@example.com"));
-      store.update(tx -> setEmail(tx, 1, "ann@example.org"));
+      store.useTransaction(tx -> setEmail(tx, 1, "ann@example.com"));
+      store.useTransaction(tx -> setEmail(tx, 1, "ann@example.org"));
 
       assertThat(findByEmail(store, "ann@example.com")).isNull();
       assertThat(findByEmail(store, "ann@example.org")).isEqualTo(1);
-      assertThatThrownBy(() -> store.update(tx -> setEmail(tx, 2, "ann@example.org")))
+      assertThatThrownBy(() -> store.useTransaction(tx -> setEmail(tx, 2, "ann@example.org")))
           .hasMessage("ann@example.org belongs to user 1");
     }
   }

@@ -64,7 +64,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
     if (isInterrupted) {
       Thread.currentThread().interrupt();
     }
-    store.update(
+    store.useTransaction(
         count % 2 == 0 ? Isolation.SERIALIZABLE : Isolation.REPEATABLE_READ,
         tx -> {
           tx.setDurability(isSynced ? Durability.SYNC : Durability.OS_BUFFERED);
@@ -178,7 +178,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
   }
 
   private static void writePair(BTreeStore store, int writer, int count) {
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       counters(tx).put(writer, count);
       counters(tx).put(WRITERS + writer, count);
     });

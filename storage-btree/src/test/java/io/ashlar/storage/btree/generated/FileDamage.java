@@ -75,7 +75,7 @@ final class FileDamage {
       Stores.put(store, 5, 6, "large".repeat(200));
       store.checkpoint();
       for (String value : List.of("in the log", "last")) {
-        store.update(tx -> {
+        store.useTransaction(tx -> {
           tx.setDurability(Durability.SYNC);
           Stores.tree(tx).put(value.length(), value);
         });
@@ -153,7 +153,8 @@ final class FileDamage {
               hasFailed |=
                   fails(() ->
                       assertThat(
-                              store.<String>read(view -> Stores.reader(view).get(entry.getKey())))
+                              store.<String, RuntimeException>read(
+                                  view -> Stores.reader(view).get(entry.getKey())))
                           .isEqualTo(entry.getValue()));
             }
           }
@@ -168,7 +169,7 @@ final class FileDamage {
           case 2 -> fails(store::compact);
           case 3 ->
               fails(() ->
-                  assertThat(store.<Long>read(view -> Stores.reader(view).size()))
+                  assertThat(store.<Long, RuntimeException>read(view -> Stores.reader(view).size()))
                       .isEqualTo(content.size()));
           default -> hasFailed |= fails(() -> verify(store));
         }

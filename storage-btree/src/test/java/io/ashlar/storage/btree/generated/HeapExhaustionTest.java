@@ -100,7 +100,7 @@ class HeapExhaustionTest {
 
     private static boolean deleteArchive(BTreeStore store, int freeBytes) {
       try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
-        tx.tree("archive").deleteRange(null, null);
+        tx.tree("archive").clear();
         try {
           fillHeapExcept(freeBytes);
           tx.commit();
@@ -130,7 +130,7 @@ class HeapExhaustionTest {
     }
 
     private static void put(BTreeStore store, String tree, int first, int count) {
-      store.update(tx ->
+      store.useTransaction(tx ->
           IntStream.range(first, first + count)
               .forEach(key -> tx.tree(tree, ints(), bytes()).put(key, new byte[1_500])));
     }

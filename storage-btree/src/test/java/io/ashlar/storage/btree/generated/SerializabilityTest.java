@@ -2,9 +2,11 @@ package io.ashlar.storage.btree.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.CheckedFunction;
 import io.ashlar.storage.btree.ConflictException;
 import io.ashlar.storage.btree.Cursor;
 import io.ashlar.storage.btree.Isolation;
@@ -13,8 +15,11 @@ import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,8 +33,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -41,10 +47,60 @@ import org.junit.jupiter.api.Timeout;
 @Tag("generated")
 class SerializabilityTest {
   private static final int KEYS = 120;
+  private static final List<Move> SEEKS =
+      List.of(Move.SEEK_TO_FIRST, Move.SEEK_TO_LAST, Move.SEEK, Move.SEEK_FOR_PREV);
 
   /** A transaction's operations, each of which asserts its result on the model. */
   private record Committed(
       long version, boolean wrote, List<Consumer<TreeMap<Integer, String>>> steps) {}
+
+  private enum Step {
+    @Weight(2)
+    GET,
+    CONTAINS_KEY,
+    @Weight(2)
+    COUNT,
+    @Weight(2)
+    SCAN,
+    ABANDONED_SCAN,
+    @Weight(3)
+    MOVE_CURSOR,
+    @Weight(5)
+    PUT,
+    PUT_LARGE,
+    PUT_IF_ABSENT,
+    UPDATE,
+    @Weight(2)
+    DELETE,
+    DELETE_RANGE;
+
+    /** Returns the step that takes this one's place in a client that reads only for update. */
+    Step forUpdate() {
+      return switch (this) {
+        case CONTAINS_KEY, SCAN -> GET;
+        case ABANDONED_SCAN, MOVE_CURSOR -> COUNT;
+        default -> this;
+      };
+    }
+  }
+
+  /** How the range of a step relates to that of the step before. */
+  private enum Bounds {
+    @Weight(3)
+    UNRELATED,
+    SAME_START,
+    SAME_END,
+    ADJACENT
+  }
+
+  private enum Move {
+    SEEK_TO_FIRST,
+    SEEK_TO_LAST,
+    SEEK,
+    SEEK_FOR_PREV,
+    NEXT,
+    PREV
+  }
 
   private static final class Client {
     final Transaction tx;
@@ -61,66 +117,99 @@ class SerializabilityTest {
 
     int lastTo;
 
-    Client(BTreeStore store, Isolation isolation) {
-      this(store, isolation, false);
-    }
-
-    Client(BTreeStore store, Isolation isolation, boolean readsForUpdate) {
-      tx = store.begin(isolation);
+    Client(Transaction tx, boolean readsForUpdate) {
+      this.tx = tx;
       this.readsForUpdate = readsForUpdate;
     }
 
     void step(RandomGenerator random) {
-      Tree<Integer, String> tree = Stores.tree(tx);
-      int relation = lastFrom < 0 ? 0 : random.nextInt(6);
+      Bounds bounds = lastFrom < 0 ? Bounds.UNRELATED : Choices.sample(random, Bounds.class);
       int key =
-          switch (relation) {
-            case 3 -> lastFrom;
-            case 4 -> Math.min(KEYS - 1, Math.max(0, lastTo - 1 - random.nextInt(20)));
-            case 5 -> Math.min(KEYS - 1, random.nextBoolean() ? lastFrom + 1 : lastTo);
-            default -> random.nextInt(KEYS);
+          switch (bounds) {
+            case UNRELATED -> random.nextInt(KEYS);
+            case SAME_START -> lastFrom;
+            case SAME_END -> Math.min(KEYS - 1, Math.max(0, lastTo - 1 - random.nextInt(20)));
+            case ADJACENT -> Math.min(KEYS - 1, random.nextBoolean() ? lastFrom + 1 : lastTo);
           };
-      int to = relation == 4 ? lastTo : key + 1 + random.nextInt(20);
+      int to = bounds == Bounds.SAME_END ? lastTo : key + 1 + random.nextInt(20);
       lastFrom = key;
       lastTo = to;
-      int kind = random.nextInt(20);
-      wrote |= kind >= 10;
-      if (readsForUpdate && kind >= 10) {
-        // The first committer wins, so what is overwritten has not changed since the snapshot.
-        scan(tree, key, kind == 19 ? key + 3 : key + 1);
-      }
-      if (kind < 3 || (readsForUpdate && kind < 6)) {
-        String value = readsForUpdate ? tree.getForUpdate(key) : tree.get(key);
-        steps.add(model -> assertThat(model.get(key)).isEqualTo(value));
-      } else if (kind < 5 || (readsForUpdate && kind < 10)) {
-        if (random.nextInt(8) == 0) {
-          readMoreThanFits(tree, random);
+      Step step = Choices.sample(random, Step.class);
+      perform(readsForUpdate ? step.forUpdate() : step, key, to, random);
+    }
+
+    void perform(Step step, int key, int to, RandomGenerator random) {
+      Tree<Integer, String> tree = Stores.tree(tx);
+      String value = "v".repeat(step == Step.PUT_LARGE ? 300 : 10) + random.nextInt(3);
+      switch (step) {
+        case GET -> {
+          String found = readsForUpdate ? tree.getForUpdate(key) : tree.get(key);
+          steps.add(model -> assertThat(model.get(key)).isEqualTo(found));
         }
-        count(tree, key, to);
-        if (random.nextBoolean()) {
-          count(tree, key - random.nextInt(2) * 9, to + random.nextInt(2) * 9);
+        case CONTAINS_KEY -> {
+          boolean found = tree.containsKey(key);
+          steps.add(model -> assertThat(model.containsKey(key)).isEqualTo(found));
         }
-      } else if (kind < 7) {
-        scan(tree, key, to);
-      } else if (kind < 10) {
-        if (random.nextInt(3)
-            == 0) { // The cursor then has to skip a deletion of its own transaction.
-          int deleted = key + random.nextInt(-4, 5);
-          tree.delete(deleted);
-          steps.add(model -> model.remove(deleted));
+        case COUNT -> {
+          if (random.nextInt(8) == 0) {
+            readMoreThanFits(tree, random);
+          }
+          count(tree, key, to);
+          if (random.nextBoolean()) {
+            count(tree, key - random.nextInt(2) * 9, to + random.nextInt(2) * 9);
+          }
+        }
+        case SCAN -> scan(tree, key, to);
+        case ABANDONED_SCAN -> {
+          var first = tree.entries(key, to).stream().limit(2).toList();
+          steps.add(model ->
+              assertThat(model.subMap(key, to).entrySet().stream().limit(2).toList())
+                  .isEqualTo(first));
+        }
+        case MOVE_CURSOR -> {
+          if (random.nextInt(3) == 0) {
+            // The cursor then has to skip a deletion of its own transaction.
+            perform(Step.DELETE, key + random.nextInt(-4, 5), to, random);
+          }
+          move(tree.cursor(key - 10, to), key - 10, to, key, random);
+        }
+        case PUT, PUT_LARGE -> {
+          beforeOverwriting(tree, key, key + 1);
+          tree.put(key, value);
+          steps.add(model -> model.put(key, value));
+        }
+        case PUT_IF_ABSENT -> {
+          boolean wasAbsent = tree.putIfAbsent(key, value);
+          wrote |= wasAbsent;
+          steps.add(
+              model -> assertThat(model.putIfAbsent(key, value) == null).isEqualTo(wasAbsent));
+        }
+        case UPDATE -> {
+          UnaryOperator<String> change =
+              old -> old == null ? value : old.endsWith("0") ? null : old + "0";
+          String changed = tree.update(key, change);
           wrote = true;
+          steps.add(model ->
+              assertThat(model.compute(key, (same, old) -> change.apply(old))).isEqualTo(changed));
         }
-        walk(tree.cursor(key - 10, to), key - 10, to, key, random);
-      } else if (kind < 17) {
-        String value = "v".repeat(kind == 10 ? 300 : 10) + random.nextInt(3);
-        tree.put(key, value);
-        steps.add(model -> model.put(key, value));
-      } else if (kind < 19) {
-        tree.delete(key);
-        steps.add(model -> model.remove(key));
-      } else {
-        tree.deleteRange(key, key + 3);
-        steps.add(model -> model.subMap(key, key + 3).clear());
+        case DELETE -> {
+          beforeOverwriting(tree, key, key + 1);
+          tree.delete(key);
+          steps.add(model -> model.remove(key));
+        }
+        case DELETE_RANGE -> {
+          beforeOverwriting(tree, key, key + 3);
+          tree.deleteRange(key, key + 3);
+          steps.add(model -> model.subMap(key, key + 3).clear());
+        }
+      }
+    }
+
+    void beforeOverwriting(Tree<Integer, String> tree, int from, int to) {
+      wrote = true;
+      if (readsForUpdate) {
+        // The first committer wins, so what is overwritten has not changed since the snapshot.
+        scan(tree, from, to);
       }
     }
 
@@ -150,21 +239,27 @@ class SerializabilityTest {
     }
 
     /** A cursor has read its entries and the gaps between them, even if it stops early. */
-    void walk(Cursor<Integer, String> cursor, int from, int to, int key, RandomGenerator random) {
-      int move = random.nextInt(4);
-      Integer at = null;
-      for (int left = 1 + random.nextInt(3); left > 0; left--, move = 4 + random.nextInt(2)) {
+    void move(Cursor<Integer, String> cursor, int from, int to, int key, RandomGenerator random) {
+      Move move = SEEKS.get(random.nextInt(SEEKS.size()));
+      int at = key;
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
         switch (move) {
-          case 0 -> cursor.seekToFirst();
-          case 1 -> cursor.seekToLast();
-          case 2 -> cursor.seek(key);
-          case 3 -> cursor.seekForPrev(key);
-          case 4 -> cursor.next();
-          default -> cursor.prev();
+          case SEEK_TO_FIRST -> cursor.seekToFirst();
+          case SEEK_TO_LAST -> cursor.seekToLast();
+          case SEEK -> cursor.seek(key);
+          case SEEK_FOR_PREV -> cursor.seekForPrev(key);
+          case NEXT -> cursor.next();
+          case PREV -> cursor.prev();
         }
         int origin =
-            move < 2 ? (move == 0 ? from : to) : move < 4 ? key : at + (move == 4 ? 1 : -1);
-        boolean isUpward = move % 2 == 0;
+            switch (move) {
+              case SEEK_TO_FIRST -> from;
+              case SEEK_TO_LAST -> to;
+              case SEEK, SEEK_FOR_PREV -> key;
+              case NEXT -> at + 1;
+              case PREV -> at - 1;
+            };
+        boolean isUpward = move == Move.SEEK_TO_FIRST || move == Move.SEEK || move == Move.NEXT;
         Map.Entry<Integer, String> found =
             cursor.isValid() ? Map.entry(cursor.key(), cursor.value()) : null;
         steps.add(model -> {
@@ -176,6 +271,7 @@ class SerializabilityTest {
           return;
         }
         at = found.getKey();
+        move = random.nextBoolean() ? Move.NEXT : Move.PREV;
       }
     }
 
@@ -203,12 +299,12 @@ class SerializabilityTest {
    * one.
    */
   @Seeds(value = 20, quick = 4)
-  void updateRepeatsUntilItsReadsAreCurrent(SeededRandom random) {
+  void transactionRepeatsUntilItsReadsAreCurrent(SeededRandom random) {
     try (BTreeStore store = Stores.inMemory()) {
       for (int conflicts = 0; conflicts <= 3; conflicts++) {
         AtomicInteger left = new AtomicInteger(conflicts);
         List<CompletableFuture<Void>> late = new ArrayList<>();
-        Function<Transaction, String> copy =
+        CheckedFunction<Transaction, String, RuntimeException> copy =
             tx -> {
               String value = Stores.tree(tx).getOrDefault(0, "");
               if (left.getAndDecrement() > 0) {
@@ -216,21 +312,54 @@ class SerializabilityTest {
               } else if (store.stats().exclusiveRuns() > 0) {
                 late.add(
                     Stores.inThread(
-                        () -> store.update(rival -> Stores.tree(rival).put(2, "late"))));
+                        () -> store.useTransaction(rival -> Stores.tree(rival).put(2, "late"))));
               }
               Stores.tree(tx).put(1, value);
               return value;
             };
         if (random.nextBoolean()) {
-          assertThat(store.updateAndGet(copy)).isEqualTo(Stores.content(store).getOrDefault(0, ""));
+          assertThat(store.inTransaction(copy))
+              .isEqualTo(Stores.content(store).getOrDefault(0, ""));
         } else {
-          store.update(tx -> assertThat(copy.apply(tx)).isNotNull());
+          store.useTransaction(tx -> assertThat(copy.apply(tx)).isNotNull());
         }
         late.forEach(CompletableFuture::join);
         assertThat(left).hasValue(-1);
         assertThat(Stores.content(store).get(1))
             .isEqualTo(Stores.content(store).getOrDefault(0, ""));
       }
+    }
+  }
+
+  /** The attempt that throws is any of the four, including the one that runs exclusively. */
+  @Seeds(value = 20, quick = 2)
+  void checkedExceptionRollsBackAnyAttemptAndArrivesUnwrapped(SeededRandom random) {
+    try (BTreeStore store = Stores.inMemory()) {
+      for (int conflicts = 0; conflicts <= 3; conflicts++) {
+        Stores.put(store, 0, KEYS, "round " + conflicts);
+        AtomicInteger left = new AtomicInteger(conflicts);
+        AtomicReference<Map<Integer, String>> committed = new AtomicReference<>();
+        IOException failure = new IOException();
+        try {
+          store.useTransaction(tx -> {
+            committed.set(Stores.toMap(Stores.tree(tx)));
+            Client client = new Client(tx, false);
+            IntStream.range(0, 5).forEach(step -> client.step(random));
+            Stores.tree(tx).clear();
+            if (left.getAndDecrement() == 0) {
+              throw failure;
+            }
+            Stores.inThread(() -> Stores.put(store, 0, 1, "rival " + left)).join();
+          });
+          fail("the transaction has committed");
+        } catch (IOException e) {
+          assertThat(e).isSameAs(failure);
+        }
+        assertThat(Stores.content(store)).isEqualTo(committed.get());
+      }
+      assertThat(store.stats().exclusiveRuns()).isOne();
+      assertThat(store.stats().openReaders()).isZero();
+      Stores.inThread(() -> Stores.put(store, 0, 1, "the commit lock is free")).join();
     }
   }
 
@@ -245,13 +374,13 @@ class SerializabilityTest {
     try (BTreeStore store = BTreeStore.open(Stores.directory(CrashFileSystem.create()), options)) {
       List<Committed> history = new ArrayList<>();
       Client[] clients = new Client[4];
-      Arrays.setAll(clients, i -> new Client(store, isolation, readsForUpdate));
+      Arrays.setAll(clients, i -> new Client(store.begin(isolation), readsForUpdate));
       for (int step = 0; step < 2_000; step++) {
         int i = random.nextInt(clients.length);
         clients[i].step(random);
         if (random.nextInt(4) == 0) {
           clients[i].commit(history);
-          clients[i] = new Client(store, isolation, readsForUpdate);
+          clients[i] = new Client(store.begin(isolation), readsForUpdate);
         }
       }
       assertThat(store.verify().entries()).isEqualTo(Stores.content(store).size());
@@ -271,7 +400,7 @@ class SerializabilityTest {
           thread -> {
             RandomGenerator random = new SplittableRandom(seeded.seed() * 4 + thread);
             for (int i = 0; i < 400; i++) {
-              Client client = new Client(store, Isolation.SERIALIZABLE);
+              Client client = new Client(store.begin(Isolation.SERIALIZABLE), false);
               IntStream.range(0, 4).forEach(step -> client.step(random));
               client.commit(history);
               if (thread == 0 && i % 50 == 0) {

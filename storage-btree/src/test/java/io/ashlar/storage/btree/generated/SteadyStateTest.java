@@ -76,8 +76,8 @@ class SteadyStateTest {
               random.nextBoolean() ? VirtualThreads.factoryIfAvailable() : Thread::new;
           Thread cancelled =
               threads.newThread(() ->
-                  catchThrowable(
-                      () -> store.update(tx -> tx.tree("rounds", ints(), ints()).put(0, round))));
+                  catchThrowable(() ->
+                      store.useTransaction(tx -> tx.tree("rounds", ints(), ints()).put(0, round))));
           CompletableFuture<Void> writer =
               CompletableFuture.runAsync(
                   () -> write(store, from, from + LIVE_ROWS / 2, LIVE_ROWS),
@@ -88,7 +88,8 @@ class SteadyStateTest {
           cancelled.join();
         });
 
-    assertThat(store.<Long>read(view -> view.tree("rows").size())).isEqualTo(LIVE_ROWS);
+    assertThat(store.<Long, RuntimeException>read(view -> view.tree("rows").size()))
+        .isEqualTo(LIVE_ROWS);
     VirtualThreads.assertSchedulable();
   }
 
@@ -118,7 +119,7 @@ class SteadyStateTest {
           .longs(LIVE_ROWS, 0, rows)
           .forEach(row ->
               assertThat(
-                      store.<byte[]>read(
+                      store.<byte[], RuntimeException>read(
                           view -> view.tree("rows", longs(), bytes()).get(scatter(row))))
                   .isNotNull());
       long afterGets = pages(store);
@@ -144,7 +145,7 @@ class SteadyStateTest {
   private static void write(BTreeStore store, long from, long to, long liveRows) {
     for (long next = from; next < to; next += ROWS_PER_COMMIT) {
       long first = next;
-      store.update(tx -> {
+      store.useTransaction(tx -> {
         Tree<Long, byte[]> rows = tx.tree("rows", longs(), bytes());
         Tree<Long, Long> queue = tx.tree("queue", longs(), longs());
         for (long row = first; row < first + ROWS_PER_COMMIT; row++) {

@@ -131,7 +131,7 @@ class StoreFaultTest {
                   && operation.path().endsWith(".log")
                   && operation.length() > 2000);
 
-      store.update(tx ->
+      store.useTransaction(tx ->
           IntStream.range(0, 100).forEach(key -> Stores.tree(tx).put(2 * key, "b".repeat(150))));
 
       assertThat(store.verify().entries()).isEqualTo(200);
@@ -242,7 +242,7 @@ class StoreFaultTest {
         for (int key = commit; key < 200; key += 5) {
           changes.put(key, "commit " + commit);
         }
-        store.update(tx -> changes.forEach(Stores.tree(tx)::put));
+        store.useTransaction(tx -> changes.forEach(Stores.tree(tx)::put));
         acknowledged.putAll(changes);
         store.checkpoint();
       }
@@ -334,12 +334,12 @@ class StoreFaultTest {
     List<Integer> keys = new ArrayList<>(model.keySet());
 
     if (random.nextBoolean()) {
-      store.update(tx -> Stores.tree(tx).deleteRange(null, keys.get(count)));
+      store.useTransaction(tx -> Stores.tree(tx).deleteRange(null, keys.get(count)));
     } else {
       Collections.shuffle(keys, new Random(random.nextLong()));
       for (int from = 0; from < count; from += 5) {
         List<Integer> batch = keys.subList(from, Math.min(count, from + 5));
-        store.update(tx -> batch.forEach(Stores.tree(tx)::delete));
+        store.useTransaction(tx -> batch.forEach(Stores.tree(tx)::delete));
       }
     }
     keys.subList(0, count).forEach(model::remove);
@@ -370,7 +370,7 @@ class StoreFaultTest {
       for (int key = 0; key < rows.get(); key++) {
         int deleted = key;
         if (key % 4 != 0) {
-          store.update(tx -> Stores.tree(tx).delete(deleted));
+          store.useTransaction(tx -> Stores.tree(tx).delete(deleted));
         }
       }
       store.compact();
@@ -399,7 +399,7 @@ class StoreFaultTest {
 
     try (BTreeStore store = BTreeStore.open(directory)) {
       IntStream.range(0, rows.get() / 2)
-          .forEach(key -> store.update(tx -> Stores.tree(tx).delete(2 * key)));
+          .forEach(key -> store.useTransaction(tx -> Stores.tree(tx).delete(2 * key)));
       store.compact();
       Stores.put(store, 0, 1, "fits again");
       assertThat(store.verify().entries()).isEqualTo(rows.get() / 2 + 1);

@@ -133,7 +133,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         next,
         isSynced ? Survives.POWER_LOSS : Survives.KILL,
         () ->
-            store.update(
+            store.useTransaction(
                 isolation,
                 tx -> {
                   if (overrides) {
@@ -165,7 +165,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
       write(
           next,
           durability == Durability.SYNC ? Survives.POWER_LOSS : Survives.KILL,
-          () -> store.update(tx -> Stores.tree(tx).put(key, value)));
+          () -> store.useTransaction(tx -> Stores.tree(tx).put(key, value)));
       try {
         loser.commit();
       } catch (ConflictException expected) {
@@ -190,7 +190,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   private void failInCallbacks(BTreeStore store) {
     RuntimeException failure = new ConflictException("of another store");
     assertThatThrownBy(() ->
-            store.update(tx -> {
+            store.useTransaction(tx -> {
               change(new TreeMap<>()).accept(Stores.tree(tx));
               throw failure;
             }))
@@ -212,7 +212,8 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   private void exceedLimit(BTreeStore store) {
     String value = "v".repeat(MAX_TRANSACTION_BYTES / 3);
     try {
-      store.update(tx -> IntStream.range(0, 3).forEach(key -> Stores.tree(tx).put(key, value)));
+      store.useTransaction(
+          tx -> IntStream.range(0, 3).forEach(key -> Stores.tree(tx).put(key, value)));
     } catch (IllegalArgumentException expected) {
       return;
     }
@@ -220,7 +221,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
   }
 
   private void confirm(BTreeStore store) {
-    store.update(tx -> {
+    store.useTransaction(tx -> {
       tx.setDurability(Durability.SYNC);
       if (random().nextBoolean()) {
         Stores.tree(tx).delete(KEYS);

@@ -69,7 +69,7 @@ class StoreProcessTest {
           WRITERS,
           writer -> {
             while (true) {
-              Integer ticket = store.updateAndGet(Writers::takeTicket);
+              Integer ticket = store.inTransaction(Writers::takeTicket);
               System.out.println(ticket);
             }
           });
@@ -150,7 +150,7 @@ class StoreProcessTest {
         }
         try (Snapshot before = store.snapshot()) {
           // One small transaction copies 80 MB of pages.
-          store.update(
+          store.useTransaction(
               tx -> IntStream.range(0, 20_000).forEach(i -> Stores.tree(tx).put(i * stride, "y")));
           assertThat(Stores.reader(before).get(stride)).hasSize(1_000);
         }

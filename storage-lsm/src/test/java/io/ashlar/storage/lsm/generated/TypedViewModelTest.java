@@ -18,8 +18,10 @@ import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +50,39 @@ class TypedViewModelTest {
   private static final List<String> NAMES = List.of("a", "b", "aa");
 
   private static final List<String> GROUPS = List.of("", "ann", "ann\0", "anna");
+
+  private enum BatchWrite {
+    DELETE_RANGE,
+    DELETE_PREFIX,
+    @Weight(18)
+    PUT_EXPIRED,
+    @Weight(20)
+    DELETE,
+    @Weight(360)
+    PUT
+  }
+
+  private enum Write {
+    CLEAR,
+    @Weight(2)
+    DELETE_RANGE,
+    @Weight(2)
+    DELETE_GROUP,
+    @Weight(4)
+    DELETE_KEY_AS_PREFIX,
+    @Weight(4)
+    DELETE,
+    @Weight(6)
+    PUT_IF_ABSENT,
+    @Weight(6)
+    UPDATE,
+    @Weight(6)
+    MERGE,
+    @Weight(4)
+    PUT_WITH_EXPIRY,
+    @Weight(6)
+    PUT
+  }
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final LsmOptionsBuilder options =
@@ -86,6 +121,7 @@ class TypedViewModelTest {
             }
             verify(view(store, name).at(snapshot), before);
           }
+          scanWhileWriting(store, view(store, name));
           NAMES.forEach(each -> verify(view(store, each), model.get(each)));
         }
         assertThat(store.get(strings().encode("raw"))).containsExactly(1);
@@ -94,30 +130,51 @@ class TypedViewModelTest {
     }
   }
 
+  /** A live scan ascends, and returns every key that exists from its start to its end. */
+  private void scanWhileWriting(LsmStore store, TypedStore<Key, String> view) {
+    NavigableMap<Key, String> expected = model.get(view.name());
+    List<Key> lasting = new ArrayList<>(expected.keySet());
+    List<Key> seen = new ArrayList<>();
+    for (Map.Entry<Key, String> entry : view.entries()) {
+      seen.add(entry.getKey());
+      if (random.nextInt(40) == 0) {
+        writeOne(store, view);
+        lasting.retainAll(expected.keySet());
+      }
+    }
+    assertThat(seen).isSortedAccordingTo(ORDER).doesNotHaveDuplicates().containsAll(lasting);
+  }
+
   private void writeBatch(LsmStore store) {
     WriteBatch batch = new WriteBatch();
     for (int left = random.nextInt(200); left > 0; left--) {
       TypedStore<Key, String> view = view(store, any(NAMES));
       NavigableMap<Key, String> expected = model.get(view.name());
       Key key = key();
-      int kind = random.nextInt(400);
-      if (kind == 0) {
-        Key from = bound();
-        Key to = bound();
-        batch.deleteRange(view, from, to);
-        expected.keySet().removeIf(within(from, to));
-      } else if (kind == 1) {
-        batch.deletePrefix(view, key.group);
-        expected.keySet().removeIf(inGroupOf(key));
-      } else if (kind < 20) {
-        batch.put(view, key, "expired", Instant.EPOCH);
-        expected.remove(key);
-      } else if (kind < 40) {
-        batch.delete(view, key);
-        expected.remove(key);
-      } else {
-        batch.put(view, key, "v" + kind);
-        expected.put(key, "v" + kind);
+      switch (Choices.sample(random, BatchWrite.class)) {
+        case DELETE_RANGE -> {
+          Key from = bound();
+          Key to = bound();
+          batch.deleteRange(view, from, to);
+          expected.keySet().removeIf(within(from, to));
+        }
+        case DELETE_PREFIX -> {
+          batch.deletePrefix(view, key.group);
+          expected.keySet().removeIf(inGroupOf(key));
+        }
+        case PUT_EXPIRED -> {
+          batch.put(view, key, "expired", Instant.EPOCH);
+          expected.remove(key);
+        }
+        case DELETE -> {
+          batch.delete(view, key);
+          expected.remove(key);
+        }
+        case PUT -> {
+          String value = "v" + random.nextInt(400);
+          batch.put(view, key, value);
+          expected.put(key, value);
+        }
       }
     }
     store.write(batch);
@@ -127,40 +184,44 @@ class TypedViewModelTest {
     NavigableMap<Key, String> expected = model.get(view.name());
     Key key = key();
     String value = "w" + random.nextInt(100);
-    switch (random.nextInt(20)) {
-      case 0 -> {
+    switch (Choices.sample(random, Write.class)) {
+      case CLEAR -> {
+        view.clear();
+        expected.clear();
+      }
+      case DELETE_RANGE -> {
         Key from = bound();
         Key to = bound();
         view.deleteRange(from, to);
         expected.keySet().removeIf(within(from, to));
       }
-      case 1 -> {
+      case DELETE_GROUP -> {
         view.deletePrefix(key.group);
         expected.keySet().removeIf(inGroupOf(key));
       }
-      case 2, 3 -> {
+      case DELETE_KEY_AS_PREFIX -> {
         view.deletePrefix(key.group, key.number);
         expected.remove(key);
       }
-      case 4, 5 -> {
+      case DELETE -> {
         view.delete(key);
         expected.remove(key);
       }
-      case 6, 7, 8 ->
+      case PUT_IF_ABSENT ->
           assertThat(view.putIfAbsent(key, value))
               .isEqualTo(expected.putIfAbsent(key, value) == null);
-      case 9, 10, 11 ->
+      case UPDATE ->
           assertThat(view.update(key, old -> old == null ? value : null))
               .isEqualTo(expected.compute(key, (same, old) -> old == null ? value : null));
-      case 12, 13, 14 -> {
+      case MERGE -> {
         store.merge(view.rawKey(key), strings().encode(value));
         expected.merge(key, value, String::concat);
       }
-      case 15, 16 -> {
+      case PUT_WITH_EXPIRY -> {
         view.put(key, value, Duration.ofDays(1));
         expected.put(key, value);
       }
-      default -> {
+      case PUT -> {
         view.put(key, value);
         expected.put(key, value);
       }
@@ -172,6 +233,13 @@ class TypedViewModelTest {
     Key from = bound();
     Key to = bound();
     assertThat(view.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
+    assertThat(view.containsKey(key)).isEqualTo(expected.containsKey(key));
+    assertThat(view.entries(from, to))
+        .containsExactlyElementsOf(filter(expected, within(from, to)).entrySet());
+    assertThat(view.entriesWithPrefix(key.group))
+        .containsExactlyElementsOf(filter(expected, inGroupOf(key)).entrySet());
+    assertThat(view.entries().stream().findFirst()) // An abandoned scan.
+        .isEqualTo(expected.entrySet().stream().findFirst());
     verify(view.cursor(from, to), filter(expected, within(from, to)));
     verify(view.cursorWithPrefix(key.group), filter(expected, inGroupOf(key)));
     List<Map.Entry<Key, String>> all = new ArrayList<>();
@@ -186,10 +254,11 @@ class TypedViewModelTest {
     NavigableMap<Key, String> range = filter(expected, within(from, to));
     NavigableMap<Key, String> group = filter(expected, inGroupOf(key));
     assertThat(reader.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
-    assertThat(reader.entries(null, null)).containsExactlyElementsOf(expected.entrySet());
+    assertThat(reader.containsKey(key)).isEqualTo(expected.containsKey(key));
+    assertThat(reader.entries()).containsExactlyElementsOf(expected.entrySet());
     assertThat(reader.entries(from, to)).containsExactlyElementsOf(range.entrySet());
     assertThat(reader.entriesWithPrefix(key.group)).containsExactlyElementsOf(group.entrySet());
-    assertThat(reader.entries(null, null).iterator().hasNext()) // An abandoned loop.
+    assertThat(reader.entries().iterator().hasNext()) // An abandoned loop.
         .isEqualTo(!expected.isEmpty());
     verify(reader.cursor(from, to), range);
     verify(reader.cursorWithPrefix(key.group), group);
@@ -272,7 +341,7 @@ class TypedViewModelTest {
       view(store, "a").put(new Key("ann", 1), "value");
       Iterator<Map.Entry<Key, String>> entries;
       try (Snapshot snapshot = store.snapshot()) {
-        entries = view(store, "a").at(snapshot).entries(null, null).iterator();
+        entries = view(store, "a").at(snapshot).entries().iterator();
         assertThat(entries.hasNext()).isTrue();
       }
 

@@ -128,8 +128,7 @@ public final class Images implements Origin {
    * upload of the same file survives, because it changes the time that the deletion expects.
    */
   public void collect(Instant uploadedBefore) throws SQLException {
-    for (var entries = originals.scan().iterator(); entries.hasNext(); ) {
-      Map.Entry<String, Original> entry = entries.next();
+    for (Map.Entry<String, Original> entry : originals.entries()) {
       String hash = entry.getKey();
       if (entry.getValue().uploaded.isBefore(uploadedBefore) && !references.shows(hash, null)) {
         // The largest size goes first, because its presence stands for all three.

@@ -61,7 +61,7 @@ public final class KeyCodecCheck {
       cause = e;
     }
     throw new IllegalArgumentException(
-        "the keys of '%s' were written with another codec%s. To change a key, read the entries with the old codec, and copy them under a new name"
+        "the first key of '%s' does not match its codec%s. Either the keys were written with another codec, or the key's constructor has become stricter than the stored key. To change a key, read the entries with the old codec and type, and copy them under a new name"
             .formatted(name, cause == null ? "" : " (" + cause.getMessage() + ")"),
         cause);
   }

@@ -24,6 +24,14 @@ class KeyCodecCheckTest {
 
   record DatedId(int id, LocalDate day) {}
 
+  record PositiveId(int id) {
+    PositiveId {
+      if (id <= 0) {
+        throw new IllegalArgumentException("id=" + id + ", must be positive");
+      }
+    }
+  }
+
   private final KeyCodecCheck check = new KeyCodecCheck();
   private final AtomicInteger reads = new AtomicInteger();
 
@@ -54,6 +62,16 @@ class KeyCodecCheckTest {
         }
       }
     });
+  }
+
+  @Test
+  void namesAStricterConstructorAsAPossibleCause() {
+    byte[] stored = recordKeys(Id.class).encode(new Id(0));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> check.require("orders", recordKeys(PositiveId.class), () -> stored))
+        .withMessageContainingAll(
+            "another codec", "constructor has become stricter", "must be positive");
   }
 
   @Test

@@ -1,0 +1,155 @@
+package io.ashlar.contracts;
+
+import static io.ashlar.storage.log.StorageCodec.ints;
+import static io.ashlar.storage.log.StorageCodec.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.kv.KvNode;
+import io.ashlar.network.Cluster;
+import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.log.Entries;
+import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.testkit.process.FreePorts;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One program runs on all three stores, whose methods have the same names, types and meanings. */
+@Timeout(120)
+class StoreVocabularyContractTest {
+  /** More than one page of the LSM store's and the key-value store's scans. */
+  private static final int MANY = 300;
+
+  /** The methods that {@code docs/stores.md} promises. The stores share no interface. */
+  interface Vocabulary<K, V> {
+    V get(K key);
+
+    V getOrDefault(K key, V absent);
+
+    boolean containsKey(K key);
+
+    void put(K key, V value);
+
+    boolean putIfAbsent(K key, V value);
+
+    V update(K key, Function<? super V, ? extends V> function);
+
+    void delete(K key);
+
+    void clear();
+
+    Entries<K, V> entries();
+  }
+
+  @TempDir Path directory;
+
+  @Test
+  void programRunsOnATreeOfTheBTreeStore() {
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      store.useTransaction(
+          tx -> run(tx.tree("a", ints(), strings()), tx.tree("b", ints(), strings())));
+    }
+  }
+
+  @Test
+  void programRunsOnATypedViewOfTheLsmStore() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      run(store.typed("a", ints(), strings()), store.typed("b", ints(), strings()));
+    }
+  }
+
+  @Test
+  void programRunsOnAConditionalBucketOfTheKeyValueStore() {
+    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
+    try (KvNode node = KvNode.builder(cluster).build()) {
+      run(
+          node.conditionalBucket("a", Integer.class, String.class),
+          node.conditionalBucket("b", Integer.class, String.class));
+    }
+  }
+
+  private static void run(Object map, Object otherMap) {
+    Vocabulary<Integer, String> other = vocabularyOf(otherMap);
+    other.put(1, "other");
+
+    changeOneKey(vocabularyOf(map));
+    scanAndClear(vocabularyOf(map));
+
+    assertThat(other.entries()).containsExactly(Map.entry(1, "other"));
+  }
+
+  private static void changeOneKey(Vocabulary<Integer, String> map) {
+    assertThat(map.get(1)).isNull();
+    assertThat(map.containsKey(1)).isFalse();
+    assertThat(map.getOrDefault(1, "none")).isEqualTo("none");
+
+    assertThat(map.putIfAbsent(1, "a")).isTrue();
+    assertThat(map.putIfAbsent(1, "b")).isFalse();
+    assertThat(map.containsKey(1)).isTrue();
+    assertThat(map.update(1, old -> old + "c")).isEqualTo("ac");
+
+    RuntimeException failure = new ArithmeticException();
+    assertThatThrownBy(() ->
+            map.update(
+                1,
+                old -> {
+                  throw failure;
+                }))
+        .isSameAs(failure);
+    assertThat(map.getOrDefault(1, "none")).isEqualTo("ac");
+
+    assertThat(map.update(1, old -> null)).isNull();
+    assertThat(map.containsKey(1)).isFalse();
+    assertThat(map.update(1, old -> old == null ? "" : "present")).isEmpty();
+    assertThat(map.containsKey(1)).isTrue();
+    map.delete(1);
+    assertThat(map.get(1)).isNull();
+  }
+
+  private static void scanAndClear(Vocabulary<Integer, String> map) {
+    Entries<Integer, String> entries = map.entries();
+    IntStream.range(0, MANY).forEach(key -> map.put(key, "v" + key));
+
+    assertThat(entries.stream().findFirst()).as("an abandoned scan").isPresent();
+    assertThat(entries.stream().map(Map.Entry::getKey).sorted())
+        .containsExactlyElementsOf(IntStream.range(0, MANY).boxed().toList());
+
+    for (Map.Entry<Integer, String> entry : entries) {
+      assertThat(entry.getValue()).isEqualTo("v" + entry.getKey());
+      if (entry.getKey() % 30 == 0) {
+        map.delete(entry.getKey());
+      }
+    }
+    assertThat(entries).hasSize(MANY - MANY / 30);
+
+    map.clear();
+    assertThat(entries).isEmpty();
+    assertThat(map.putIfAbsent(1, "again")).isTrue();
+  }
+
+  /** Passes each call to the store's method of the same name, parameter types and return type. */
+  @SuppressWarnings("unchecked")
+  private static Vocabulary<Integer, String> vocabularyOf(Object map) {
+    return (Vocabulary<Integer, String>)
+        Proxy.newProxyInstance(
+            Vocabulary.class.getClassLoader(),
+            new Class<?>[] {Vocabulary.class},
+            (proxy, method, arguments) -> {
+              Method own = map.getClass().getMethod(method.getName(), method.getParameterTypes());
+              assertThat(own.getReturnType()).as("%s", own).isEqualTo(method.getReturnType());
+              try {
+                return own.invoke(map, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+}
