@@ -7,6 +7,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.file.StoreRestore;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,6 +73,31 @@ public final class BTreeStore implements AutoCloseable {
   public static BTreeStore open(Path directory, BTreeOptions options) {
     UnfinishedCopy.reject(directory);
     return new BTreeStore(directory, options);
+  }
+
+  /**
+   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. The backup is
+   * verified first. The copy needs as much free space as the backup takes.
+   *
+   * <p>After a failure or a power loss, the directory holds either the old store or the new one,
+   * even if it is a mount point or a link. If the restore was interrupted, the next store that
+   * opens the directory for writing completes or undoes it.
+   *
+   * @param backup a directory that {@link #backup} has written, and that no store has open
+   * @param directory the store's directory, which is created if necessary
+   * @throws IllegalArgumentException if the directory lies within the backup
+   * @throws StorageException if the backup is missing, unfinished or of another kind of store,
+   *     which leaves the directory untouched; if the directory is in use or holds another kind of
+   *     store; or if a file cannot be copied
+   */
+  public static void restore(Path backup, Path directory) {
+    StoreRestore.run(backup, directory, StoreKind.BTREE, () -> verifyBackup(backup));
+  }
+
+  private static void verifyBackup(Path backup) {
+    try (BTreeStore store = open(backup, BTreeOptions.builder().readOnly(true).build())) {
+      store.verify();
+    }
   }
 
   /**
@@ -265,7 +291,7 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Copies a consistent snapshot into a new, independent store, while reads and commits continue.
-   * To restore it, open that directory, or replace the whole directory of this store with it.
+   * To restore it, open that directory, or pass it to {@link #restore}.
    *
    * @param target a directory without a store, which is created if necessary
    * @return the version that the backup contains

@@ -5,6 +5,7 @@ import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.cache.ObjectPool;
+import io.ashlar.storage.lsm.state.Backup;
 import io.ashlar.storage.lsm.state.TableSet;
 import io.ashlar.storage.lsm.version.KeyRange;
 import java.nio.file.Path;
@@ -86,6 +87,25 @@ public final class LsmStore implements LsmView, AutoCloseable {
   public static LsmStore open(Path directory, LsmOptions options) {
     UnfinishedCopy.reject(directory);
     return new LsmStore(new Engine(directory, options), options.writeOptions);
+  }
+
+  /**
+   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. On the same
+   * file system, tables are hard-linked instead of copied.
+   *
+   * <p>After a failure or a power loss, the directory holds either the old store or the new one,
+   * even if it is a mount point or a link. If the restore was interrupted, the next store that
+   * opens the directory for writing completes or undoes it.
+   *
+   * @param backup a directory that {@link #backup} has written, and that no store has open
+   * @param directory the store's directory, which is created if necessary
+   * @throws IllegalArgumentException if the directory lies within the backup
+   * @throws io.ashlar.storage.log.StorageException if the backup is missing, unfinished or of
+   *     another kind of store, which leaves the directory untouched; if the directory is in use or
+   *     holds another kind of store; or if a file cannot be copied
+   */
+  public static void restore(Path backup, Path directory) {
+    Backup.restore(backup, directory);
   }
 
   /**

@@ -1,11 +1,13 @@
 package io.ashlar.storage.lsm.state;
 
+import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.file.StoreRestore;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
@@ -14,7 +16,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Copies a store's tables into a directory that can be opened as a separate store.
@@ -23,7 +28,7 @@ import java.util.List;
  * last, once all tables are present. Until then the directory contains no store. The log is not
  * copied, because everything in it has been flushed to tables.
  */
-final class Backup {
+public final class Backup {
   private static final int PIECE = 1 << 16;
 
   private Backup() {}
@@ -56,6 +61,41 @@ final class Backup {
 
   private static boolean hasNumberedFiles(StoreDirectory directory) {
     return Arrays.stream(FileKind.values()).anyMatch(kind -> !directory.numbers(kind).isEmpty());
+  }
+
+  /** Replaces a closed store by a backup. */
+  public static void restore(Path backup, Path directory) {
+    StoreRestore.run(backup, directory, StoreKind.LSM, () -> requireComplete(backup));
+  }
+
+  /** Compares a backup with its manifest, without reading the tables. */
+  private static void requireComplete(Path backup) {
+    Map<Path, Long> sizes = new HashMap<>();
+    AtomicLong logNumber = new AtomicLong();
+    StoreDirectory files = StoreDirectory.readOnly(backup);
+    Manifest.read(
+        files,
+        edit -> {
+          edit.removed().forEach(table -> sizes.remove(files.table(table.number())));
+          edit.added()
+              .forEach(
+                  table -> sizes.put(files.table(table.file().number()), table.file().sizeBytes()));
+          edit.logNumber().ifPresent(logNumber::set);
+        });
+    sizes.forEach((table, size) -> {
+      if (!StoreDirectory.exists(table) || size(table) != size) {
+        throw new CorruptionException(table + " is missing or incomplete; use another backup");
+      }
+    });
+    if (logNumber.get() > 0 && !StoreDirectory.exists(files.log(logNumber.get()))) {
+      throw new CorruptionException(files.log(logNumber.get()) + " is missing; use another backup");
+    }
+  }
+
+  private static long size(Path table) {
+    try (ReadableFile file = ReadableFile.open(table)) {
+      return file.size();
+    }
   }
 
   /** Deletes the files of the backup, so that the caller can try again. */

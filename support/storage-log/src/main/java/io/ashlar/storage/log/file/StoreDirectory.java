@@ -76,7 +76,7 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Locks a directory for a store that writes.
+   * Locks a directory for a store that writes, and ends an interrupted {@link StoreRestore}.
    *
    * @param directory the directory of an existing or new store
    * @param kind the kind of the store
@@ -91,10 +91,20 @@ public final class StoreDirectory implements AutoCloseable {
       create(directory.toAbsolutePath());
     }
     DirectoryLock lock = DirectoryLock.acquire(directory, LOCK, false);
+    StoreDirectory locked;
     try {
-      return new StoreDirectory(directory, lock, false);
+      locked = new StoreDirectory(directory, lock, false);
     } catch (Throwable e) {
       lock.close();
+      throw e;
+    }
+    try {
+      if (kind == StoreKind.LSM || kind == StoreKind.BTREE) {
+        StoreRestore.recover(locked, kind);
+      }
+      return locked;
+    } catch (Throwable e) {
+      locked.close();
       throw e;
     }
   }
@@ -107,6 +117,7 @@ public final class StoreDirectory implements AutoCloseable {
    * @return the directory
    */
   public static StoreDirectory readOnly(Path directory) {
+    StoreRestore.requireFinished(directory);
     return new StoreDirectory(directory, null, true);
   }
 
@@ -116,6 +127,7 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public static StoreDirectory lockToRead(Path directory, StoreKind kind) {
     kind.requireNoOtherIn(directory);
+    StoreRestore.requireFinished(directory);
     return exists(directory.resolve(LOCK))
         ? new StoreDirectory(directory, DirectoryLock.acquire(directory, LOCK, true), true)
         : readOnly(directory);

@@ -3,6 +3,7 @@ package io.ashlar.storage.log.file;
 import io.ashlar.storage.log.StorageException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The kinds of stores that keep files in a directory. Each is recognized by a file that it creates
@@ -43,6 +44,17 @@ public enum StoreKind {
             null);
       }
     }
+  }
+
+  /** Returns whether a file or folder holds data of a store that {@link StoreRestore} replaces. */
+  boolean owns(String name) {
+    return switch (this) {
+      case LSM ->
+          signatures.contains(name)
+              || Stream.of(FileKind.values()).anyMatch(kind -> kind.number(name) >= 0);
+      case BTREE -> List.of("pages", "log", "backup.unfinished").contains(name);
+      case LOG, NODE -> false;
+    };
   }
 
   boolean isIn(Path directory) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * store, and without the marker it would open with only part of the data.
  */
 public final class UnfinishedCopy {
-  private static final String MARKER = "UNFINISHED";
+  static final String MARKER = "UNFINISHED";
 
   private UnfinishedCopy() {}
 
