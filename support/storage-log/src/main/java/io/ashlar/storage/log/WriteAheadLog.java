@@ -574,19 +574,9 @@ public final class WriteAheadLog implements AutoCloseable {
    * @throws IllegalStateException if the log is closed
    */
   public void release(long below) {
-    if (below > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException(
-          "below="
-              + below
-              + " is not a segment number; convert a position with LogPosition.segment");
-    }
-    commits.requireUsable();
-    long kept = Math.min(below, LogPosition.segment(written()));
-    Map.Entry<Long, Long> last = lastRecords.lowerEntry(kept);
-    ReleasedRange next = new ReleasedRange(kept, last != null ? last.getValue() : released.end());
-    if (control != null) {
-      control.advance(next);
-    }
+    ReleasedRange next = startRecoveryAt(below);
+    long kept = next.below();
+
     List<Long> old = new ArrayList<>();
     List<Segment> own = new ArrayList<>();
     commits.exclusively(() -> {
@@ -607,6 +597,37 @@ public final class WriteAheadLog implements AutoCloseable {
     } finally {
       own.forEach(Segment::close);
     }
+  }
+
+  /**
+   * Lets recovery begin with a segment, but keeps the earlier ones for {@linkplain #read readers}
+   * until they are {@linkplain #release released}. The next {@link #open} deletes them unread, so
+   * records that are kept only for a lagging reader do not slow down a restart.
+   *
+   * @param below the first segment that a recovery needs, as for {@link #release}
+   * @throws IllegalArgumentException if the argument is a position instead of a segment number
+   * @throws StorageException if the change cannot be stored
+   * @throws IllegalStateException if the log is closed
+   */
+  public void checkpoint(long below) {
+    startRecoveryAt(below);
+  }
+
+  private ReleasedRange startRecoveryAt(long below) {
+    if (below > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "below="
+              + below
+              + " is not a segment number; convert a position with LogPosition.segment");
+    }
+    commits.requireUsable();
+    long kept = Math.min(below, LogPosition.segment(written()));
+    Map.Entry<Long, Long> last = lastRecords.lowerEntry(kept);
+    ReleasedRange next = new ReleasedRange(kept, last != null ? last.getValue() : released.end());
+    if (control != null) {
+      control.advance(next);
+    }
+    return next;
   }
 
   private void dispose(List<Long> old, List<Segment> own) {

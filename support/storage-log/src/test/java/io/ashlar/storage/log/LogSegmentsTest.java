@@ -121,4 +121,31 @@ class LogSegmentsTest extends StandaloneLogFixture {
       assertThat(log.roll()).isGreaterThan(before);
     }
   }
+
+  @Test
+  void segmentsBeforeACheckpointAreReadableUntilTheNextOpenWhichSkipsThem() {
+    Path directory = CrashFileSystem.create().getPath("/log");
+    try (WriteAheadLog log =
+        WriteAheadLog.open(directory, LogOptions.synced(), (bytes, offset, length) -> {})) {
+      log.append(new byte[] {1});
+      long second = log.roll();
+      log.append(new byte[] {2});
+      long third = log.roll();
+      log.sync(log.append(new byte[] {3}));
+
+      log.checkpoint(third);
+      log.release(second);
+
+      try (LogReader reader = log.read(0)) {
+        assertThat(reader.next()).isTrue();
+        assertThat(reader.record()).containsExactly(2);
+      }
+    }
+
+    List<Byte> recovered = new ArrayList<>();
+    WriteAheadLog.open(
+            directory, LogOptions.synced(), (bytes, offset, length) -> recovered.add(bytes[offset]))
+        .close();
+    assertThat(recovered).containsExactly((byte) 3);
+  }
 }
