@@ -1,5 +1,7 @@
 package io.ashlar.raft;
 
+import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import java.io.DataInputStream;
@@ -32,7 +34,10 @@ final class ValueSnapshotter<S> implements Snapshotter {
 
   @Override
   public SnapshotTask snapshot(Path folder) {
-    byte[] value = format.encode(getter.get());
+    // A command may have cut a string anywhere, and a state that cannot be saved stops the group.
+    ByteOutput out = new ByteOutput(CHUNK_BYTES).keepUnpairedSurrogates();
+    format.write(getter.get(), out);
+    byte[] value = out.toByteArray();
     return () -> {
       Files.write(folder.resolve(TYPE_FILE), description);
       Files.write(folder.resolve(VALUE_FILE), value);
@@ -43,7 +48,8 @@ final class ValueSnapshotter<S> implements Snapshotter {
   @SuppressWarnings("NullAway") // null only if the application has saved null
   public void restore(Path folder) throws IOException {
     Decoder<S> decoder = format.decoderOf(read(folder.resolve(TYPE_FILE)));
-    setter.accept(decoder.decode(read(folder.resolve(VALUE_FILE))));
+    byte[] value = read(folder.resolve(VALUE_FILE));
+    setter.accept(decoder.read(new ByteInput(value, 0, value.length).keepUnpairedSurrogates()));
   }
 
   private static byte[] read(Path file) throws IOException {

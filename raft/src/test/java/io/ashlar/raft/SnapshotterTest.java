@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
@@ -24,6 +26,8 @@ class SnapshotterTest {
   public record Names(List<String> names) {}
 
   public record CountedNames(@Default int visits, List<String> names) {}
+
+  public record Nickname(Optional<String> name) {}
 
   @TempDir Path folder;
 
@@ -60,9 +64,10 @@ class SnapshotterTest {
 
   @Test
   void valueThatCouldNotBeRestoredFailsItsSnapshot() {
-    List<String> halfOfAnEmoji = List.of(Character.toString(0x1F600).substring(1));
+    Snapshotter nullOptional =
+        Snapshotter.ofValue(Nickname.class, () -> new Nickname(null), saved -> {});
 
-    assertThatThrownBy(() -> snapshot(halfOfAnEmoji)).isInstanceOf(CodecException.class);
+    assertThatThrownBy(() -> nullOptional.snapshot(folder)).isInstanceOf(CodecException.class);
   }
 
   @Test
@@ -108,5 +113,21 @@ class SnapshotterTest {
 
     assertThat(errors.toString(UTF_8))
         .contains("Use.java:1:", "Snapshotter", "Use.java:4:", "snapshotter()");
+  }
+
+  public record Previews(String last, Map<String, List<String>> byTitle, char initial) {}
+
+  /** A state machine cut a preview with substring, and then no member could take a snapshot. */
+  @Test
+  void halfOfAnEmojiIsRestoredUnchanged() throws IOException {
+    String emoji = Character.toString(0x1F600);
+    String head = "hello " + emoji.charAt(0);
+    String tail = emoji.charAt(1) + "!" + emoji;
+    Previews saved =
+        new Previews(head, Map.of(head, List.of(tail), "hello ?", List.of()), emoji.charAt(0));
+
+    Snapshotter.ofValue(Previews.class, () -> saved, value -> {}).snapshot(folder).write();
+
+    assertThat(restore(Previews.class)).isEqualTo(saved);
   }
 }

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class ByteInput {
   private static final int MAX_VARINT_BYTES = 10;
 
+  /** What the UTF-8 decoder returns for malformed bytes. */
+  private static final int REPLACEMENT = 0xFFFD;
+
   private byte[] bytes;
   private int position;
   private int limit;
   private int depth;
+  private boolean keepsUnpairedSurrogates;
 
   /**
    * Creates an input.
@@ -29,6 +33,17 @@ public final class ByteInput {
   public ByteInput(byte[] bytes, int offset, int length) {
     this.bytes = bytes;
     reset(bytes, offset, length);
+  }
+
+  /**
+   * Lets {@link #readText} read the strings of an output that {@linkplain
+   * ByteOutput#keepUnpairedSurrogates keeps unpaired surrogates}.
+   *
+   * @return this input
+   */
+  public ByteInput keepUnpairedSurrogates() {
+    keepsUnpairedSurrogates = true;
+    return this;
   }
 
   /**
@@ -176,6 +191,9 @@ public final class ByteInput {
       return null;
     }
     String text = new String(bytes, position, length, StandardCharsets.UTF_8);
+    if (keepsUnpairedSurrogates && text.indexOf(REPLACEMENT) >= 0) {
+      text = Wtf8.decode(bytes, position, length);
+    }
     position += length;
     return text;
   }

@@ -17,6 +17,7 @@ public final class ByteOutput {
   private byte[] bytes;
   private int position;
   private int depth;
+  private boolean keepsUnpairedSurrogates;
 
   /**
    * Creates an empty output.
@@ -25,6 +26,18 @@ public final class ByteOutput {
    */
   public ByteOutput(int capacity) {
     bytes = new byte[Math.max(capacity, 1)];
+  }
+
+  /**
+   * Lets {@link #writeExactText} write half of a surrogate pair, in WTF-8, for data that must never
+   * be rejected. Valid strings keep their bytes. The reader needs {@link
+   * ByteInput#keepUnpairedSurrogates}.
+   *
+   * @return this output
+   */
+  public ByteOutput keepUnpairedSurrogates() {
+    keepsUnpairedSurrogates = true;
+    return this;
   }
 
   /**
@@ -151,14 +164,14 @@ public final class ByteOutput {
    * Writes a string as {@link #writeText} does, but only if it can be read back unchanged.
    *
    * @param text a string or null
-   * @throws CodecException if the string has half of a surrogate pair
+   * @throws CodecException if the string has half of a surrogate pair, unless this output
+   *     {@linkplain #keepUnpairedSurrogates keeps} those
    */
   public void writeExactText(@Nullable String text) {
     if (text == null) {
       writeByte(0);
     } else if (!tryWriteAscii(text)) {
-      requireWholeCodePoints(text);
-      writeArray(text.getBytes(StandardCharsets.UTF_8));
+      writeArray(keepsUnpairedSurrogates ? Wtf8.encode(text) : toUtf8(text));
     }
   }
 
@@ -179,7 +192,7 @@ public final class ByteOutput {
     return true;
   }
 
-  private static void requireWholeCodePoints(String text) {
+  private static byte[] toUtf8(String text) {
     for (int index = 0; index < text.length(); ) {
       int codePoint = text.codePointAt(index);
       if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
@@ -190,6 +203,7 @@ public final class ByteOutput {
       }
       index += Character.charCount(codePoint);
     }
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /**
