@@ -25,6 +25,8 @@ tests:
       - {series: 'ashlar_rpc_server_duration_seconds_bucket{le="1.0"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_raft_leader_known', values: 1x59 0x119 1x480}
       - {series: 'ashlar_raft_failed', values: 0x59 1x119 0x480}
+      - {series: 'ashlar_raft_snapshots_total{outcome="failure"}', values: 0+0x59 0+1x119 120+0x480}
+      - {series: 'ashlar_raft_catchups_abandoned_total', values: 0x59 1x600}
       - {series: 'ashlar_kv_calls_total{outcome="other"}', values: 0+0x59 0+50x119 6000+0x480}
       - {series: 'ashlar_kv_calls_total{outcome="success"}', values: 0+50x59 3000+0x119 3000+50x480}
       - {series: 'ashlar_kv_readable', values: 1x59 0x119 1x480}
@@ -70,6 +72,8 @@ tests:
           - {labels: '{alertname="RpcSlow"}', value: 1}
           - {labels: '{alertname="RaftWithoutLeader"}', value: 1}
           - {labels: '{alertname="RaftMemberFailed"}', value: 1}
+          - {labels: '{alertname="RaftSnapshotsFail"}', value: 1}
+          - {labels: '{alertname="RaftMemberDoesNotCatchUp"}', value: 1}
           - {labels: '{alertname="KvErrors"}', value: 1}
           - {labels: '{alertname="KvNodeNotServing"}', value: 1}
           - {labels: '{alertname="KvTombstonesNotPurged"}', value: 1}

@@ -20,3 +20,20 @@ groups:
         annotations:
           summary: "{{ $labels.name }} of {{ $labels.cluster }} has stopped"
           runbook_url: docs/monitoring/runbooks.md#raftmemberfailed
+
+      - alert: RaftSnapshotsFail
+        expr: sum by (job, cluster, name) (increase(ashlar_raft_snapshots_total{outcome="failure"}[10m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.name }} of {{ $labels.cluster }} cannot take snapshots"
+          runbook_url: docs/monitoring/runbooks.md#raftsnapshotsfail
+
+      - alert: RaftMemberDoesNotCatchUp
+        expr: |
+          sum by (job, cluster, name) (increase(ashlar_raft_catchups_abandoned_total[30m])) > 0
+          or # one restart is normal after a change of the leader
+          sum by (job, cluster, name) (increase(ashlar_raft_download_restarts_total[30m])) > 2
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.name }} of {{ $labels.cluster }} reports a member that does not catch up"
+          runbook_url: docs/monitoring/runbooks.md#raftmemberdoesnotcatchup

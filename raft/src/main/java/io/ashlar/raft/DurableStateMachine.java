@@ -11,14 +11,18 @@ import java.io.IOException;
  * Its {@link #snapshot} includes that index, and {@link #restore} replaces state and index
  * atomically.
  *
+ * <p>A {@link SnapshotTask} may save a later state than the one at which the snapshot began, as
+ * {@code () -> store.backup(folder)} does. A member that restores it skips the commands that it
+ * already contains. The task can run at the same time as {@link #restore}, and may then fail.
+ *
  * <p>The member rebuilds its sessions from the log, so a retried command is still applied once.
- * However, the results of commands that were not replayed are lost, so retrying one of them fails
- * with an {@link UnknownOutcomeException}.
+ * However, the results of commands that were skipped are lost, so retrying one of them fails with
+ * an {@link UnknownOutcomeException}.
  */
 public interface DurableStateMachine extends StateMachine {
   /**
-   * {@return the index of the last command that the stored state contains, 0 if none} Called once,
-   * while the member is built.
+   * {@return the index of the last command that the stored state contains, 0 if none} Called while
+   * the member is built, and after each {@link #restore}.
    */
   long appliedIndex();
 

@@ -2,6 +2,7 @@ package io.ashlar.raft;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -16,7 +17,7 @@ import java.util.function.LongConsumer;
  * <p>A leadership is reported once a majority has confirmed it and the {@link StateMachine} of this
  * member has applied all earlier commands. Thread-safe.
  */
-public interface Leadership {
+public sealed interface Leadership permits NodeLeadership {
   /**
    * Returns the fencing token if this member leads.
    *
@@ -48,6 +49,17 @@ public interface Leadership {
    * @return this object
    */
   Leadership onLost(LongConsumer listener);
+
+  /**
+   * Adds a listener that is called whenever {@link #leader} changes, on followers too. If a leader
+   * is already known, the listener is called shortly after being added. To act as the leader, use
+   * {@link #onGained} instead, which waits until this member has applied all earlier commands.
+   *
+   * @param listener receives the name of the new leader, or empty when this member no longer knows
+   *     one
+   * @return this object
+   */
+  Leadership onLeaderChange(Consumer<? super Optional<String>> listener);
 
   /**
    * Runs a task on a dedicated thread whenever this member is the leader. The thread is interrupted

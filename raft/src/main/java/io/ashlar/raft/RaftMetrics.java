@@ -39,6 +39,14 @@ import org.jspecify.annotations.Nullable;
  *   {@code applied} entry</td></tr>
  *   <tr><td>{@code candidacies}</td><td>elections in which this member was a candidate</td></tr>
  *   <tr><td>{@code commands}</td><td>commands that the state machine has applied</td></tr>
+ *   <tr><td>{@code snapshots}</td><td>with the tag {@code outcome}: snapshots of this member that
+ *   ended in {@code success} or {@code failure}. Alert on failures</td></tr>
+ *   <tr><td>{@code download.remaining}</td><td>bytes of a snapshot that this member has still to
+ *   receive</td></tr>
+ *   <tr><td>{@code download.restarts}</td><td>downloads that this member had to start again. Alert on
+ *   it</td></tr>
+ *   <tr><td>{@code catchups.abandoned}</td><td>times that this leader has stopped keeping its log for
+ *   a member that is down or too slow. Alert on it</td></tr>
  * </table>
  *
  * <p>All meters have the tags {@code name}, the member, and {@code cluster}. They are removed when
@@ -73,20 +81,20 @@ public final class RaftMetrics implements MeterBinder {
     gauge(meters, "index", tags.and("of", "last"), n -> n.status().lastIndex());
     gauge(meters, "index", tags.and("of", "committed"), n -> n.status().commitIndex());
     gauge(meters, "index", tags.and("of", "applied"), n -> n.status().appliedIndex());
-    meters.add(
-        PREFIX + "candidacies",
+    counter(
+        meters,
+        "candidacies",
         tags,
-        FunctionCounter.builder(PREFIX + "candidacies", runtime, NodeRuntime::candidacies)
-                .tags(tags)
-                .description("Elections in which this member was a candidate")
-            ::register);
-    meters.add(
-        PREFIX + "commands",
+        "Elections in which this member was a candidate",
+        NodeRuntime::candidacies);
+    counter(
+        meters,
+        "commands",
         tags,
-        FunctionCounter.builder(PREFIX + "commands", runtime, NodeRuntime::commandsApplied)
-                .tags(tags)
-                .description("Commands that the state machine has applied")
-            ::register);
+        "Commands that the state machine has applied",
+        NodeRuntime::commandsApplied);
+    bindSnapshots(meters, tags);
+
     Map<String, Meter> lags = new ConcurrentHashMap<>();
     runtime.onMembers(names -> {
       if (meters.isReplaced()) {
@@ -102,6 +110,57 @@ public final class RaftMetrics implements MeterBinder {
       }
     });
     runtime.onClose(meters::remove);
+  }
+
+  private void bindSnapshots(MeterSet meters, Tags tags) {
+    String snapshots = "Snapshots that this member has begun and ended";
+    counter(
+        meters,
+        "snapshots",
+        tags.and("outcome", "success"),
+        snapshots,
+        n -> n.snapshotCounters().made());
+    counter(
+        meters,
+        "snapshots",
+        tags.and("outcome", "failure"),
+        snapshots,
+        n -> n.snapshotCounters().failed());
+    counter(
+        meters,
+        "download.restarts",
+        tags,
+        "Downloads of a snapshot that this member had to start again",
+        n -> n.snapshotCounters().restartedDownloads());
+    counter(
+        meters,
+        "catchups.abandoned",
+        tags,
+        "Times that this leader has stopped keeping its log for a member",
+        n -> n.snapshotCounters().abandonedCatchUps());
+    String remaining = PREFIX + "download.remaining";
+    meters.add(
+        remaining,
+        tags,
+        Gauge.builder(remaining, node.runtime(), n -> n.snapshotCounters().remainingDownloadBytes())
+                .tags(tags)
+                .baseUnit("bytes")
+            ::register);
+  }
+
+  private void counter(
+      MeterSet meters,
+      String name,
+      Tags tags,
+      String description,
+      ToDoubleFunction<NodeRuntime> value) {
+    meters.add(
+        PREFIX + name,
+        tags,
+        FunctionCounter.builder(PREFIX + name, node.runtime(), value)
+                .tags(tags)
+                .description(description)
+            ::register);
   }
 
   private static boolean remove(MeterSet meters, Meter meter) {

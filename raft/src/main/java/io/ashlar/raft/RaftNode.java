@@ -32,10 +32,12 @@ import java.util.function.Supplier;
 public final class RaftNode implements AutoCloseable {
   private final NodeRuntime runtime;
   private final RaftClient client;
+  private final Leadership leadership;
 
   RaftNode(RaftSettings settings) {
     this.runtime = NodeRuntime.open(settings);
     this.client = new RaftClient(runtime.caller(), () -> {});
+    this.leadership = new NodeLeadership(runtime.leadership());
   }
 
   /**
@@ -79,7 +81,7 @@ public final class RaftNode implements AutoCloseable {
    * @return the same object each time
    */
   public Leadership leadership() {
-    return runtime.leadership();
+    return leadership;
   }
 
   /** {@return the client of this member: exactly-once commands, membership changes and backups} */
@@ -102,6 +104,23 @@ public final class RaftNode implements AutoCloseable {
   /** {@return the members as this one sees them, at most half a second old} */
   public List<GroupMember> members() {
     return GroupMember.of(runtime.members());
+  }
+
+  /**
+   * Adds a listener that is called on every member, followers too, when it learns that a change of
+   * the membership is committed: a member was added, promoted, moved or removed. If this member
+   * already belongs to a group, the listener is called shortly after being added. A member that
+   * restarts or catches up can skip memberships, and can first report an older one.
+   *
+   * @param listener receives all members. It runs on the same thread as the listeners of the {@link
+   *     #leadership}, so a slow listener delays the others
+   * @return this member
+   * @throws IllegalStateException if this member is closed
+   */
+  public RaftNode onMembershipChange(Consumer<? super List<GroupMember>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    runtime.leadership().onMembershipChange(members -> listener.accept(GroupMember.of(members)));
+    return this;
   }
 
   /**

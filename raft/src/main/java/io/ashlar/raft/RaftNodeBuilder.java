@@ -68,14 +68,19 @@ public final class RaftNodeBuilder {
 
   /**
    * Sets the log size by which this member takes a snapshot and deletes the commands that it
-   * covers. The log is also held in memory, where a command takes about 70 bytes more than its
-   * length. Default: 64 MiB or a sixteenth of the maximum heap, whichever is smaller. If the last
-   * snapshot is larger than this limit, the log may grow to the snapshot's size, up to four times
-   * the limit. Each snapshot begins at a random point in the second half, so that the members do
-   * not pause together.
+   * covers. A command counts about 70 bytes more than its length. Default: 64 MiB or a sixteenth of
+   * the maximum heap, whichever is smaller. If the last snapshot wrote more than this, not counting
+   * hard links, the interval grows to that size. Each snapshot begins at a random point in the
+   * second half of the interval, so that the members do not pause together. A restart replays up to
+   * one interval, plus the commands that arrived during a snapshot.
    *
-   * <p>If snapshots are slow or fail, the log may grow by another eighth of the heap. It is then
-   * full: the member accepts no commands until it has a snapshot, and stops if that fails too.
+   * <p>If snapshots are slow or fail, the log may grow to this size or twice the snapshot's size,
+   * whichever is larger, plus 128 MiB. It is then full: the member accepts no commands until it has
+   * a snapshot, and stops if that fails too.
+   *
+   * <p>The log is on disk, and all groups of a process together cache it in a quarter of the heap.
+   * If the log is {@linkplain #inMemory in memory}, the member's share of that quarter also limits
+   * the sizes above.
    *
    * @param bytes at least 1
    * @return this builder
@@ -239,9 +244,9 @@ public final class RaftNodeBuilder {
   /**
    * Sets the executors for background work. By default, the node starts its own daemon threads.
    *
-   * @param executors is called with {@code disk}, {@code state}, {@code snapshots}, {@code
-   *     listeners} and {@code callbacks}, and returns an executor that runs one task at a time, in
-   *     order. The node never shuts these executors down
+   * @param executors is called with {@code disk}, {@code state}, {@code snapshots}, {@code reads},
+   *     {@code listeners} and {@code callbacks}, and returns an executor that runs one task at a
+   *     time, in order. The node never shuts these executors down
    * @return this builder
    */
   public RaftNodeBuilder executors(Function<String, Executor> executors) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 public interface SnapshotTask {
   /**
    * Writes the state as it was when the snapshot began. Runs in a thread of its own, while further
-   * commands are applied.
+   * commands are applied. Only a {@link DurableStateMachine} may include those commands.
    *
    * @throws IOException if that fails, which abandons this snapshot
    */

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Saves and restores the state of a {@link StateMachine}. A member keeps every command in memory
+ * Saves and restores the state of a {@link StateMachine}. A member keeps every command in its log
  * until a snapshot covers it, so every state machine needs snapshots.
  *
  * <p>{@link #ofValue} is enough for a state that is one value. Implement this interface if the
@@ -31,7 +31,8 @@ public interface Snapshotter {
    * later release can restore it after its type has gained a field with a default.
    *
    * <p>Restored collections are mutable and keep their insertion order, so copy a sorted collection
-   * into a new one. An object that the value refers to twice is restored as two objects.
+   * into a new one. An object that the value refers to twice is restored as two objects. Every
+   * string is restored unchanged, even if it has half of a surrogate pair.
    *
    * @param type the class of the value
    * @param getter returns the whole state
@@ -61,6 +62,9 @@ public interface Snapshotter {
    * Begins a snapshot of the current state. No commands are applied while this method runs, so it
    * should only capture the state, for example by copying a reference to an immutable map, and
    * return a task that writes it while commands continue.
+   *
+   * <p>The folder may contain hard links to files that never change. A file that the previous
+   * snapshot links to as well is not read again.
    *
    * @param folder an empty folder, for any files and folders
    * @return a task that writes the state to the folder

@@ -113,6 +113,7 @@ class BoundedLogTest {
 
     assertThat(acknowledged).isLessThan(COMMANDS_IN_A_FULL_LOG);
     assertThat(group.describe(leader)).contains("snapshots keep failing", "no space left");
+    assertThat(group.node(leader).runtime().snapshotCounters().failed()).isGreaterThan(1);
     for (int restart = 0; restart < 5; restart++) {
       for (String name : VirtualNodes.NAMES) {
         group.restart(name);
@@ -149,7 +150,7 @@ class BoundedLogTest {
     assertThat(Set.copyOf(countsAtSnapshots)).hasSizeGreaterThan(countsAtSnapshots.size() * 3 / 4);
   }
 
-  /** Beyond four times the log size, snapshots no longer become rarer as the state grows. */
+  /** Snapshots become rarer as the state grows. */
   @Test
   void tenTimesTheStateCostsLittleMoreForEachCommand() {
     assertThat(bytesPerCommand(4 * MAX_LOG_BYTES / 10) * 2)

@@ -3,15 +3,18 @@ package io.ashlar.raft;
 import static io.ashlar.raft.TestCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.network.peer.Peers;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -240,6 +243,52 @@ class ClosingTest {
       node.close();
 
       assertThat(finished).isTrue();
+    }
+  }
+
+  /** The state thread handed its task to the closed snapshot thread, and died of the rejection. */
+  @Test
+  void closingDuringASnapshotThrowsInNoThread(@TempDir Path home) throws Exception {
+    CountDownLatch began = new CountDownLatch(1);
+    CountDownLatch closed = new CountDownLatch(1);
+    Map<String, ExecutorService> threads = new ConcurrentHashMap<>();
+    List<Throwable> uncaught = new CopyOnWriteArrayList<>();
+    StateMachine slow =
+        new StatelessMachine() {
+          @Override
+          public byte[] apply(long index, byte[] command) {
+            return null;
+          }
+
+          @Override
+          public SnapshotTask snapshot(Path folder) {
+            began.countDown();
+            await().until(() -> closed.getCount() == 0);
+            return () -> {};
+          }
+        };
+    Function<String, Executor> executors =
+        purpose -> {
+          ExecutorService thread =
+              threads.computeIfAbsent(purpose, key -> Executors.newSingleThreadExecutor());
+          return task -> thread.execute(() -> uncaught.add(catchThrowable(task::run)));
+        };
+    try (TestCluster cluster = new TestCluster(home, "alone")) {
+      RaftNode node =
+          cluster.start("alone", options -> options.stateMachine(slow).executors(executors));
+      node.awaitLeader();
+      CompletableFuture<Long> snapshot = node.snapshot();
+      began.await();
+
+      node.close();
+      threads.get("snapshots").shutdown();
+      closed.countDown();
+
+      threads.get("state").submit(() -> {}).get();
+      assertThat(snapshot).isCompletedExceptionally();
+      assertThat(uncaught).containsOnlyNulls();
+    } finally {
+      threads.values().forEach(ExecutorService::shutdown);
     }
   }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -195,31 +194,6 @@ class NodeSnapshotTest {
       assertThatThrownBy(() -> result(node.snapshot())).hasRootCauseMessage("a deep state");
 
       assertThat(result(node.snapshot())).isPositive();
-    }
-  }
-
-  /** The log is also in memory, so it cannot grow with a state that is on disk. */
-  @Test
-  void largeSnapshotsDoNotLetTheLogGrowWithoutLimit() {
-    AtomicInteger snapshots = new AtomicInteger();
-    StateMachine state =
-        machine(folder -> {
-          Files.write(folder.resolve("state"), new byte[1 << 20]);
-          snapshots.incrementAndGet();
-        });
-    try (TestCluster cluster = new TestCluster(directory, "alone")) {
-      RaftNode node =
-          cluster.start("alone", options -> options.stateMachine(state).maxLogBytes(1_000));
-      cluster.write("x".repeat(2_000));
-      await().until(() -> snapshots.get() == 1);
-      result(node.snapshot()); // A write starts no snapshot while another one is in progress.
-      int before = snapshots.get();
-
-      for (int i = 0; i < 3; i++) {
-        cluster.write("x".repeat(5_000));
-      }
-
-      await().until(() -> snapshots.get() > before);
     }
   }
 

@@ -29,6 +29,10 @@ class RaftMetricsTest {
       assertThat(value(registry, "term")).isPositive();
       assertThat(value(registry, "commands")).isEqualTo(1);
       assertThat(value(registry, "candidacies")).isPositive();
+      cluster.node(leader).snapshot().join();
+      assertThat(registry.get("ashlar.raft.snapshots").functionCounters())
+          .extracting(counter -> counter.getId().getTag("outcome") + " " + counter.count())
+          .containsExactlyInAnyOrder("success 1.0", "failure 0.0");
       await()
           .until(() -> registry.get("ashlar.raft.index").tag("of", "applied").gauge().value() >= 2);
       assertThat(registry.getMeters())

@@ -83,7 +83,8 @@ class RaftNodeBuilderTest {
 
       assertThat(node.describe()).isEqualTo("alone is closed");
       assertThat(transport.executor().isShutdown()).isFalse();
-      assertThat(threads).containsOnlyKeys("callbacks", "disk", "listeners", "snapshots", "state");
+      assertThat(threads)
+          .containsOnlyKeys("callbacks", "disk", "listeners", "reads", "snapshots", "state");
       assertThat(threads.values()).noneMatch(ExecutorService::isShutdown);
     } finally {
       threads.values().forEach(ExecutorService::shutdown);

@@ -48,6 +48,9 @@ public record Entry(long index, long term, Type type, byte[] command) {
   /** The size of an entry without a command, for every limit in bytes. */
   public static final int OVERHEAD_BYTES = 24;
 
+  /** What the object headers and references of an entry add to its {@link #bytes}. */
+  public static final int HEAP_OVERHEAD_BYTES = 48;
+
   /**
    * Returns the size that counts against the limits of {@link CoreOptions}.
    *
@@ -55,6 +58,11 @@ public record Entry(long index, long term, Type type, byte[] command) {
    */
   public int bytes() {
     return command.length + OVERHEAD_BYTES;
+  }
+
+  /** {@return the size of this entry on the heap, where headers outweigh a small command} */
+  public int heapBytes() {
+    return bytes() + HEAP_OVERHEAD_BYTES;
   }
 
   /**

@@ -20,6 +20,7 @@ final class MemberState {
   final DiskProgress disk;
   final ElectionTimer timer;
   final Outbox outbox = new Outbox();
+  final CommittedEntries committed;
 
   private final Map<Integer, Long> heardAt = new HashMap<>();
   private int self;
@@ -39,8 +40,7 @@ final class MemberState {
   private long commitIndex;
   private long round;
 
-  /** The last entry that the state machine has been given. */
-  private long handedOut;
+  private HeapLimit heapLimit = HeapLimit.NONE;
 
   /** A snapshot that replaces the log and is not written yet. */
   private @Nullable SnapshotMark received;
@@ -49,14 +49,18 @@ final class MemberState {
     this.options = options;
     this.self = options.self();
     this.log = new RaftLog(stored.snapshotIndex(), stored.snapshotTerm(), first);
-    stored.entries().forEach(log::append);
+    for (Entry entry : stored.entries()) {
+      log.skipTo(entry.index() - 1);
+      log.append(entry);
+    }
+    log.skipTo(stored.lastIndex());
     this.disk = new DiskProgress(log.lastIndex());
     this.timer = new ElectionTimer(options, random);
 
     this.term = stored.term();
     this.vote = stored.vote();
     this.commitIndex = stored.snapshotIndex();
-    this.handedOut = stored.snapshotIndex();
+    this.committed = new CommittedEntries(log, outbox);
   }
 
   int self() {
@@ -258,12 +262,30 @@ final class MemberState {
     disk.onLogChange(commitIndex + 1);
     log.restart(snapshot.index(), snapshot.term(), membership);
     commitIndex = snapshot.index();
-    handedOut = snapshot.index();
+    committed.restart(snapshot.index());
     received = snapshot;
   }
 
+  HeapLimit heapLimit() {
+    return heapLimit;
+  }
+
+  /**
+   * Evicts the entries that neither the state machine nor a follower is about to need, and then the
+   * oldest ones beyond the limit. An entry that is not durable always stays.
+   *
+   * @param replicated the last entry that no follower is about to need
+   */
+  void limitHeap(HeapLimit limit, long replicated) {
+    heapLimit = limit;
+    log.evict(Math.min(replicated, committed.handedOut()));
+    log.evictBeyond(limit.tailBytes(), disk.durableIndex());
+  }
+
   boolean hasOutput() {
-    return disk.hasUnwritten() || lastToHandOut() > handedOut || !outbox.isEmpty();
+    return disk.hasUnwritten()
+        || committed.hasOutput(lastToHandOut(), heapLimit)
+        || !outbox.isEmpty();
   }
 
   /** Returns everything that is not written yet, null if there is nothing. */
@@ -283,13 +305,7 @@ final class MemberState {
    * otherwise its state could be ahead of its log after a crash.
    */
   List<Entry> takeCommitted() {
-    long last = lastToHandOut();
-    if (last <= handedOut) {
-      return List.of();
-    }
-    List<Entry> entries = log.slice(handedOut + 1, last);
-    handedOut = last;
-    return entries;
+    return committed.take(lastToHandOut(), heapLimit);
   }
 
   private long lastToHandOut() {

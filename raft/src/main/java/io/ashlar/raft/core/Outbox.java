@@ -10,6 +10,8 @@ final class Outbox {
   private List<Message> messagesAfterPersist = new ArrayList<>();
   private List<ReadReady> reads = new ArrayList<>();
   private List<RoleChange> roleChanges = new ArrayList<>();
+  private final List<LogRead> logReads = new ArrayList<>();
+  private long lastLogRead;
 
   void send(Message message, boolean atOnce) {
     (atOnce ? messages : messagesAfterPersist).add(message);
@@ -19,6 +21,12 @@ final class Outbox {
     reads.add(new ReadReady(ticket, index));
   }
 
+  LogRead requestEntries(long first, long last, long maxBytes) {
+    LogRead read = new LogRead(++lastLogRead, first, last, maxBytes);
+    logReads.add(read);
+    return read;
+  }
+
   void report(RoleChange change) {
     roleChanges.add(change);
   }
@@ -26,6 +34,7 @@ final class Outbox {
   boolean isEmpty() {
     return messages.isEmpty()
         && messagesAfterPersist.isEmpty()
+        && logReads.isEmpty()
         && reads.isEmpty()
         && roleChanges.isEmpty();
   }
@@ -33,10 +42,18 @@ final class Outbox {
   /** Returns everything and starts again. The lists of an output never change afterwards. */
   Output take(@Nullable Persist persist, List<Entry> committed) {
     if (isEmpty()) {
-      return new Output(persist, List.of(), List.of(), committed, List.of(), List.of());
+      return new Output(persist, List.of(), List.of(), committed, List.of(), List.of(), List.of());
     }
     Output output =
-        new Output(persist, messages, messagesAfterPersist, committed, reads, roleChanges);
+        new Output(
+            persist,
+            messages,
+            messagesAfterPersist,
+            committed,
+            List.copyOf(logReads),
+            reads,
+            roleChanges);
+    logReads.clear();
     messages = new ArrayList<>();
     messagesAfterPersist = new ArrayList<>();
     reads = new ArrayList<>();

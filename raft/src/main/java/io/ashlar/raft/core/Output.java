@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param messagesAfterPersist the messages to send once all writes so far are durable
  * @param committed entries for the state machine, in order; each is committed and on this member's
  *     disk
+ * @param logReads entries to read from the disk
  * @param reads reads that were confirmed or rejected
  * @param roleChanges changes of role, term or leader, oldest first
  */
@@ -26,5 +27,6 @@ public record Output(
     List<Message> messages,
     List<Message> messagesAfterPersist,
     List<Entry> committed,
+    List<LogRead> logReads,
     List<ReadReady> reads,
     List<RoleChange> roleChanges) {}

@@ -1,19 +1,24 @@
 package io.ashlar.raft.core;
 
+import java.util.List;
+
 /**
  * A leader's view of the log of one follower: {@code nextIndex} and {@code matchIndex} of the
  * paper's Figure 2, and the entries in flight.
  *
  * <p>A leader first has to find out where the follower's log ends. Until then it sends one request
  * at a time. Afterwards it sends without waiting for responses, as far as the window allows
- * (thesis, section 10.2.2). The window needs no list of requests: what is in flight lies between
- * match and next. When a request is lost, the next one or the next heartbeat is rejected, and the
- * leader returns to the last entry that both have.
+ * (thesis, section 10.2.2). What is in flight lies between match and next. When a request is lost,
+ * the next one or the next heartbeat is rejected, and the leader returns to the last entry that
+ * both have.
  *
  * <p>One lost request makes the follower reject everything that was sent after it. Only the first
  * of these rejections counts: the others respond to requests of an earlier round. Otherwise each
  * would cause a new stream of entries, and a network that reorders messages would be flooded. The
  * window is small after a loss and doubles with each acknowledgement, as in TCP.
+ *
+ * <p>Entries that have left the heap are read only once the follower's log is known to continue
+ * with them. Until then, the probes carry no entries.
  */
 final class PeerProgress {
   private enum Phase {
@@ -30,10 +35,12 @@ final class PeerProgress {
   private final MemberState state;
   private final CoreOptions options;
   private final RaftLog log;
+  final LogCursor cursor;
+  private final PendingBytes inflight = new PendingBytes();
   private Phase phase = Phase.PROBE;
   private long match;
   private long next;
-  private long inflightBytes;
+
   private int window;
 
   /** Rejections of requests before this round are handled already. */
@@ -43,6 +50,10 @@ final class PeerProgress {
   private boolean waiting;
 
   private boolean isReachable = true;
+
+  /** The tick before which a failed read is not repeated. */
+  private long nextReadAt;
+
   private long respondedAt;
   private long sentCommit;
   private long sentRound;
@@ -53,6 +64,7 @@ final class PeerProgress {
     this.state = state;
     this.options = state.options;
     this.log = state.log;
+    this.cursor = new LogCursor(log, state.outbox);
     this.next = log.lastIndex() + 1;
     this.window = options.maxInflightEntries();
     this.respondedAt = state.now();
@@ -95,25 +107,51 @@ final class PeerProgress {
   }
 
   boolean canSend() {
-    return next <= log.lastIndex()
-        && (phase == Phase.PROBE
-            ? !waiting
-            : next - 1 - match < window && inflightBytes < options.maxInflightBytes());
+    if (next > log.lastIndex()) {
+      return false;
+    }
+    return phase == Phase.PROBE
+        ? !waiting
+        : next - 1 - match < window
+            && inflight.bytes() < options.maxInflightBytes()
+            && cursor.has(next);
   }
 
-  /** Returns the last entry of the next request. */
-  long endOfBatch() {
-    int inflight = phase == Phase.PROBE ? 0 : (int) (next - 1 - match);
-    return log.endOfBatch(next, window - inflight, options.maxBatchBytes());
-  }
-
-  void onSent(long last) {
+  /** Returns the entries of the next request, and counts them as sent. */
+  List<Entry> takeBatch() {
     if (phase == Phase.PROBE) {
       waiting = true;
-    } else {
-      inflightBytes += log.bytes(next, last);
-      next = last + 1;
+      return cursor.has(next) ? batchUpTo(next - 1 + window) : List.of();
     }
+    List<Entry> entries = batchUpTo(match + window);
+    long bytes = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += entries.get(i).bytes();
+    }
+    next += entries.size();
+    inflight.add(next - 1, bytes);
+    return entries;
+  }
+
+  private List<Entry> batchUpTo(long last) {
+    return cursor.take(next, Math.min(last, log.lastIndex()), options.maxBatchBytes());
+  }
+
+  /** Returns whether the next entries must be requested from the disk now. */
+  boolean needsRead() {
+    return phase == Phase.PIPELINE
+        && !cursor.has(next)
+        && !cursor.isReading()
+        && state.now() >= nextReadAt;
+  }
+
+  void read() {
+    cursor.read(next, log.lastIndex(), state.heapLimit().batchBytes());
+  }
+
+  void onReadFailed() {
+    cursor.reset();
+    nextReadAt = state.now() + options.heartbeatTicks();
   }
 
   /** Notes what every request carries, whether it has entries or not. */
@@ -137,7 +175,7 @@ final class PeerProgress {
       window = (int) Math.min(2L * window, options.maxInflightEntries());
     }
     if (phase == Phase.PIPELINE) {
-      inflightBytes -= index > match ? log.bytes(match + 1, Math.min(index, next - 1)) : 0;
+      inflight.removeUpTo(index);
       match = Math.max(match, index);
       next = Math.max(next, match + 1);
       return;
@@ -170,14 +208,9 @@ final class PeerProgress {
   private void probe(long from) {
     phase = Phase.PROBE;
     next = from;
-    inflightBytes = 0;
+    inflight.clear();
     window = Math.min(FIRST_WINDOW, options.maxInflightEntries());
     firstRound = state.nextRound();
     waiting = false;
-  }
-
-  /** The log has forgotten entries, some of which may be in flight. */
-  void onForgotten() {
-    inflightBytes = phase == Phase.PIPELINE ? log.bytes(match + 1, next - 1) : 0;
   }
 }

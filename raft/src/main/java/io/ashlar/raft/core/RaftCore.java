@@ -311,29 +311,66 @@ public final class RaftCore {
    * @param index the last entry applied
    */
   public void onApplied(long index) {
+    state.committed.onApplied(index);
     replication.onApplied(index);
   }
 
   /**
-   * Reports that a snapshot is durable, so that the log may discard the entries that it covers.
+   * Discards the beginning of the log. A follower that needs these entries gets a snapshot instead.
    *
-   * @param index the last entry that the snapshot covers
-   * @param keptBytes the newest of these entries are kept up to this total size, so that a follower
-   *     that lags a little needs no snapshot
+   * @param index the last entry to discard, which a durable snapshot must cover
    * @throws IllegalArgumentException if the entry was not reported as applied
    */
-  public void onSnapshot(long index, long keptBytes) {
-    if (index > replication.applied()) {
+  public void compact(long index) {
+    if (index <= state.log.startIndex()) {
+      return;
+    } else if (index > replication.applied()) {
       throw new IllegalArgumentException(
           "index=" + index + ", but only " + replication.applied() + " is applied");
     }
-    long start = state.log.startOfSuffix(index, keptBytes);
-    if (start > state.log.startIndex()) {
-      state.log.forget(start);
-      if (state.isLeader()) {
-        replication.onForgotten();
-      }
+    state.log.forget(index);
+  }
+
+  /**
+   * Removes durable entries from the heap, and sets the limit for those that the core holds from
+   * now on. An engine that calls this method does so before each iteration, and must carry out
+   * {@link Output#logReads}. Otherwise entries stay on the heap until they are compacted.
+   *
+   * @param bytes the approximate limit. Entries that are not durable yet can exceed it
+   */
+  public void limitHeap(long bytes) {
+    long replicated = state.isLeader() ? replication.replicatedIndex() : Long.MAX_VALUE;
+    state.limitHeap(new HeapLimit(bytes), replicated);
+  }
+
+  /**
+   * Delivers entries from the disk. They are ignored if they are no longer needed.
+   *
+   * @param read the request
+   * @param entries consecutive entries, beginning with the first requested one
+   * @throws IllegalStateException if one of them is not the log's entry at its index
+   */
+  public void onRead(LogRead read, List<Entry> entries) {
+    LogCursor own = state.committed.cursor();
+    if (own.awaits(read)) {
+      own.onRead(entries);
+    } else if (state.isLeader()) {
+      replication.onRead(read, entries);
     }
+  }
+
+  /**
+   * Reports that entries could not be read. A read for a follower is repeated after a heartbeat,
+   * unless the entries are compacted meanwhile. A read for the state machine is not repeated.
+   *
+   * @param read the request
+   * @return false if the entries are no longer needed
+   */
+  public boolean onReadFailed(LogRead read) {
+    boolean isAwaited =
+        state.committed.cursor().awaits(read)
+            || (state.isLeader() && replication.onReadFailed(read));
+    return isAwaited && read.firstIndex() > state.log.startIndex();
   }
 
   /**
@@ -433,6 +470,21 @@ public final class RaftCore {
     return state.log.lastIndex();
   }
 
+  /** {@return the index after which this member's log begins} */
+  public long startIndex() {
+    return state.log.startIndex();
+  }
+
+  /** {@return the heap size of the entries in the log, and of those that are being applied} */
+  public long heapBytes() {
+    return state.log.heapBytes() + state.committed.outstandingBytes();
+  }
+
+  /** {@return the size of the entries that this leader has not applied; 0 on other members} */
+  public long unappliedBytes() {
+    return state.isLeader() ? replication.unappliedBytes() : 0;
+  }
+
   /**
    * Returns the state of this member, for diagnostics.
    *
@@ -448,6 +500,7 @@ public final class RaftCore {
                 member,
                 state.silentTicks(member),
                 state.isLeader() ? replication.matchIndex(member) : 0,
+                state.isLeader() && replication.needsSnapshot(member),
                 elections.decision(member)));
       }
     }

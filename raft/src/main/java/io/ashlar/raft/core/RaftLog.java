@@ -5,22 +5,32 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * The entries of a member that no snapshot covers, in memory (paper, section 5.3).
+ * A member's log (paper, section 5.3), of which only the newest entries need to be on the heap.
  *
- * <p>The log remembers the index and term of the entry just before its first one: the last
- * compacted entry, or index 0 with term 0. Entries are stored in a ring buffer whose length is a
- * power of two, so the low bits of an index select its slot.
+ * <pre>
+ *   compacted   |   on the disk only   |   on the heap
+ *          startIndex            evictedIndex       lastIndex
+ * </pre>
+ *
+ * <p>The terms and the memberships of all entries after the start stay on the heap, so elections
+ * and consistency checks never wait for the disk. The log also remembers the term at its start:
+ * that of the last compacted entry, or 0 at index 0. Entries are stored in a ring buffer whose
+ * length is a power of two, so the low bits of an index select its slot.
  */
 final class RaftLog {
+  private static final Slice NO_SLICE = new Slice(1, new Entry[0]);
+
   final Memberships memberships = new Memberships();
   private final TermRuns terms = new TermRuns();
   private Entry[] ring = new Entry[64];
   private long startIndex;
   private long startTerm;
+  private long evictedIndex;
   private long lastIndex;
+  private long heapBytes;
 
   /** The last result of {@link #slice}: both followers and the disk usually want the same one. */
-  private Slice recent = new Slice(1, new Entry[0]);
+  private Slice recent = NO_SLICE;
 
   RaftLog(long startIndex, long startTerm, Membership membership) {
     restart(startIndex, startTerm, membership);
@@ -35,6 +45,16 @@ final class RaftLog {
     return startTerm;
   }
 
+  /** Returns the index after which the entries are on the heap. */
+  long evictedIndex() {
+    return evictedIndex;
+  }
+
+  /** Returns the {@linkplain Entry#heapBytes size} of the entries on the heap. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
   long lastIndex() {
     return lastIndex;
   }
@@ -45,10 +65,10 @@ final class RaftLog {
 
   /** Returns the term at an index, -1 if the log does not know it. */
   long termAt(long index) {
-    if (index == startIndex) {
-      return startTerm;
+    if (index < startIndex || index > lastIndex) {
+      return -1;
     }
-    return index > startIndex && index <= lastIndex ? entry(index).term() : -1;
+    return index > evictedIndex ? entry(index).term() : terms.termAt(index);
   }
 
   private Entry entry(long index) {
@@ -62,21 +82,31 @@ final class RaftLog {
   void append(Entry entry) {
     if (entry.index() != lastIndex + 1) {
       throw new IllegalArgumentException("entry " + entry + " does not follow index " + lastIndex);
-    } else if (lastIndex - startIndex == ring.length) {
+    } else if (lastIndex - evictedIndex == ring.length) {
       grow();
     }
     lastIndex++;
     ring[slot(lastIndex)] = entry;
+    heapBytes += entry.heapBytes();
     terms.append(lastIndex, entry.term());
     if (entry.type() == Entry.Type.MEMBERSHIP) {
       memberships.append(lastIndex, Membership.decode(entry.command()));
     }
   }
 
+  /** Extends the log up to an index by commands of its last term, which are on the disk only. */
+  void skipTo(long index) {
+    if (index > lastIndex) {
+      evict(lastIndex);
+      evictedIndex = index;
+      lastIndex = index;
+    }
+  }
+
   private void grow() {
     Entry[] old = ring;
     ring = new Entry[2 * old.length];
-    for (long index = startIndex + 1; index <= lastIndex; index++) {
+    for (long index = evictedIndex + 1; index <= lastIndex; index++) {
       ring[slot(index)] = old[(int) index & (old.length - 1)];
     }
   }
@@ -88,20 +118,42 @@ final class RaftLog {
   }
 
   private void removeFrom(long firstRemoved) {
-    for (; lastIndex >= firstRemoved; lastIndex--) {
-      ring[slot(lastIndex)] = null;
+    for (long index = Math.max(firstRemoved, evictedIndex + 1); index <= lastIndex; index++) {
+      clearSlot(index);
     }
+    lastIndex = Math.min(lastIndex, firstRemoved - 1);
+    evictedIndex = Math.min(evictedIndex, lastIndex);
     terms.truncate(firstRemoved);
-    recent = new Slice(1, new Entry[0]);
+    recent = NO_SLICE;
+  }
+
+  private void clearSlot(long index) {
+    heapBytes -= entry(index).heapBytes();
+    ring[slot(index)] = null;
+  }
+
+  /** Removes the entries up to an index from the heap. */
+  void evict(long index) {
+    while (evictedIndex < index) {
+      clearSlot(++evictedIndex);
+    }
+    if (recent.first <= evictedIndex) {
+      recent = NO_SLICE;
+    }
+  }
+
+  /** Removes the oldest entries from the heap, at most up to an index, until the rest fits. */
+  void evictBeyond(long maxBytes, long index) {
+    while (heapBytes > maxBytes && evictedIndex < index) {
+      evict(evictedIndex + 1);
+    }
   }
 
   /** Forgets the entries up to an index that the log holds: a snapshot covers them (section 7). */
   void forget(long index) {
     startTerm = termAt(index);
-    while (startIndex < index) {
-      startIndex++;
-      ring[slot(startIndex)] = null;
-    }
+    evict(index);
+    startIndex = index;
     terms.forget(index);
     memberships.forget(index);
   }
@@ -112,6 +164,7 @@ final class RaftLog {
     memberships.restart(index, membership);
     startIndex = index;
     startTerm = term;
+    evictedIndex = index;
     lastIndex = index;
     terms.truncate(0);
     terms.append(index, term);
@@ -125,28 +178,17 @@ final class RaftLog {
     return terms.lastWithTermAtMost(Math.min(index, lastIndex), term);
   }
 
-  /** Returns the size of the entries of a range, without those that the log has forgotten. */
-  long bytes(long first, long last) {
+  /** Returns the size of those entries after an index that are on the heap. */
+  long bytesAfter(long index) {
     long bytes = 0;
-    for (long index = Math.max(first, startIndex + 1); index <= last; index++) {
-      bytes += entry(index).bytes();
+    for (long next = Math.max(index, evictedIndex) + 1; next <= lastIndex; next++) {
+      bytes += entry(next).bytes();
     }
     return bytes;
   }
 
-  /** Returns the lowest index whose successors, up to a given entry, have at most so many bytes. */
-  long startOfSuffix(long last, long maxBytes) {
-    long index = last;
-    long bytes = 0;
-    while (index > startIndex && (bytes += entry(index).bytes()) <= maxBytes) {
-      index--;
-    }
-    return index;
-  }
-
-  /** Returns the last entry of a message that begins with a given one and obeys both limits. */
-  long endOfBatch(long first, int maxEntries, long maxBytes) {
-    long limit = Math.min(lastIndex, first - 1 + maxEntries);
+  /** Returns where a range on the heap must end to obey a size, at least at its first entry. */
+  long endOfBatch(long first, long limit, long maxBytes) {
     long last = first;
     long bytes = entry(first).bytes();
     while (last < limit && (bytes += entry(last + 1).bytes()) <= maxBytes) {
@@ -155,7 +197,7 @@ final class RaftLog {
     return last;
   }
 
-  /** Returns the entries of a range; never changes, whatever becomes of the log. */
+  /** Returns the entries of a range on the heap; never changes, whatever becomes of the log. */
   List<Entry> slice(long first, long last) {
     if (last < first) {
       return List.of();

@@ -27,8 +27,8 @@ final class Replication {
 
   private boolean pending;
 
-  /** The size of the entries that the state machine has not applied. */
-  private long unappliedBytes;
+  /** The entries that the state machine has not applied, except those inherited on the disk. */
+  private final PendingBytes unapplied = new PendingBytes();
 
   private long applied;
   private long membershipChangedAt;
@@ -48,7 +48,8 @@ final class Replication {
     peers.clear();
     handover.begin(0);
     addPeers();
-    unappliedBytes = state.log.bytes(applied + 1, state.log.lastIndex());
+    unapplied.clear();
+    unapplied.add(state.log.lastIndex(), state.log.bytesAfter(applied));
     if (state.isFounding()) {
       append(state.membership());
     } else {
@@ -72,6 +73,7 @@ final class Replication {
       return RaftCore.NOT_LEADER;
     }
     int bytes = command.length + Entry.OVERHEAD_BYTES;
+    long unappliedBytes = unapplied.bytes();
     if (unappliedBytes > 0 && unappliedBytes + bytes > state.options.maxUncommittedBytes()) {
       return RaftCore.OVERLOADED;
     }
@@ -82,7 +84,7 @@ final class Replication {
     Entry entry = new Entry(state.log.lastIndex() + 1, state.term(), type, command);
     state.log.append(entry);
     state.disk.onLogChange(entry.index());
-    unappliedBytes += entry.bytes();
+    unapplied.add(entry.index(), entry.bytes());
     pending = true;
     return entry.index();
   }
@@ -156,10 +158,14 @@ final class Replication {
 
   void onApplied(long index) {
     if (index > applied) {
-      unappliedBytes -= state.isLeader() ? state.log.bytes(applied + 1, index) : 0;
+      unapplied.removeUpTo(index);
       applied = index;
       pending |= isTransferring();
     }
+  }
+
+  long unappliedBytes() {
+    return unapplied.bytes();
   }
 
   long applied() {
@@ -252,7 +258,7 @@ final class Replication {
     } else {
       peer.onRejected(response);
     }
-    pending |= peer.canSend() || peer.needsSnapshot() || isTransferring();
+    pending |= peer.canSend() || peer.needsRead() || peer.needsSnapshot() || isTransferring();
   }
 
   /**
@@ -297,8 +303,41 @@ final class Replication {
     }
   }
 
-  void onForgotten() {
-    peers.forEach(PeerProgress::onForgotten);
+  /** Returns the last entry that all responsive followers have, unless they need a snapshot. */
+  long replicatedIndex() {
+    long index = Long.MAX_VALUE;
+    for (int i = 0; i < peers.size(); i++) {
+      PeerProgress peer = peers.get(i);
+      if (peer.isReachable() && isResponsive(peer) && !peer.needsSnapshot()) {
+        index = Math.min(index, peer.match());
+      }
+    }
+    return index;
+  }
+
+  boolean needsSnapshot(int member) {
+    PeerProgress peer = peer(member);
+    return peer != null && peer.needsSnapshot();
+  }
+
+  void onRead(LogRead read, List<Entry> entries) {
+    for (PeerProgress peer : peers) {
+      if (peer.cursor.awaits(read)) {
+        peer.cursor.onRead(entries);
+        pending = true;
+      }
+    }
+  }
+
+  /** Returns whether a follower was waiting for the read. */
+  boolean onReadFailed(LogRead read) {
+    for (PeerProgress peer : peers) {
+      if (peer.cursor.awaits(read)) {
+        peer.onReadFailed();
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean hasOutput() {
@@ -329,12 +368,14 @@ final class Replication {
   private void sendEntries(PeerProgress peer, long round) {
     boolean silent = true;
     while (peer.canSend()) {
-      long first = peer.next();
-      long last = peer.endOfBatch();
-      send(peer, first - 1, state.log.slice(first, last));
-      peer.onSent(last);
+      long previous = peer.next() - 1;
+      send(peer, previous, peer.takeBatch());
       silent = false;
     }
+    if (peer.needsRead()) {
+      peer.read();
+    }
+
     if (silent && isDue(peer, round)) {
       send(peer, peer.next() - 1, List.of());
     }

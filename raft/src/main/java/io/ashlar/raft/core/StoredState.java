@@ -9,11 +9,34 @@ import java.util.List;
  * @param vote the member that received this member's vote in that term, 0 if none
  * @param snapshotIndex the last entry that the snapshot covers, 0 without a snapshot
  * @param snapshotTerm the term of that entry, 0 without a snapshot
- * @param entries the entries after the snapshot, without gaps
+ * @param entries entries after the snapshot, in the order of the log. A command that has the term
+ *     of the entry before it may be omitted, and is then {@linkplain LogRead read} when it is
+ *     needed
+ * @param lastIndex the last entry of the log, or that of the snapshot if the log is empty
  */
 public record StoredState(
-    long term, int vote, long snapshotIndex, long snapshotTerm, List<Entry> entries) {
+    long term,
+    int vote,
+    long snapshotIndex,
+    long snapshotTerm,
+    List<Entry> entries,
+    long lastIndex) {
+
   private static final StoredState EMPTY = new StoredState(0, 0, 0, 0, List.of());
+
+  /**
+   * Creates a state that omits no entry.
+   *
+   * @param term see the record
+   * @param vote see the record
+   * @param snapshotIndex see the record
+   * @param snapshotTerm see the record
+   * @param entries all entries after the snapshot
+   */
+  public StoredState(
+      long term, int vote, long snapshotIndex, long snapshotTerm, List<Entry> entries) {
+    this(term, vote, snapshotIndex, snapshotTerm, entries, snapshotIndex + entries.size());
+  }
 
   /**
    * Returns the state of a member that starts for the first time.

@@ -25,6 +25,12 @@ final class TermRuns {
     terms[size++] = term;
   }
 
+  /** Returns the term at an index that lies within the log. */
+  long termAt(long index) {
+    int found = Arrays.binarySearch(firstIndexes, 0, size, index);
+    return terms[found >= 0 ? found : -found - 2];
+  }
+
   /** Removes the entries from an index on. */
   void truncate(long firstRemoved) {
     while (size > 0 && firstIndexes[size - 1] >= firstRemoved) {

@@ -77,6 +77,13 @@
  * time to time, and discards the entries that the snapshot covers (section 7). If a follower needs
  * entries that the leader has discarded, it gets the leader's snapshot in their place.
  *
+ * <h2>A log that is larger than the heap</h2>
+ *
+ * <p>The log between two snapshots, and the log that is kept for a slow follower, can be far larger
+ * than the heap. Durable entries may therefore be <i>evicted</i>, which leaves only their terms and
+ * memberships in memory. When a follower or the state machine needs them, the core requests a
+ * {@link io.ashlar.raft.core.LogRead}, as it requests a write, and continues meanwhile.
+ *
  * <h2>Reads</h2>
  *
  * <p>A leader can be replaced without knowing it, and would then return old values. So it serves a
@@ -148,6 +155,8 @@
  *     <td>thesis, 10.2.2</td></tr>
  * <tr><td>A snapshot replaces old entries</td><td>{@code FollowerReplication.onSnapshot}</td>
  *     <td>7</td></tr>
+ * <tr><td>An entry from the disk counts only if it is still the log's entry</td>
+ *     <td>{@code LogCursor}</td><td>5.3</td></tr>
  * <tr><td>Reads ask a majority and write nothing</td><td>{@code Reads}</td><td>thesis, 6.4</td></tr>
  * <tr><td>A joint membership needs both majorities</td><td>{@code Quorum}</td><td>6</td></tr>
  * <tr><td>The newest membership in the log is in effect</td><td>{@code Memberships}</td>

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       callers may have longer timeouts than this member.
  * </ul>
  *
- * <p>Nor is a command admitted while the log is full for lack of a snapshot.
+ * <p>Nor is a command admitted while the log is full for lack of a snapshot, or while the unapplied
+ * commands fill the leader's share of the heap.
  *
  * <p>Time is counted in ticks, so a command reads no clock. Confined to the event loop.
  */
@@ -33,6 +34,7 @@ final class Admission {
 
   private final RaftCore core;
   private final SnapshotSchedule snapshots;
+  private final LogLimits limits;
   private final long maxUncommitted;
   private final long maxWaitingTicks;
   private final long electionTicks;
@@ -50,7 +52,13 @@ final class Admission {
 
   private record Mark(long lastIndex, long tick) {}
 
-  Admission(RaftCore core, SnapshotSchedule snapshots, RaftSettings settings, int window) {
+  Admission(
+      RaftCore core,
+      SnapshotSchedule snapshots,
+      LogLimits limits,
+      RaftSettings settings,
+      int window) {
+    this.limits = limits;
     this.core = core;
     this.snapshots = snapshots;
     this.electionTicks = settings.electionTimeout().toNanos() / settings.tickNanos();
@@ -86,7 +94,7 @@ final class Admission {
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
   @Nullable Reply rejection(int uncommitted) {
-    if (!snapshots.admitsCommands()) {
+    if (!snapshots.admitsCommands(core.lastIndex())) {
       return Reply.of(Reply.Status.BUSY, "the leader's log is full until it has made a snapshot");
     } else if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
       // After a restart, a new leader only needs a round trip to learn that its log is committed.
@@ -94,6 +102,8 @@ final class Admission {
       return Reply.of(
           mayWait ? Reply.Status.RETRY : Reply.Status.BUSY,
           "too many commands wait for a majority");
+    } else if (core.unappliedBytes() > limits.unappliedBytes()) {
+      return Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine");
     }
     return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks
         ? Reply.of(

@@ -243,7 +243,7 @@ final class Applier {
           reject("the state machine has failed: " + e);
           return;
         }
-        observer.applied(entry, result.bytes());
+        observer.applied(entry, result.status() == Reply.Status.LOST ? null : result.bytes());
         if (next < callers.size() && callers.get(next).index == entry.index()) {
           respond(callers.get(next++), entry, result);
         }

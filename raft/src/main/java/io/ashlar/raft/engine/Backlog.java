@@ -1,19 +1,21 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.core.AppendRequest;
+import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Message;
+import io.ashlar.raft.core.PendingBytes;
+import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotRequest;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the entries that wait for the state machine of a follower.
  *
  * <p>A leader waits for its own state machine and for a majority of the disks, but not for the
- * state machine of each follower. Entries that are not applied stay in memory. So without a limit,
- * they would fill the memory of a follower that is slower than the others.
+ * state machine of each follower. Without a limit, the entries that are not applied would fill the
+ * disk or the memory of a follower that is slower than the others.
  *
  * <p>While the backlog is too large, or the log is full for lack of a snapshot, each request from
  * the leader is replaced by an empty heartbeat before it reaches the core. To the leader, this
@@ -24,50 +26,51 @@ import java.util.function.BooleanSupplier;
  * <p>Confined to the event loop.
  */
 final class Backlog {
-  private final long maxBytes;
+  private final RaftCore core;
+  private final LongSupplier maxBytes;
   private final BooleanSupplier isLogFull;
 
-  /** The log had the entries up to this one at the start. They are in memory anyway. */
-  private final long storedIndex;
+  /** The entries that were written since the start, and are not applied. */
+  private final PendingBytes unapplied = new PendingBytes();
 
-  private final Queue<Part> parts = new ArrayDeque<>();
-
-  /** The size of all parts. */
-  private long bytes;
-
-  /** Entries that were given to the state machine together. */
-  private record Part(long lastIndex, long bytes) {}
+  private long appliedIndex;
 
   /**
    * Creates an empty backlog.
    *
    * @param maxBytes while more bytes wait, no further entries are taken
-   * @param storedIndex the last entry that the log had at the start, which does not count
    */
-  Backlog(long maxBytes, long storedIndex, BooleanSupplier isLogFull) {
+  Backlog(RaftCore core, LongSupplier maxBytes, BooleanSupplier isLogFull) {
+    this.core = core;
     this.maxBytes = maxBytes;
-    this.storedIndex = storedIndex;
     this.isLogFull = isLogFull;
   }
 
-  /** Adds entries that the state machine was given. */
-  void add(long lastIndex, long size) {
-    if (lastIndex > storedIndex) {
-      parts.add(new Part(lastIndex, size));
-      bytes += size;
+  /** Adds entries that are being written. */
+  void add(List<Entry> entries) {
+    long bytes = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += entries.get(i).heapBytes();
+    }
+    if (bytes > 0) {
+      unapplied.add(entries.get(entries.size() - 1).index(), bytes);
     }
   }
 
   /** Removes the entries up to an index, which are applied. */
   void remove(long index) {
-    while (!parts.isEmpty() && parts.element().lastIndex <= index) {
-      bytes -= parts.remove().bytes;
-    }
+    appliedIndex = index;
+    unapplied.removeUpTo(index);
+  }
+
+  /** An idle state machine needs the leader's requests, because they commit further entries. */
+  private boolean isTooLarge() {
+    return core.commitIndex() > appliedIndex && unapplied.bytes() > maxBytes.getAsLong();
   }
 
   /** Returns a message as the algorithm gets it: a request of the leader may become a heartbeat. */
   Message limit(Message message) {
-    if (bytes <= maxBytes && !isLogFull.getAsBoolean()) {
+    if (!isTooLarge() && !isLogFull.getAsBoolean()) {
       return message;
     } else if (message instanceof AppendRequest request) {
       return heartbeat(request, request.round());

@@ -2,14 +2,13 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.wire.SnapshotPiece;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots that backups are downloading. They are kept although newer ones exist, so that
- * concurrent backups do not restart each other. Confined to the snapshot thread, except where a
- * method says otherwise.
+ * concurrent backups do not restart each other. Confined to the event loop.
  */
 final class BackupPins {
   /** A download that has been idle for this many checks, 30 seconds, has been abandoned. */
@@ -20,44 +19,50 @@ final class BackupPins {
     int downloads;
     int idleChecks;
 
+    /** Whether a piece is being read, which may be the first one. */
+    boolean isReading;
+
     Pin(Snapshot snapshot) {
       this.snapshot = snapshot;
     }
   }
 
-  private final Map<Long, Pin> pinsById = new ConcurrentHashMap<>();
+  private final Map<Long, Pin> pinsById = new HashMap<>();
 
-  /** Returns a pinned snapshot, or null. */
-  @Nullable Snapshot find(long id) {
-    Pin pin = pinsById.get(id);
-    return pin == null ? null : pin.snapshot;
+  /**
+   * Returns the pinned snapshot with an id, or else pins the newest one, before a piece is read.
+   */
+  Snapshot pin(long id, Snapshot newest) {
+    Pin known = pinsById.get(id);
+    Pin pin =
+        known != null
+            ? known
+            : pinsById.computeIfAbsent(newest.manifest().id(), key -> new Pin(newest));
+    pin.idleChecks = 0;
+    pin.isReading = true;
+    return pin.snapshot;
   }
 
-  /** Pins a snapshot with its first piece, and releases it with its last one. */
-  void onPiece(Snapshot snapshot, SnapshotPiece piece) {
-    Pin pin = pinsById.computeIfAbsent(piece.id(), id -> new Pin(snapshot));
-    pin.idleChecks = 0;
-    pin.downloads += piece.offset() == 0 ? 1 : 0;
-    pin.downloads -= piece.offset() + piece.bytes().length == piece.total() ? 1 : 0;
+  /** Counts a download from its first piece to its last one. */
+  void onPiece(SnapshotPiece piece) {
+    Pin pin = pinsById.get(piece.id());
+    if (pin != null) {
+      pin.isReading = false;
+      pin.downloads += piece.offset() == 0 ? 1 : 0;
+      pin.downloads -= piece.offset() + piece.bytes().length == piece.total() ? 1 : 0;
+    }
   }
 
   /** Removes finished and abandoned downloads, and returns whether there were any. */
   boolean expire() {
     return pinsById
         .values()
-        .removeIf(pin -> pin.downloads <= 0 || ++pin.idleChecks > MAX_IDLE_CHECKS);
+        .removeIf(
+            pin -> (pin.downloads <= 0 && !pin.isReading) || ++pin.idleChecks > MAX_IDLE_CHECKS);
   }
 
-  /** Returns the index of the oldest pinned snapshot, or {@link Long#MAX_VALUE}. */
-  long oldestIndex() {
-    return pinsById.values().stream()
-        .mapToLong(pin -> pin.snapshot.mark().index())
-        .min()
-        .orElse(Long.MAX_VALUE);
-  }
-
-  /** Called by any thread. */
-  boolean isEmpty() {
-    return pinsById.isEmpty();
+  /** Returns the last entries of the pinned snapshots. */
+  List<Long> indexes() {
+    return pinsById.values().stream().map(pin -> pin.snapshot.mark().index()).toList();
   }
 }

@@ -95,14 +95,14 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
             + " are lost, and with them the majority. Stop all members, and use RaftRecovery: recover a survivor, or restore a backup";
   }
 
-  List<MemberReport> members() {
+  List<MemberReport> members(Membership membership) {
     Map<Integer, Long> lags = new HashMap<>();
     if (core.role() == Role.LEADER) {
       core.status()
           .peers()
           .forEach(peer -> lags.put(peer.member(), core.lastIndex() - peer.matchIndex()));
     }
-    return core.membership().members().stream()
+    return membership.members().stream()
         .map(member ->
             new MemberReport(
                 member,

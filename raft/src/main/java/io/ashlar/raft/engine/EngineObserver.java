@@ -1,6 +1,7 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.LogRead;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
@@ -8,6 +9,7 @@ import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.storage.MemberStorage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches a member, for the audit of a simulation. It changes nothing. Methods are called in the
@@ -32,11 +34,18 @@ public interface EngineObserver {
   /** The oldest outstanding {@link Persist} is durable. */
   default void persisted() {}
 
+  /** A read of entries has ended. */
+  default void read(LogRead read, boolean isSuccessful) {}
+
   /** A message of the algorithm is sent. */
   default void sent(Message message, int bytes) {}
 
-  /** An entry was applied. Called in the thread of the state machine. */
-  default void applied(Entry entry, byte[] result) {}
+  /**
+   * An entry was applied. Called in the thread of the state machine.
+   *
+   * @param result null if this member does not know it, because it has skipped the command
+   */
+  default void applied(Entry entry, byte @Nullable [] result) {}
 
   /** A snapshot was restored. Called in the thread of the state machine. */
   default void restored(SnapshotMark snapshot) {}

@@ -2,6 +2,7 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.raft.LeaderTask;
 import io.ashlar.raft.Leadership;
+import io.ashlar.raft.wire.MemberReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,13 +13,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the leadership of this member to its listeners and tasks. Thread-safe. */
-final class LeaderListeners implements Leadership {
+/**
+ * Reports the leadership and the members to the application's listeners and tasks. Thread-safe.
+ *
+ * @see Leadership
+ */
+public final class LeaderListeners {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
   private final String name;
@@ -36,66 +42,92 @@ final class LeaderListeners implements Leadership {
   private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
 
   // The following are confined to the executor of the listeners.
-  private final List<Listener> listeners = new ArrayList<>();
-  private long announced;
+  private final Topic<Long> gains = new Topic<>();
+  private final Topic<Long> losses = new Topic<>();
+  private final Topic<Optional<String>> leaders = new Topic<>();
+  private final Topic<List<MemberReport>> members = new Topic<>();
+
+  /** The listeners for one kind of event. */
+  private final class Topic<T> {
+    final List<Consumer<? super T>> listeners = new ArrayList<>();
+
+    /** The event that a new listener receives, because it still holds. */
+    @Nullable T current;
+
+    void subscribe(Consumer<? super T> listener) {
+      executeUnlessClosed(() -> {
+        listeners.add(listener);
+        if (current != null) {
+          call(listener, current);
+        }
+      });
+    }
+
+    void publish(T event) {
+      listeners.forEach(listener -> call(listener, event));
+    }
+  }
 
   LeaderListeners(String name, Executor listening) {
     this.name = name;
     this.listening = listening;
   }
 
-  @Override
+  /** Returns the fencing token if this member leads. */
   public OptionalLong token() {
     long current = token;
     return current == 0 ? OptionalLong.empty() : OptionalLong.of(current);
   }
 
-  @Override
+  /** Returns the leader as last known to this member. */
   public Optional<String> leader() {
     return Optional.ofNullable(leader);
   }
 
-  @Override
-  public Leadership onGained(LongConsumer listener) {
-    return add(new Listener(Objects.requireNonNull(listener, "listener"), ended -> {}));
+  /** Adds a listener for the beginning of this member's leadership. */
+  public void onGained(LongConsumer listener) {
+    gains.subscribe(listener::accept);
   }
 
-  @Override
-  public Leadership onLost(LongConsumer listener) {
-    return add(new Listener(begun -> {}, Objects.requireNonNull(listener, "listener")));
+  /** Adds a listener for the end of this member's leadership. */
+  public void onLost(LongConsumer listener) {
+    losses.subscribe(listener::accept);
   }
 
-  @Override
-  public Leadership lead(LeaderTask task) {
-    LeaderThread thread = new LeaderThread(name, Objects.requireNonNull(task, "task"));
-    add(new Listener(begun -> {}, ended -> {})); // throws if this member is closed
+  /** Adds a listener for the leader that this member knows. */
+  public void onLeaderChange(Consumer<? super Optional<String>> listener) {
+    leaders.subscribe(listener);
+  }
+
+  /** Adds a listener for the committed membership. */
+  public void onMembershipChange(Consumer<List<MemberReport>> listener) {
+    members.subscribe(listener);
+  }
+
+  /** Runs a task whenever this member leads. */
+  public void lead(LeaderTask task) {
+    LeaderThread thread = new LeaderThread(name, task);
+    executeUnlessClosed(() -> {});
     synchronized (tasks) {
       tasks.add(thread);
       thread.setToken(token);
     }
-    return this;
   }
 
-  private Leadership add(Listener listener) {
+  private void executeUnlessClosed(Runnable task) {
     try {
-      listening.execute(() -> {
-        listeners.add(listener);
-        if (announced != 0) {
-          call(listener.gained, announced);
-        }
-      });
+      listening.execute(task);
     } catch (RejectedExecutionException e) {
       throw new IllegalStateException(name + " is closed", e);
     }
-    return this;
   }
 
   /** Called by the event loop. */
   void gained(long newToken) {
     setToken(newToken);
-    listening.execute(() -> {
-      announced = newToken;
-      listeners.forEach(listener -> call(listener.gained, newToken));
+    announce(() -> {
+      gains.current = newToken;
+      gains.publish(newToken);
     });
   }
 
@@ -104,18 +136,28 @@ final class LeaderListeners implements Leadership {
     long ended = token;
     if (ended != 0) {
       setToken(0);
-      Runnable change =
-          () -> {
-            announced = 0;
-            listeners.forEach(listener -> call(listener.lost, ended));
-          };
-      try {
-        listening.execute(change);
-      } catch (RejectedExecutionException e) {
-        // The application has ended the thread that it gave, and the listeners must still learn of
-        // it.
-        change.run();
-      }
+      announce(() -> {
+        gains.current = null;
+        losses.publish(ended);
+      });
+    }
+  }
+
+  /** Called by the event loop. */
+  void setMembers(List<MemberReport> committed) {
+    announce(() -> {
+      members.current = committed;
+      members.publish(committed);
+    });
+  }
+
+  private void announce(Runnable change) {
+    try {
+      listening.execute(change);
+    } catch (RejectedExecutionException e) {
+      // The application has ended the thread that it gave, and the listeners must still learn of
+      // it.
+      change.run();
     }
   }
 
@@ -129,7 +171,13 @@ final class LeaderListeners implements Leadership {
 
   /** Called by the event loop. */
   void setLeader(@Nullable String newLeader) {
-    leader = newLeader;
+    if (!Objects.equals(leader, newLeader)) {
+      leader = newLeader;
+      announce(() -> {
+        leaders.current = newLeader == null ? null : Optional.of(newLeader);
+        leaders.publish(Optional.ofNullable(newLeader));
+      });
+    }
   }
 
   /** Interrupts the leader's tasks, and waits a few seconds for them. */
@@ -141,7 +189,7 @@ final class LeaderListeners implements Leadership {
         .join();
   }
 
-  private void call(LongConsumer listener, long value) {
+  private <T> void call(Consumer<? super T> listener, T value) {
     try {
       listener.accept(value);
     } catch (Throwable e) {
@@ -149,6 +197,4 @@ final class LeaderListeners implements Leadership {
       LOG.error("{}: a listener of the leadership has failed", name, e);
     }
   }
-
-  private record Listener(LongConsumer gained, LongConsumer lost) {}
 }

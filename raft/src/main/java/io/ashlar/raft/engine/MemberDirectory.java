@@ -97,7 +97,7 @@ record MemberDirectory(
 
   private static MemberDirectory read(RaftSettings settings, Path own, boolean mayFound)
       throws IOException {
-    MemberStorage storage = MemberStorage.open(own, settings.tuning().segmentBytes());
+    MemberStorage storage = MemberStorage.open(own, settings.segmentBytes());
     try {
       settings.observer().opened(storage);
       MemberRecord stored = storage.member();
@@ -106,7 +106,7 @@ record MemberDirectory(
       } else if (Files.exists(own.resolve(SNAPSHOTS))) {
         throw new CorruptionException("the log in " + own + " is missing");
       }
-      if (storage.stored().snapshotIndex() == 0 && storage.stored().entries().isEmpty()) {
+      if (storage.stored().lastIndex() == 0) {
         requireMayStartEmpty(settings.cluster());
       }
       MemberRecord record =
@@ -116,6 +116,11 @@ record MemberDirectory(
       SnapshotStore snapshots = new SnapshotStore(own.resolve(SNAPSHOTS));
       long index = storage.stored().snapshotIndex();
       Snapshot newest = index == 0 ? null : snapshots.open(index);
+      ReplicatedState state =
+          new ReplicatedState(settings.stateMachine(), storage.stored().lastIndex());
+      if (newest != null && !state.contains(newest)) {
+        snapshots.verify(index); // Only a restore reads the state's files, which can be huge.
+      }
       snapshots.deleteUnfinished();
       snapshots.keepOnly(index);
       return new MemberDirectory(storage, record, snapshots, newest, mayFound, null);

@@ -3,7 +3,6 @@ package io.ashlar.raft.engine;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.network.peer.PeersBuilder;
-import io.ashlar.raft.Leadership;
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.client.Caller;
@@ -130,8 +129,8 @@ public final class NodeRuntime {
     return settings;
   }
 
-  /** Returns the part that reports who leads. */
-  public Leadership leadership() {
+  /** Returns the part that reports who leads, and who the members are. */
+  public LeaderListeners leadership() {
     return leadership;
   }
 
@@ -242,6 +241,11 @@ public final class NodeRuntime {
   /** Returns in how many elections this member was a candidate. */
   public long candidacies() {
     return engine.roles().candidacies();
+  }
+
+  /** Returns the counters of snapshots and their transfers. */
+  public SnapshotCounters snapshotCounters() {
+    return engine.snapshotCounters();
   }
 
   /** Returns how many commands the state machine has applied. */

@@ -7,6 +7,8 @@ import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.client.Route;
 import io.ashlar.raft.client.Timeouts;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.LogRead;
+import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
@@ -69,9 +71,6 @@ final class RaftEngine implements Network.Inputs {
   /** A state machine without progress in so many checks counts as stuck. */
   private static final int STUCK_CHECKS = 10;
 
-  /** So many bytes of entries may wait for the state machine of a follower. */
-  private static final long MAX_BACKLOG = 64L << 20;
-
   private static final String NO_LOOP = "has lost its transport, which was closed";
 
   private final RaftSettings settings;
@@ -84,6 +83,8 @@ final class RaftEngine implements Network.Inputs {
   private final Applier applier;
   private final Timeouts timeouts;
   private final DiskWriter disk;
+  private final DiskReader reader;
+  private final LogLimits limits;
   private final RollbackDetector rollbacks;
   private final Network network;
   private final AddressBook addresses;
@@ -91,6 +92,7 @@ final class RaftEngine implements Network.Inputs {
   private final Reconfiguration reconfiguration;
   private final Description description;
   private final RoleReporter roles;
+  private final LeaderListeners listeners;
   private final Forwarding forwarding;
   private final Admission admission;
   private final Proposals proposals;
@@ -98,6 +100,7 @@ final class RaftEngine implements Network.Inputs {
   private final ReplicatedClock clock;
   private final SnapshotSchedule schedule;
   private final Snapshots snapshots;
+  private final @Nullable Snapshot storedSnapshot;
   private final Backlog backlog;
   private final Requests requests;
   private final ClientServer clients;
@@ -116,6 +119,10 @@ final class RaftEngine implements Network.Inputs {
 
   private long appliedIndex;
   private Membership membership = Membership.NONE;
+
+  /** The committed members of which the listeners know. */
+  private List<Member> reportedMembers = List.of();
+
   private long lastProgress;
   private int stuckChecks;
 
@@ -139,22 +146,24 @@ final class RaftEngine implements Network.Inputs {
     loop = peers.executor();
     timer = new TickTimer(settings, loop, this::onTickDue);
     observer = settings.observer();
+    listeners = leadership;
     callbacks = threads.callbacks();
-    StoredState stored = directory.storage().takeStored();
-    Snapshot first = directory.snapshot();
+    StoredState stored = directory.storage().stored();
+    storedSnapshot = directory.snapshot();
     int id = directory.record().id();
     observer.joined(id, stored);
     core =
         new RaftCore(
             settings.coreOptions(id),
-            first == null ? Membership.NONE : first.membership(),
+            storedSnapshot == null ? Membership.NONE : storedSnapshot.membership(),
             stored,
             settings.random());
     handedOut = stored.snapshotIndex();
+    limits = new LogLimits(settings.maxLogBytes(), settings.tuning(), settings.isInMemory());
     schedule =
-        new SnapshotSchedule(
-            settings.maxLogBytes(), settings.tuning().overdueBytes(), stored, settings.random());
-    backlog = new Backlog(MAX_BACKLOG, core.lastIndex(), schedule::isFull);
+        new SnapshotSchedule(limits, directory.storage(), this::isStateAhead, settings.random());
+    backlog = new Backlog(core, limits::backlogBytes, schedule::isFull);
+
     state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
     if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
       throw new StorageException(
@@ -175,6 +184,16 @@ final class RaftEngine implements Network.Inputs {
     disk =
         new DiskWriter(
             directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
+    SnapshotThreads background =
+        new SnapshotThreads(loop, threads.executor("snapshots"), threads.executor("reads"));
+    reader =
+        new DiskReader(
+            core,
+            directory.storage(),
+            background.reader(),
+            input -> background.loop().execute(() -> turnAfter(input)),
+            observer,
+            this::onUnreadable);
     rollbacks = new RollbackDetector(core, disk, directory.record());
     network =
         new Network(
@@ -187,7 +206,8 @@ final class RaftEngine implements Network.Inputs {
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(core, network, settings.random().nextLong());
     admission =
-        new Admission(core, schedule, settings, settings.coreOptions(id).maxInflightEntries());
+        new Admission(
+            core, schedule, limits, settings, settings.coreOptions(id).maxInflightEntries());
     proposals =
         new Proposals(
             core,
@@ -204,12 +224,12 @@ final class RaftEngine implements Network.Inputs {
             settings,
             directory,
             core,
+            limits,
             schedule,
             applier,
             disk,
             network,
-            loop,
-            threads.executor("snapshots"),
+            background,
             this::arrived,
             () -> clock.advance(0),
             this::fail);
@@ -247,7 +267,7 @@ final class RaftEngine implements Network.Inputs {
         clients.advertise(core.membership(), core.membershipIndex());
         clients.open();
       }
-      snapshots.begin();
+      snapshots.begin(storedSnapshot);
       peersChanged();
       long nanos = TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
       checks =
@@ -343,7 +363,7 @@ final class RaftEngine implements Network.Inputs {
   }
 
   private void publishMembers() {
-    roles.publish(description.members());
+    roles.publish(description.members(core.membership()));
     if (settings.servesClients()) {
       clients.announce(
           new Announcement(
@@ -408,6 +428,7 @@ final class RaftEngine implements Network.Inputs {
     guarded(() -> {
       timeouts.beginTurn();
       catchUp();
+      limits.enforce(core);
       requests.deliverReplies();
       caller.pump();
       if (proposals.submitNew()) {
@@ -417,11 +438,17 @@ final class RaftEngine implements Network.Inputs {
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
+      limits.use(core.heapBytes());
       noteMembership();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
       timer.wakeWithin(ticksUntilDue());
     });
+  }
+
+  private void turnAfter(Runnable input) {
+    guarded(input);
+    turn();
   }
 
   @SuppressWarnings("ReferenceEquality") // runs in each iteration
@@ -435,6 +462,11 @@ final class RaftEngine implements Network.Inputs {
       peersChanged();
       publishMembers();
     }
+    Membership committed = core.committedMembership();
+    if (!committed.isJoint() && !committed.members().equals(reportedMembers)) {
+      reportedMembers = committed.members();
+      listeners.setMembers(description.members(committed));
+    }
   }
 
   private void carryOut(Output output) {
@@ -445,6 +477,7 @@ final class RaftEngine implements Network.Inputs {
     List<Message> later = output.messagesAfterPersist();
     SnapshotMark restored = persist == null ? null : persist.snapshot();
     if (persist != null) {
+      backlog.add(persist.entries());
       disk.add(
           written -> written.write(persist, entries),
           () -> {
@@ -463,8 +496,9 @@ final class RaftEngine implements Network.Inputs {
     if (!committed.isEmpty()) {
       handedOut = committed.get(committed.size() - 1).index();
       applier.apply(committed, proposals.takeUpTo(handedOut));
-      backlog.add(handedOut, snapshots.count(committed));
+      snapshots.onCommitted(committed);
     }
+    output.logReads().forEach(reader::read);
     output.reads().forEach(queries::onReadIndex);
     queries.runUpTo(handedOut);
     for (RoleChange change : output.roleChanges()) {
@@ -485,6 +519,20 @@ final class RaftEngine implements Network.Inputs {
       core.onApplied(last.index());
       roles.applied(last, core.term());
       turn();
+    }
+  }
+
+  /** Returns whether the state machine is being restored, or is ahead of the applied entries. */
+  private boolean isStateAhead() {
+    return appliedIndex < snapshots.index() || state.isAheadOf(appliedIndex);
+  }
+
+  /** A snapshot can replace an entry only after this member has applied it. */
+  private void onUnreadable(LogRead read, Throwable cause) {
+    if (read.firstIndex() <= handedOut) {
+      snapshots.onUnreadable(read.firstIndex(), cause);
+    } else {
+      fail(new StorageException("cannot read entry " + read.firstIndex() + " of the log", cause));
     }
   }
 
@@ -515,8 +563,7 @@ final class RaftEngine implements Network.Inputs {
 
   private void arrived(SnapshotRequest request) {
     if (request.to() == network.id()) {
-      guarded(() -> core.step(request));
-      turn();
+      turnAfter(() -> core.step(request));
     }
   }
 
@@ -538,6 +585,7 @@ final class RaftEngine implements Network.Inputs {
     guarded(() -> {
       catchUp();
       core.reportUnreachable(id);
+      snapshots.lost(id);
     });
     turn();
   }
@@ -597,6 +645,7 @@ final class RaftEngine implements Network.Inputs {
     }
     end = reason;
     timer.cancel();
+    limits.use(0);
     Optional.ofNullable(checks).ifPresent(future -> future.cancel(false));
     roles.end(reason);
     roles.publish(core, network.id(), appliedIndex);
@@ -645,6 +694,10 @@ final class RaftEngine implements Network.Inputs {
 
   ReplicatedState state() {
     return state;
+  }
+
+  SnapshotCounters snapshotCounters() {
+    return snapshots.counters();
   }
 
   CompletableFuture<Throwable> failure() {

@@ -47,6 +47,7 @@ public record RaftSettings(
 
   private static final long MAX_BUFFER_BYTES = 64L << 20;
   private static final int HEAP_PER_BUFFER = 16;
+  private static final long MIN_SEGMENT_BYTES = 4L << 20;
 
   /**
    * Returns the limit of a buffer that clients can fill: 64 MiB, or a sixteenth of a small heap.
@@ -59,6 +60,11 @@ public record RaftSettings(
   String label() {
     String member = group.isEmpty() ? cluster.self() : group + "/" + cluster.self();
     return cluster.name().equals("default") ? member : cluster.name() + "/" + member;
+  }
+
+  /** A start reads whole segments, so they are not much longer than the log between snapshots. */
+  int segmentBytes() {
+    return (int) Math.min(tuning.segmentBytes(), Math.max(MIN_SEGMENT_BYTES, maxLogBytes));
   }
 
   long tickNanos() {

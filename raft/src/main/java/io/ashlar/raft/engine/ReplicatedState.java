@@ -34,10 +34,16 @@ public final class ReplicatedState {
   /** The last entry that has changed the state machine. */
   private long changedIndex;
 
-  /** A durable state machine contains the entries up to this one already. */
-  private long storedIndex;
+  /**
+   * A durable state machine contains the entries up to this one already, from before the start or
+   * from a snapshot whose task saw later commands. They are committed. Read by any thread.
+   */
+  private volatile long storedIndex;
 
-  /** Whether a durable state machine contains entries that the log does not have. */
+  /**
+   * Whether a durable state machine contained entries at the start that the log did not have. It is
+   * restored or cleared then, because it may belong to another group.
+   */
   private boolean isOrphaned;
 
   private final LongAdder commands = new LongAdder();
@@ -50,9 +56,13 @@ public final class ReplicatedState {
    */
   ReplicatedState(StateMachine machine, long lastIndex) {
     this.machine = machine;
-    long applied = machine instanceof DurableStateMachine durable ? durable.appliedIndex() : 0;
+    long applied = durableIndex();
     isOrphaned = applied > lastIndex;
     storedIndex = isOrphaned ? 0 : applied;
+  }
+
+  private long durableIndex() {
+    return machine instanceof DurableStateMachine durable ? durable.appliedIndex() : 0;
   }
 
   StateMachine machine() {
@@ -67,7 +77,10 @@ public final class ReplicatedState {
     return isOrphaned;
   }
 
-  /** Returns whether the state machine is ahead of an entry, so that a snapshot would be wrong. */
+  /**
+   * Returns whether the state machine is ahead of an entry, so that no snapshot may be taken.
+   * Called by any thread.
+   */
   boolean isAheadOf(long index) {
     return storedIndex > index;
   }
@@ -167,23 +180,43 @@ public final class ReplicatedState {
     return bytes.toByteArray();
   }
 
+  /** Returns whether a durable state machine contains a snapshot, so that it is not restored. */
+  boolean contains(Snapshot snapshot) throws IOException {
+    try (DataInputStream in = readGroup(snapshot)) {
+      in.skipNBytes(in.readInt());
+      return containsChangesUpTo(in.readLong());
+    }
+  }
+
+  private boolean containsChangesUpTo(long index) {
+    return storedIndex > 0 && storedIndex >= index;
+  }
+
+  private static DataInputStream readGroup(Snapshot snapshot) throws IOException {
+    return new DataInputStream(new BufferedInputStream(Files.newInputStream(snapshot.group())));
+  }
+
   /** Replaces the state. A durable state machine that contains the snapshot is left alone. */
   void restore(Snapshot snapshot) throws IOException {
     boolean beginsEpoch;
-    try (DataInputStream in =
-        new DataInputStream(new BufferedInputStream(Files.newInputStream(snapshot.group())))) {
+    try (DataInputStream in = readGroup(snapshot)) {
       setMembership(Membership.decode(in.readNBytes(in.readInt())));
       changedIndex = in.readLong();
       beginsEpoch = in.readBoolean();
       sessions = Sessions.read(in);
     }
-    if (storedIndex == 0 || storedIndex < changedIndex) {
-      storedIndex = 0;
+    if (!containsChangesUpTo(changedIndex)) {
       isOrphaned = false;
       machine.restore(snapshot.state());
       if (beginsEpoch) {
         machine.beginEpoch(snapshot.mark().index());
       }
+      storedIndex = durableIndex();
     }
+  }
+
+  /** Returns the last entry that a durable state machine contained when it was last restored. */
+  long storedIndex() {
+    return storedIndex;
   }
 }

@@ -110,7 +110,8 @@ final class Requests {
     } else if (parts.core.role() != Role.LEADER) {
       onReply.accept(Forwarding.NO_LEADER);
     } else if (kind == Request.Kind.MEMBERS) {
-      onReply.accept(Reply.ok(0, MemberReport.encode(parts.description.members())));
+      onReply.accept(
+          Reply.ok(0, MemberReport.encode(parts.description.members(parts.core.membership()))));
     } else {
       onReply.accept(parts.reconfiguration.handle(Change.decode(bytes)));
     }

@@ -90,7 +90,9 @@ public final class Restoration {
     Path state = store.begin();
     Files.delete(state);
     Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
-    finish(store, state, old.membership(), Math.max(old.mark().index(), old.mark().term()));
+    // A durable state machine can be ahead of its snapshot, so the next epoch is left out.
+    long highest = Math.max(old.mark().index(), old.mark().term()) + (1L << EPOCH_SHIFT);
+    finish(store, state, old.membership(), highest);
     install();
   }
 
@@ -105,25 +107,19 @@ public final class Restoration {
       try (MemberStorage storage = MemberStorage.open(own, Tuning.DEFAULTS.segmentBytes())) {
         MemberRecord record = storage.member();
         StoredState stored = storage.stored();
-        long last = stored.snapshotIndex() + stored.entries().size();
+        long last = stored.lastIndex();
         if (record == null || last == 0) {
           throw new StorageException(
               own + " has no log: recover a member that has kept its disk", null);
         }
         MemberDirectory.requireOwner(record, cluster, own);
-        ReplicatedState replayed = new ReplicatedState(machine, last);
-        if (stored.snapshotIndex() > 0) {
-          replayed.restore(
-              new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS))
-                  .open(stored.snapshotIndex()));
-        }
-        for (Entry entry : stored.entries()) {
-          replayed.apply(entry);
-        }
+        ReplicatedState replayed = replay(storage, machine);
+
         SnapshotStore store = newStore();
         Path state = store.begin();
         machine.snapshot(state).write();
-        finish(store, state, replayed.membership(), Math.max(last, stored.term()));
+        long highest = Math.max(Math.max(last, stored.term()), replayed.storedIndex());
+        finish(store, state, replayed.membership(), highest);
       }
       SnapshotStore.delete(old);
       Files.move(own, old, StandardCopyOption.ATOMIC_MOVE);
@@ -131,6 +127,24 @@ public final class Restoration {
     } catch (IOException e) {
       throw new StorageException("cannot recover " + own, e);
     }
+  }
+
+  private ReplicatedState replay(MemberStorage storage, StateMachine machine) throws IOException {
+    long index = storage.stored().snapshotIndex();
+    long last = storage.stored().lastIndex();
+    ReplicatedState state = new ReplicatedState(machine, last);
+    if (index > 0) {
+      SnapshotStore store = new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS));
+      Snapshot snapshot = store.open(index);
+      state.restore(state.contains(snapshot) ? snapshot : store.verify(index));
+    }
+    while (index < last) {
+      for (Entry entry : storage.read(index + 1, last, PIECE_BYTES)) {
+        state.apply(entry);
+        index++;
+      }
+    }
+    return state;
   }
 
   private SnapshotStore newStore() throws IOException {

@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * needs next.
  *
  * <p>This member requests one piece after the other, and writes a piece while the next one is in
- * transit. The leader therefore keeps no transfer state, few pieces are in memory, and after a lost
- * connection the transfer resumes where it was. The leader repeats its offer until it gets a
- * response. If no piece has arrived since the previous offer, this member sends its request again.
+ * transit. Few pieces are therefore in memory, and after a lost connection the transfer resumes
+ * where it was. The leader repeats its offer until it gets a response. If no piece has arrived
+ * since the previous offer, this member sends its request again. On a link so slow that the piece
+ * was still in transit, it then arrives twice, and this member waits for more offers from then on.
  *
  * <p>Confined to the event loop.
  */
@@ -32,7 +33,13 @@ final class SnapshotDownload {
   /** No piece is requested while so many are waiting for the disk. */
   private static final int MAX_UNWRITTEN = 4;
 
+  private static final int MAX_PATIENCE = 64;
+
+  /** The progress is logged after so many checks, which take 10 seconds. */
+  private static final int LOG_CHECKS = 20;
+
   private final String name;
+  private final SnapshotCounters counters;
   private final SnapshotStore store;
   private final Executor snapshotThread;
   private final Executor loop;
@@ -48,6 +55,12 @@ final class SnapshotDownload {
   private long total;
   private int unwritten;
   private boolean progress;
+  private int checks;
+
+  /** A request is repeated after so many offers without progress. */
+  private int patience = 1;
+
+  private int idleOffers;
 
   /** Whether the next request reports that the last download was corrupt. */
   private boolean wasCorrupt;
@@ -69,22 +82,56 @@ final class SnapshotDownload {
   }
 
   SnapshotDownload(
-      String name, SnapshotStore store, Executor snapshotThread, Executor loop, Owner owner) {
+      String name,
+      SnapshotStore store,
+      SnapshotThreads threads,
+      SnapshotCounters counters,
+      Owner owner) {
     this.name = name;
     this.store = store;
-    this.snapshotThread = snapshotThread;
-    this.loop = loop;
+    this.snapshotThread = threads.writer();
+    this.loop = threads.loop();
+    this.counters = counters;
     this.owner = owner;
   }
 
   /** A leader offers its snapshot. */
   void offered(SnapshotRequest next) {
-    boolean isInProgress = unwritten > 0 || progress;
+    if (offer == null || offer.term() != next.term()) {
+      patience = 1;
+    }
+    idleOffers = unwritten > 0 || progress ? 0 : idleOffers + 1;
     offer = next;
     progress = false;
-    if (!isInProgress) {
+    if (idleOffers >= patience) {
+      idleOffers = 0;
       owner.fetch(next.from(), new SnapshotFetch(id, wasCorrupt ? SnapshotFetch.CORRUPT : offset));
       wasCorrupt = false;
+    }
+  }
+
+  /** The connection to a member was lost, and with it any request or piece in transit. */
+  void lost(int member) {
+    if (offer != null && offer.from() == member) {
+      patience = 1;
+    }
+  }
+
+  /**
+   * Logs the progress, or deletes a download that has become useless. Called at regular intervals.
+   *
+   * @param commitIndex shows whether another leader has sent its log instead
+   */
+  void check(long commitIndex) {
+    if (offset == total) {
+      return;
+    } else if (offer != null && offer.index() <= commitIndex) {
+      LOG.info("{} cancels its download, because it has caught up from the log", name);
+      offer = null;
+      reset();
+      snapshotThread.execute(this::discard);
+    } else if (++checks % LOG_CHECKS == 0) {
+      LOG.info("{} has downloaded {} of {} bytes of a snapshot", name, offset, total);
     }
   }
 
@@ -94,12 +141,20 @@ final class SnapshotDownload {
     boolean isNext = piece.id() == id ? piece.offset() == offset : piece.offset() == 0;
     boolean isFirst = piece.offset() == 0;
     boolean hasCapacity = isFirst ? unwritten == 0 : unwritten < MAX_UNWRITTEN;
-    if (current == null || current.from() != from || !hasCapacity || !isNext) {
+    if (current == null || current.from() != from) {
       return;
+    } else if (piece.id() == id && piece.offset() < offset) {
+      patience = Math.min(2 * patience, MAX_PATIENCE);
+      return;
+    } else if (!hasCapacity || !isNext) {
+      return;
+    } else if (isFirst) {
+      logStart(piece);
     }
     id = piece.id();
     offset = piece.offset() + piece.bytes().length;
     total = piece.total();
+    counters.remainingDownloadBytes = total - offset;
     progress = true;
     if (++unwritten < MAX_UNWRITTEN) {
       fetchNext();
@@ -112,6 +167,21 @@ final class SnapshotDownload {
         }
       });
     });
+  }
+
+  private void logStart(SnapshotPiece first) {
+    checks = 0;
+    if (id == 0) {
+      LOG.info("{} begins to download a snapshot of {} bytes", name, first.total());
+    } else {
+      counters.restartedDownloads.increment();
+      LOG.warn(
+          "{} starts its download again after {} of {} bytes, with a snapshot of {} bytes. The leader has changed, or no longer keeps the earlier snapshot",
+          name,
+          offset,
+          total,
+          first.total());
+    }
   }
 
   /** Runs in the snapshot thread. */
@@ -133,13 +203,10 @@ final class SnapshotDownload {
         loop.execute(() -> end(snapshot, membership));
       }
     } catch (IOException | RuntimeException | Error e) {
-      try {
-        discard(); // the disk may be full
-      } catch (IOException | RuntimeException f) {
-        e.addSuppressed(f);
-      }
+      discard(); // the disk may be full
       loop.execute(() -> {
-        LOG.warn("{} could not store a snapshot and begins again", name, e);
+        counters.restartedDownloads.increment();
+        LOG.warn("{} could not store a snapshot, and starts its download again", name, e);
         wasCorrupt = e instanceof CorruptionException;
         reset();
       });
@@ -147,11 +214,15 @@ final class SnapshotDownload {
   }
 
   /** Deletes what was written. Runs in the snapshot thread. */
-  private void discard() throws IOException {
+  private void discard() {
     SnapshotReceiver old = receiver;
     receiver = null;
-    if (old != null) {
-      old.abandon();
+    try {
+      if (old != null) {
+        old.abandon();
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{} could not delete an unfinished download", name, e);
     }
   }
 
@@ -160,6 +231,8 @@ final class SnapshotDownload {
     offset = 0;
     total = 0;
     progress = false;
+    patience = 1;
+    counters.remainingDownloadBytes = 0;
   }
 
   private void fetchNext() {
@@ -173,6 +246,11 @@ final class SnapshotDownload {
     reset();
     offer = null;
     if (current != null) {
+      LOG.info(
+          "{} has downloaded the snapshot up to entry {}, {} bytes",
+          name,
+          snapshot.mark().index(),
+          snapshot.length());
       SnapshotRequest request =
           new SnapshotRequest(
               current.from(),

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Takes snapshots of this member's state, on request or when the {@link SnapshotSchedule} says so.
  *
  * <p>A failed snapshot is retried after the next interval. Once the log is full, there is one last
- * attempt. If that fails too, the member stops, with a log that still fits its heap.
+ * attempt. If that fails too, the member stops, so that its log stays bounded.
  *
  * <p>Confined to the event loop.
  */
@@ -33,6 +33,7 @@ final class SnapshotMaker {
   private final SnapshotStore store;
   private final RandomGenerator random;
   private final SnapshotSchedule schedule;
+  private final SnapshotCounters counters;
   private final Consumer<Snapshot> onMade;
   private final Consumer<Throwable> onFailure;
   private @Nullable CompletableFuture<Long> running;
@@ -45,24 +46,24 @@ final class SnapshotMaker {
   /**
    * Creates a maker.
    *
-   * @param snapshotThread runs one task at a time, and is the only one to use the store
    * @param onMade is called in the event loop with a durable snapshot
    * @param onFailure stops the member
    */
   SnapshotMaker(
       String name,
       Applier applier,
-      Executor snapshotThread,
-      Executor loop,
+      SnapshotThreads threads,
       SnapshotStore store,
       RandomGenerator random,
       SnapshotSchedule schedule,
+      SnapshotCounters counters,
       Consumer<Snapshot> onMade,
       Consumer<Throwable> onFailure) {
     this.name = name;
     this.applier = applier;
-    this.snapshotThread = snapshotThread;
-    this.loop = loop;
+    this.snapshotThread = threads.writer();
+    this.loop = threads.loop();
+    this.counters = counters;
     this.store = store;
     this.random = random;
     this.schedule = schedule;
@@ -70,12 +71,20 @@ final class SnapshotMaker {
     this.onFailure = onFailure;
   }
 
-  /** Makes a snapshot if it is due. Called after the state machine was given further entries. */
-  void makeIfDue(boolean isUploading) {
-    if (running == null && (isUrgent || schedule.isDue(isUploading) || schedule.isFull())) {
+  /** Makes a snapshot if it is due. */
+  void makeIfDue() {
+    if (running == null && (schedule.isDue() || schedule.isFull())) {
+      CompletableFuture<Long> unused = make();
+    }
+  }
+
+  /** Called after the state machine was given further entries. */
+  void onCommitted() {
+    if (running == null && isUrgent) {
       isUrgent = false;
       CompletableFuture<Long> unused = make();
     }
+    makeIfDue();
   }
 
   /** A full log gets no further entries, so none would trigger the next snapshot. */
@@ -85,7 +94,7 @@ final class SnapshotMaker {
     }
   }
 
-  /** Makes a snapshot after the next entry, because the last one is corrupt. */
+  /** Makes a snapshot after the next entry, because a follower cannot use the last one. */
   void replaceSoon() {
     isUrgent = true;
   }
@@ -161,6 +170,10 @@ final class SnapshotMaker {
 
   private void fail(Throwable cause) {
     loop.execute(() -> {
+      if (end != null) {
+        return; // Closing the member has interrupted the snapshot.
+      }
+      counters.failed.increment();
       LOG.warn("{} could not make a snapshot, and will stop if its log fills up", name, cause);
       CompletableFuture<Long> failed = running;
       running = null;
@@ -187,7 +200,8 @@ final class SnapshotMaker {
 
   /** Ends a snapshot that the log names durably. */
   void marked(Snapshot snapshot) {
-    schedule.onSnapshot(snapshot.length());
+    counters.made.increment();
+    schedule.onSnapshot(snapshot.length(), snapshot.cost());
     CompletableFuture<Long> done = running;
     running = null;
     if (done != null) {

@@ -8,13 +8,14 @@ import java.util.function.UnaryOperator;
  * windows, rolls segments and transfers snapshots.
  *
  * @param core changes the default options of the algorithm
- * @param segmentBytes the size of a segment of the log
- * @param keptBytes at most this many bytes of entries stay in memory after a snapshot, for
- *     followers that are a little behind
+ * @param segmentBytes the maximum size of a segment of the log
+ * @param keptBytes the log that is kept for a member that lacks it may exceed twice the size of the
+ *     snapshot by this many bytes
  * @param overdueBytes the log may exceed its size by this many bytes while snapshots are slow or
  *     fail
  * @param pieceBytes the size of the pieces in which a snapshot is transferred
  * @param maxTickNanos the longest tick; short ticks make a failover fast
+ * @param heap the heap that this member shares with other groups
  */
 public record Tuning(
     UnaryOperator<CoreOptions> core,
@@ -22,14 +23,20 @@ public record Tuning(
     long keptBytes,
     long overdueBytes,
     int pieceBytes,
-    long maxTickNanos) {
+    long maxTickNanos,
+    HeapBudget heap) {
   /** The sizes of production. */
   public static final Tuning DEFAULTS =
-      new Tuning(
-          UnaryOperator.identity(),
-          64 << 20,
-          4 << 20,
-          Runtime.getRuntime().maxMemory() / 8,
-          1 << 20,
-          10_000_000);
+      new Tuning(UnaryOperator.identity(), 64 << 20, 64 << 20, 128 << 20, 1 << 20, 10_000_000);
+
+  /** Creates sizes for a member that shares the heap with all groups of its process. */
+  public Tuning(
+      UnaryOperator<CoreOptions> core,
+      int segmentBytes,
+      long keptBytes,
+      long overdueBytes,
+      int pieceBytes,
+      long maxTickNanos) {
+    this(core, segmentBytes, keptBytes, overdueBytes, pieceBytes, maxTickNanos, HeapBudget.PROCESS);
+  }
 }

@@ -21,8 +21,10 @@ import java.util.Arrays;
  *
  * @param folder the folder with the manifest and the state
  * @param manifest what it contains
+ * @param cost how many bytes this member wrote to take it, which excludes hard links. 0 if it was
+ *     received, or taken before the last start
  */
-public record Snapshot(Path folder, Manifest manifest) {
+public record Snapshot(Path folder, Manifest manifest, long cost) {
   /**
    * Returns the folder with the files of the state machine.
    *

@@ -37,6 +37,7 @@ public final class SnapshotStore {
   static final String STATE = "state";
 
   private static final String MANIFEST = "MANIFEST";
+  private static final String GROUP = "group";
   private static final String UNFINISHED = "unfinished-";
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
   private static final int BUFFER_BYTES = 1 << 16;
@@ -63,36 +64,67 @@ public final class SnapshotStore {
   }
 
   /**
-   * {@return a snapshot after comparing all its files with its manifest}
+   * {@return a snapshot after verifying its manifest and its {@code group} file} The files of the
+   * state machine are not read.
    *
    * @param index the last entry that it covers
-   * @throws CorruptionException if it is missing, incomplete or corrupt
+   * @throws CorruptionException if it is missing or corrupt
    * @throws StorageException if it cannot be read
    */
   public Snapshot open(long index) {
     Path folder = folder(index);
     try {
       Manifest manifest = Manifest.decode(Files.readAllBytes(folder.resolve(MANIFEST)));
-      Set<Manifest.Item> found = new HashSet<>(items(folder));
+      Snapshot snapshot = new Snapshot(folder, manifest, 0);
+      if (manifest.index() != index) {
+        throw new CorruptionException(folder + " has the snapshot of entry " + manifest.index());
+      }
       for (Manifest.Item item : manifest.files()) {
+        if (item.name().equals(GROUP) && !item.equals(read(snapshot.group(), GROUP))) {
+          throw new CorruptionException(snapshot.group() + " is corrupt");
+        }
+      }
+      return snapshot;
+    } catch (IOException e) {
+      throw unreadable(folder, e);
+    }
+  }
+
+  /**
+   * {@return a snapshot after comparing all its files with its manifest}
+   *
+   * @param index the last entry that it covers
+   * @throws CorruptionException if it is missing, incomplete or corrupt
+   * @throws StorageException if it cannot be read
+   */
+  public Snapshot verify(long index) {
+    Snapshot snapshot = open(index);
+    Path folder = snapshot.folder();
+    try {
+      Set<Manifest.Item> found = new HashSet<>(items(folder, new KnownFiles()));
+      for (Manifest.Item item : snapshot.manifest().files()) {
         if (!found.remove(item)) {
           throw new CorruptionException(folder.resolve(item.name()) + " is missing or corrupt");
         }
       }
-      if (manifest.index() != index || !found.isEmpty()) {
+      if (!found.isEmpty()) {
         throw new CorruptionException(folder + " has files of another snapshot: " + found);
       }
-      return new Snapshot(folder, manifest);
-    } catch (NoSuchFileException e) {
-      throw new CorruptionException("the snapshot " + folder + " is missing or incomplete", e);
+      return snapshot;
     } catch (IOException e) {
-      throw new StorageException("the snapshot " + folder + " cannot be read", e);
+      throw unreadable(folder, e);
     }
+  }
+
+  private static StorageException unreadable(Path folder, IOException cause) {
+    return cause instanceof NoSuchFileException
+        ? new CorruptionException("the snapshot " + folder + " is missing or incomplete", cause)
+        : new StorageException("the snapshot " + folder + " cannot be read", cause);
   }
 
   /** Returns the file for the membership and the sessions, beside a folder from {@link #begin}. */
   public static Path groupBeside(Path state) {
-    return state.resolveSibling("group");
+    return state.resolveSibling(GROUP);
   }
 
   private Path folder(long index) {
@@ -113,7 +145,7 @@ public final class SnapshotStore {
   }
 
   /**
-   * Makes a snapshot durable.
+   * Makes a snapshot durable. Hard links into earlier snapshots are neither read nor fsynced again.
    *
    * @param state the folder from {@link #begin}, with all files
    * @param id a random number
@@ -123,19 +155,77 @@ public final class SnapshotStore {
    * @throws IOException if that fails. The folder is of no use then
    */
   public Snapshot complete(Path state, long id, long index, long term) throws IOException {
-    Path folder = Objects.requireNonNull(state.getParent(), "state");
-    return complete(state, new Manifest(id, index, term, items(folder)));
+    Path unfinished = Objects.requireNonNull(state.getParent(), "state");
+    if (discardIfDuplicate(unfinished, index)) {
+      return open(index);
+    }
+    KnownFiles known = knownFiles();
+    long cost = cost(unfinished, known);
+    Manifest manifest = new Manifest(id, index, term, items(unfinished, known));
+    return new Snapshot(publish(unfinished, manifest, known), manifest, cost);
   }
 
-  /** Reads all files of a snapshot except for its manifest, and lists its empty folders. */
-  private static List<Manifest.Item> items(Path folder) throws IOException {
+  /** Makes a received snapshot durable, whose files are those of a manifest. */
+  public Snapshot complete(Path state, Manifest manifest) throws IOException {
+    Path unfinished = Objects.requireNonNull(state.getParent(), "state");
+    return discardIfDuplicate(unfinished, manifest.index())
+        ? verify(manifest.index())
+        : new Snapshot(publish(unfinished, manifest, new KnownFiles()), manifest, 0);
+  }
+
+  /** Prefers an existing snapshot of the same entry: the log may name it, and it may be in use. */
+  private boolean discardIfDuplicate(Path unfinished, long index) throws IOException {
+    if (!Files.isDirectory(folder(index))) {
+      return false;
+    }
+    delete(unfinished);
+    fsync(directory);
+    return true;
+  }
+
+  private KnownFiles knownFiles() throws IOException {
+    KnownFiles known = new KnownFiles();
+    for (Path folder : folders()) {
+      if (NUMBER.matcher(folder.getFileName().toString()).matches()) {
+        try {
+          Manifest manifest = Manifest.decode(Files.readAllBytes(folder.resolve(MANIFEST)));
+          known.add(new Snapshot(folder, manifest, 0));
+        } catch (CorruptionException | NoSuchFileException e) {
+          // A corrupt or partly deleted snapshot must not prevent its successor.
+        }
+      }
+    }
+    return known;
+  }
+
+  /**
+   * Returns the size of the files that were written for a snapshot. A new table of a store is read
+   * once for its checksum however rare snapshots are, so a link to it does not count.
+   */
+  private static long cost(Path folder, KnownFiles known) throws IOException {
+    boolean hasLinkCount = folder.getFileSystem().supportedFileAttributeViews().contains("unix");
+    long bytes = 0;
+    for (Path path : inside(folder)) {
+      if (Files.isRegularFile(path)) {
+        boolean isLink =
+            hasLinkCount
+                ? (int) Files.getAttribute(path, "unix:nlink") > 1
+                : known.find(path, name(folder, path)) != null;
+        bytes += isLink ? 0 : Files.size(path);
+      }
+    }
+    return bytes;
+  }
+
+  /** Describes all files of a snapshot except for its manifest, and lists its empty folders. */
+  private static List<Manifest.Item> items(Path folder, KnownFiles known) throws IOException {
     List<Manifest.Item> files = new ArrayList<>();
     for (Path path : inside(folder)) {
-      String name =
-          folder.relativize(path).toString().replace(folder.getFileSystem().getSeparator(), "/");
+      String name = name(folder, path);
       if (!Files.isDirectory(path)) {
         if (!name.equals(MANIFEST)) {
-          files.add(new Manifest.Item(name, Files.size(path), checksum(path)));
+          Manifest.Item linked = known.find(path, name);
+          files.add(linked != null ? linked : read(path, name));
         }
       } else if (name.startsWith(STATE + "/") && isEmpty(path)) {
         files.add(new Manifest.Item(name + "/", 0, 0));
@@ -144,29 +234,32 @@ public final class SnapshotStore {
     return List.copyOf(files);
   }
 
+  private static String name(Path folder, Path path) {
+    return folder.relativize(path).toString().replace(folder.getFileSystem().getSeparator(), "/");
+  }
+
+  private static Manifest.Item read(Path file, String name) throws IOException {
+    return new Manifest.Item(name, Files.size(file), checksum(file));
+  }
+
   private static boolean isEmpty(Path folder) throws IOException {
     try (Stream<Path> content = Files.list(folder)) {
       return content.findAny().isEmpty();
     }
   }
 
-  /** Makes a snapshot durable whose files are those of a manifest. */
-  public Snapshot complete(Path state, Manifest manifest) throws IOException {
-    Path unfinished = Objects.requireNonNull(state.getParent(), "state");
+  /** Makes a folder durable together with its manifest, and returns its final path. */
+  private Path publish(Path unfinished, Manifest manifest, KnownFiles durable) throws IOException {
     Path folder = folder(manifest.index());
-    if (Files.isDirectory(folder)) {
-      // The log may name this one, and it may be read now. Both have the same state.
-      delete(unfinished);
-      fsync(directory);
-      return open(manifest.index());
-    }
     Files.write(unfinished.resolve(MANIFEST), manifest.encode());
     for (Path path : inside(unfinished)) {
-      fsync(path);
+      if (durable.find(path, name(unfinished, path)) == null) {
+        fsync(path);
+      }
     }
     Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
     forceName(folder);
-    return new Snapshot(folder, manifest);
+    return folder;
   }
 
   /**
@@ -228,13 +321,17 @@ public final class SnapshotStore {
   }
 
   /**
-   * Deletes the complete snapshots before another one.
+   * Deletes the complete snapshots before another one, unless they are in use.
    *
    * @param index the last entry that the other snapshot covers
+   * @param pinned the last entries of the snapshots that stay
    * @throws IOException if that fails
    */
-  public void deleteBefore(long index) throws IOException {
-    deleteIf(folder -> NUMBER.matcher(folder).matches() && Long.parseLong(folder) < index);
+  public void deleteBefore(long index, Set<Long> pinned) throws IOException {
+    deleteIf(folder ->
+        NUMBER.matcher(folder).matches()
+            && Long.parseLong(folder) < index
+            && !pinned.contains(Long.parseLong(folder)));
   }
 
   /**
@@ -246,12 +343,14 @@ public final class SnapshotStore {
     deleteIf(folder -> folder.startsWith(UNFINISHED));
   }
 
-  private void deleteIf(Predicate<String> condition) throws IOException {
-    List<Path> folders;
+  private List<Path> folders() throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
-      folders = all.toList();
+      return all.sorted().toList();
     }
-    for (Path folder : folders) {
+  }
+
+  private void deleteIf(Predicate<String> condition) throws IOException {
+    for (Path folder : folders()) {
       if (condition.test(folder.getFileName().toString())) {
         delete(folder);
       }

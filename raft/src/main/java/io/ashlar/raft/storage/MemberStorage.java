@@ -5,15 +5,19 @@ import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.wire.EncodedEntries;
+import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.LogReader;
+import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,18 +30,29 @@ import org.jspecify.annotations.Nullable;
  * MemberRecord} and the newest snapshot. All three are repeated at the beginning of each segment,
  * so that older segments can be deleted.
  *
- * <p>Used by one thread at a time: first by the one that opens it, then by the disk thread.
+ * <p>Segments whose entries the snapshot covers stay {@linkplain #read readable} for other members
+ * until they are {@linkplain #release released}. Recovery deletes them unread.
+ *
+ * <p>Used by one thread at a time: first by the one that opens it, then by the disk thread. Any
+ * thread may call {@link #read} and {@link #bytesBetween}.
  */
 public final class MemberStorage implements AutoCloseable {
 
   /** A record of entries is not much longer, unless a single entry is. */
   private static final int RECORD_BYTES = 1 << 18;
 
+  private static final int MAX_EXTENT_BYTES = 1 << 19;
+  private static final int MIN_EXTENTS_PER_SEGMENT = 8;
+
+  /** Writes wait while segments are deleted, so a long log is released in steps. */
+  private static final int MAX_PARTS_PER_RELEASE = 4;
+
   /** Null for a member whose log is in memory only. */
   private final @Nullable WriteAheadLog log;
 
   private final int segmentBytes;
-  private @Nullable StoredState stored;
+  private final LogIndex index;
+  private final StoredState stored;
 
   /** The segments with entries, oldest first. The last one is being written. */
   private final Deque<Part> parts = new ArrayDeque<>();
@@ -59,8 +74,10 @@ public final class MemberStorage implements AutoCloseable {
     }
   }
 
-  private MemberStorage(@Nullable WriteAheadLog log, int segmentBytes, Recovery recovery) {
+  private MemberStorage(
+      @Nullable WriteAheadLog log, int segmentBytes, LogIndex index, Recovery recovery) {
     this.log = log;
+    this.index = index;
     this.segmentBytes = segmentBytes;
     member = recovery.member();
     vote = recovery.vote();
@@ -78,21 +95,25 @@ public final class MemberStorage implements AutoCloseable {
    * @throws io.ashlar.storage.log.StorageException if the directory is in use or corrupt
    */
   public static MemberStorage open(Path directory, int segmentBytes) {
-    Recovery recovery = new Recovery();
+    LogIndex index =
+        new LogIndex(Math.min(MAX_EXTENT_BYTES, segmentBytes / MIN_EXTENTS_PER_SEGMENT));
+    Recovery recovery = new Recovery(index);
     LogOptions usual = LogOptions.synced().withSegmentBytes(LogOptions.NO_ROLLING);
     LogOptions options = usual.withStepBytes(Math.min(usual.stepBytes(), segmentBytes));
-    WriteAheadLog log = WriteAheadLog.open(directory, options, recovery::accept);
+    WriteAheadLog log =
+        WriteAheadLog.open(directory, options, 0, RecoveryMode.POINT_IN_TIME, recovery::accept);
     try {
-      return new MemberStorage(log, segmentBytes, recovery);
+      return new MemberStorage(log, segmentBytes, index, recovery);
     } catch (Throwable e) {
       log.close();
       throw e;
     }
   }
 
-  /** Returns an empty storage that discards all writes. */
+  /** Returns an empty storage that discards all writes, and notes only the sizes of entries. */
   public static MemberStorage none() {
-    return new MemberStorage(null, 0, new Recovery());
+    LogIndex index = new LogIndex(MAX_EXTENT_BYTES);
+    return new MemberStorage(null, 0, index, new Recovery(index));
   }
 
   /**
@@ -110,19 +131,46 @@ public final class MemberStorage implements AutoCloseable {
    * @return the state with which the core starts
    */
   public StoredState stored() {
-    return Objects.requireNonNull(stored, "the stored state was taken");
+    return stored;
   }
 
   /**
-   * Returns the same as {@link #stored}, for the last time. Otherwise these entries would stay in
-   * memory for as long as the storage is open.
+   * Reads entries of the present log, and never those that were replaced before this call.
    *
-   * @return the state with which the core starts
+   * @param first an entry that was written and not released
+   * @param last the last entry that may be returned
+   * @param maxBytes the result ends with the entry that reaches this {@linkplain Entry#heapBytes
+   *     size}, or earlier
+   * @return consecutive entries, at least the first one
+   * @throws StorageException if they cannot be read, or the log does not hold the first one
    */
-  public StoredState takeStored() {
-    StoredState taken = stored();
-    stored = null;
-    return taken;
+  public List<Entry> read(long first, long last, long maxBytes) {
+    LogIndex.Extent extent = index.find(first);
+    if (log == null || extent == null) {
+      throw new StorageException("the log does not hold entry " + first, null);
+    }
+    long end = Math.min(last, extent.lastIndex());
+    List<Entry> found = new ArrayList<>();
+    long bytes = 0;
+    try (LogReader reader = log.read(extent.position())) {
+      while (reader.next()) {
+        for (Entry entry : RecordFormat.entriesIn(reader.record())) {
+          if (entry.index() == first + found.size()) {
+            found.add(entry);
+            bytes += entry.heapBytes();
+            if (entry.index() == end || bytes >= maxBytes) {
+              return found;
+            }
+          }
+        }
+      }
+    }
+    throw new CorruptionException("the log ends before entry " + end);
+  }
+
+  /** Estimates the {@linkplain Entry#bytes size} of the entries after one index, up to another. */
+  public long bytesBetween(long after, long last) {
+    return index.bytesBetween(after, last);
   }
 
   /**
@@ -137,7 +185,7 @@ public final class MemberStorage implements AutoCloseable {
 
   /**
    * Writes that a snapshot of this member covers the beginning of the log. The snapshot must be
-   * durable. The mark is durable after {@link #sync}, and {@link #release} frees the space.
+   * durable. The mark is durable after {@link #sync} or {@link #checkpoint}.
    *
    * @param snapshot the last entry that the snapshot covers
    */
@@ -166,6 +214,7 @@ public final class MemberStorage implements AutoCloseable {
     SnapshotMark snapshot = persist.snapshot();
     if (snapshot != null) {
       startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), true));
+      index.forget(Long.MAX_VALUE);
     }
     List<Entry> entries = persist.entries();
     for (int begin = 0; begin < entries.size(); ) {
@@ -192,7 +241,7 @@ public final class MemberStorage implements AutoCloseable {
       buffer = new byte[Math.max(size, 2 * buffer.length)];
     }
     RecordFormat.encode(entries.get(0).index(), bytes, buffer);
-    append(buffer, size);
+    index.add(append(buffer, size), entries);
     Part part = parts.getLast();
     part.greatestIndex = Math.max(part.greatestIndex, entries.get(entries.size() - 1).index());
   }
@@ -201,15 +250,18 @@ public final class MemberStorage implements AutoCloseable {
     append(record, record.length);
   }
 
-  private void append(byte[] record, int length) {
+  /** Returns the position at which the record begins. */
+  private long append(byte[] record, int length) {
     if (log == null) {
-      return;
+      return 0;
     } else if (written == 0) {
       begin(log, log.segment()); // the log has begun it when it was opened
     } else if (LogPosition.offset(written) > segmentBytes) {
       begin(log, log.roll());
     }
+    long position = written;
     written = log.append(record, 0, length);
+    return position;
   }
 
   /** Begins a segment with all that would be lost with the ones before. */
@@ -237,19 +289,46 @@ public final class MemberStorage implements AutoCloseable {
   }
 
   /**
-   * Makes everything written durable, and deletes the segments whose entries the newest snapshot
-   * covers.
+   * Makes everything written durable, and lets the next start skip the segments whose entries the
+   * newest snapshot covers.
    */
-  public void release() {
+  public void checkpoint() {
+    sync(); // before that, the segments to skip can have the only durable vote
+    if (log != null) {
+      Part needed =
+          parts.stream()
+              .filter(part -> part.greatestIndex > base.index())
+              .findFirst()
+              .orElse(parts.getLast());
+      log.checkpoint(needed.segment);
+    }
+  }
+
+  /**
+   * Makes everything written durable, and deletes some of the segments that have no entry after an
+   * index.
+   *
+   * @param last the last entry that is no longer needed. Those after the newest snapshot always
+   *     stay
+   * @return whether another call would delete further segments
+   */
+  public boolean release(long last) {
     sync(); // before that, the segments to delete can have the only durable vote
-    long needed = 0;
-    while (parts.size() > 1 && parts.getFirst().greatestIndex <= base.index()) {
+    long covered = Math.min(last, base.index());
+    index.forget(covered);
+    int released = 0;
+    while (released < MAX_PARTS_PER_RELEASE && isFirstPartCoveredBy(covered)) {
       parts.removeFirst();
-      needed = parts.getFirst().segment;
+      released++;
     }
-    if (log != null && needed > 0) {
-      log.release(needed);
+    if (log != null && released > 0) {
+      log.release(parts.getFirst().segment);
     }
+    return isFirstPartCoveredBy(covered);
+  }
+
+  private boolean isFirstPartCoveredBy(long covered) {
+    return parts.size() > 1 && parts.getFirst().greatestIndex <= covered;
   }
 
   /** Closes the log. Idempotent. */

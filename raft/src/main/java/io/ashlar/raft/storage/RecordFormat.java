@@ -54,6 +54,11 @@ final class RecordFormat {
     }
   }
 
+  /** Returns the entries in a record of any kind. */
+  static List<Entry> entriesIn(byte[] record) {
+    return record[0] == ENTRIES ? entries(record, 0, record.length) : List.of();
+  }
+
   static byte[] encode(Vote vote) {
     return ByteBuffer.allocate(VOTE_SIZE)
         .put(VOTE)

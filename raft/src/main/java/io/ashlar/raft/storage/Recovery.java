@@ -3,7 +3,8 @@ package io.ashlar.raft.storage;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.storage.log.CorruptionException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,15 +13,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The oldest segments are deleted, so the first entry that is found can have any index. Whether
  * one is missing is known only at the end, from the newest snapshot.
+ *
+ * <p>The log can be larger than the heap. Recovery therefore keeps only the entries that the core
+ * cannot do without, and notes where the others are.
  */
 final class Recovery {
-  private final List<Entry> entries = new ArrayList<>();
+  private final LogIndex index;
+
+  /** The entries that begin a term or contain a membership. */
+  private final Deque<Entry> kept = new ArrayDeque<>();
+
+  /** The position at which the next record begins. */
+  private long position;
+
   private RecordFormat.Vote vote = new RecordFormat.Vote(0, 0);
   private RecordFormat.Base base = new RecordFormat.Base(0, 0, false);
   private @Nullable MemberRecord member;
   private long greatestIndex;
 
-  void accept(byte[] bytes, int offset, int length) {
+  Recovery(LogIndex index) {
+    this.index = index;
+  }
+
+  void accept(long end, byte[] bytes, int offset, int length) {
     if (length == 0) {
       throw new CorruptionException("a record is empty");
     }
@@ -31,26 +46,34 @@ final class Recovery {
       case RecordFormat.SNAPSHOT -> begin(RecordFormat.base(bytes, offset, length));
       default -> throw new CorruptionException("a record has the kind " + bytes[offset]);
     }
+    position = end;
   }
 
   private void begin(RecordFormat.Base next) {
     base = next;
-    // A segment can hold many snapshots' worth of entries, which would not fit the heap together.
-    entries.removeIf(entry -> next.isWholeLog() || entry.index() <= next.index());
+    long covered = next.isWholeLog() ? Long.MAX_VALUE : next.index();
+    kept.removeIf(entry -> entry.index() <= covered);
+    index.forget(covered);
   }
 
   /** Entries replace those at their indexes and all after them. */
   private void add(List<Entry> next) {
     long first = next.get(0).index();
-    if (!entries.isEmpty()) {
-      long known = first - entries.get(0).index();
-      if (known > entries.size()) {
-        throw missing(entries.get(0).index() + entries.size(), first);
-      }
-      entries.subList((int) Math.max(0, known), entries.size()).clear();
+    long last = index.lastIndex();
+    if (last > 0 && first > last + 1) {
+      throw missing(last + 1, first);
     }
-    entries.addAll(next);
-    greatestIndex = Math.max(greatestIndex, next.get(next.size() - 1).index());
+    index.add(position, next);
+    while (!kept.isEmpty() && kept.getLast().index() >= first) {
+      kept.removeLast();
+    }
+    for (Entry entry : next) {
+      boolean beginsTerm = kept.isEmpty() || kept.getLast().term() != entry.term();
+      if (beginsTerm || entry.type() == Entry.Type.MEMBERSHIP) {
+        kept.add(entry);
+      }
+    }
+    greatestIndex = Math.max(greatestIndex, index.lastIndex());
   }
 
   private static CorruptionException missing(long expected, long found) {
@@ -77,10 +100,15 @@ final class Recovery {
 
   StoredState state() {
     long next = base.index() + 1;
-    if (!entries.isEmpty() && entries.get(0).index() > next) {
-      throw missing(next, entries.get(0).index());
+    if (index.firstIndex() > next) {
+      throw missing(next, index.firstIndex());
     }
-    List<Entry> valid = entries.stream().filter(entry -> entry.index() >= next).toList();
-    return new StoredState(vote.term(), vote.member(), base.index(), base.term(), valid);
+    return new StoredState(
+        vote.term(),
+        vote.member(),
+        base.index(),
+        base.term(),
+        kept.stream().filter(entry -> entry.index() >= next).toList(),
+        Math.max(base.index(), index.lastIndex()));
   }
 }

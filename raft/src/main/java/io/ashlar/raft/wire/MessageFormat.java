@@ -195,6 +195,7 @@ public final class MessageFormat {
       case MessageKind.RESPONSE -> Response.decode(body);
       case MessageKind.HANDSHAKE -> Handshake.decode(Fields.rest(body));
       case MessageKind.ANNOUNCEMENT -> Announcement.decode(body);
+      case MessageKind.KEEP_LOG -> KeepLog.decode(body);
       default -> throw new CodecException("a message has the unknown kind " + kind);
     };
   }

@@ -21,6 +21,9 @@ public final class MessageKind {
   /** An {@link Announcement}. */
   public static final byte ANNOUNCEMENT = 11;
 
+  /** A {@link KeepLog}. */
+  public static final byte KEEP_LOG = 12;
+
   /** The kinds from here on are those of {@link MessageFormat}. */
   public static final byte FIRST_MESSAGE = 16;
 

@@ -120,7 +120,8 @@ class DurabilityTest {
     voter.drain();
 
     assertThat(before)
-        .isEqualTo(new Output(null, List.of(), List.of(), List.of(), List.of(), List.of()));
+        .isEqualTo(
+            new Output(null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of()));
   }
 
   @Test

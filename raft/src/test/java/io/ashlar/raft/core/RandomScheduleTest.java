@@ -50,6 +50,9 @@ class RandomScheduleTest {
               "a snapshot replaced a log",
               "a read on a leader",
               "a read on a follower",
+              "a read of old entries",
+              "a read of entries to apply",
+              "a log changed during a read",
               "a transfer",
               "a restart");
     }
@@ -130,6 +133,7 @@ class RandomScheduleTest {
         case 1, 2 -> member.read();
         case 3, 4, 5, 6, 7 -> member.input(RaftCore::tick);
         case 8, 9 -> member.apply();
+        case 11, 12 -> member.finishRead();
         case 10 -> {
           if (!late.isEmpty()) {
             deliver(late.remove(late.size() - 1 - random.nextInt(Math.min(late.size(), 40))));
@@ -269,7 +273,7 @@ class RandomScheduleTest {
           member.apply();
           do {
             member.turn();
-          } while (member.finishWrite());
+          } while (member.finishWrite() || member.finishRead());
           for (int left = inFlight.size(); left > 0; left--) {
             deliver(inFlight.remove(0));
           }

@@ -17,32 +17,13 @@ class SnapshotTest {
       cluster.propose(1, "command " + i);
       cluster.deliver();
     }
-    cluster.core(1).onSnapshot(150, 0);
+    cluster.core(1).compact(150);
 
     cluster.heal();
     cluster.tick(50);
 
     assertThat(cluster.core(3).commitIndex()).isEqualTo(201);
     assertThat(cluster.applied(3)).hasSize(51).isEqualTo(cluster.applied(1).subList(150, 201));
-  }
-
-  /** Red when the number of entries to keep is estimated from the size of the last ones. */
-  @Test
-  void entriesThatAreKeptAfterASnapshotAreLimitedInBytes() {
-    CoreCluster cluster = CoreCluster.of(3);
-    cluster.elect(1);
-    cluster.isolate(3);
-    for (int i = 0; i < 200; i++) {
-      cluster.propose(1, i < 190 ? "large".repeat(200) : "small");
-      cluster.deliver();
-    }
-    cluster.core(1).onSnapshot(201, 5_000);
-
-    cluster.heal();
-    cluster.tick(50);
-
-    assertThat(cluster.core(3).commitIndex()).isEqualTo(201);
-    assertThat(cluster.applied(3)).as("10 small entries and 4 large ones").hasSize(14);
   }
 
   @Test
@@ -113,7 +94,7 @@ class SnapshotTest {
     cluster.heal();
     cluster.tick(10);
 
-    cluster.core(1).onSnapshot(2, 0);
+    cluster.core(1).compact(2);
 
     assertThat(cluster.core(1).lastIndex()).isEqualTo(2);
   }
@@ -133,6 +114,6 @@ class SnapshotTest {
   void onlyAppliedEntriesCanBeCompacted() {
     RaftCore leader = Cores.leader(3, StoredState.empty());
 
-    assertThatThrownBy(() -> leader.onSnapshot(1, 0)).hasMessage("index=1, but only 0 is applied");
+    assertThatThrownBy(() -> leader.compact(1)).hasMessage("index=1, but only 0 is applied");
   }
 }

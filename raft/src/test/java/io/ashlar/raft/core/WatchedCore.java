@@ -75,6 +75,8 @@ final class WatchedCore {
   private final Consumer<Letter> network;
   private final Deque<Write> writes = new ArrayDeque<>();
   private final Map<Long, Read> reads = new HashMap<>();
+  private final List<LogRead> logReads = new ArrayList<>();
+  private final long heapBytes;
 
   // What the member has received in its present term, by sender.
   private final Set<Integer> voters = new HashSet<>();
@@ -99,6 +101,7 @@ final class WatchedCore {
     this.history = history;
     this.random = random;
     this.network = network;
+    this.heapBytes = 1L << random.nextInt(5, 14);
     durable = new Disk(0, 0, history.empty, history.empty);
     restart();
   }
@@ -122,6 +125,7 @@ final class WatchedCore {
     }
     writes.clear();
     reads.clear();
+    logReads.clear();
     forgetTerm();
     written = durable;
     Link base = durable.snapshot;
@@ -299,6 +303,7 @@ final class WatchedCore {
 
   /** Carries out the output of the core. */
   void turn() {
+    core.limitHeap(heapBytes);
     while (core.hasOutput()) {
       history.step++;
       noteConfirmations();
@@ -316,6 +321,7 @@ final class WatchedCore {
         writes.add(new Write(written, later, core -> {}));
       }
       output.committed().forEach(this::handOut);
+      logReads.addAll(output.logReads());
       output.reads().forEach(this::checkRead);
     }
   }
@@ -334,6 +340,11 @@ final class WatchedCore {
   }
 
   private void write(Persist persist) {
+    boolean replacesEntries =
+        !persist.entries().isEmpty() && persist.entries().get(0).index() <= written.log.index();
+    if (!logReads.isEmpty() && (replacesEntries || persist.snapshot() != null)) {
+      history.count("a log changed during a read");
+    }
     Link snapshot = written.snapshot;
     Link log = written.log;
     if (persist.snapshot() != null) {
@@ -348,6 +359,7 @@ final class WatchedCore {
     }
     for (Entry entry : persist.entries()) {
       if (entry.index() <= log.index()) {
+
         history.count(
             log.membership == log.upTo(entry.index() - 1).membership
                 ? "entries were replaced"
@@ -424,6 +436,11 @@ final class WatchedCore {
                   && promised.index() == response.index()
                   && durable.log.contains(promised)),
           "an acknowledgement covers only durable entries of the leader");
+    } else if (message instanceof AppendRequest request) {
+      Link log = history.leaderLogs.get(request.term());
+      require(
+          request.entries().stream().allMatch(entry -> entry.equals(log.upTo(entry.index()).entry)),
+          "a leader sends only entries of its log");
     } else if (message instanceof SnapshotRequest request) {
       Link last = history.committed.upTo(request.index());
       require(
@@ -454,6 +471,28 @@ final class WatchedCore {
     return write != null;
   }
 
+  /**
+   * Completes any read of the log with what the disk holds now, and returns whether there was one.
+   */
+  boolean finishRead() {
+    if (logReads.isEmpty()) {
+      return false;
+    }
+    LogRead read = logReads.remove(random.nextInt(logReads.size()));
+    long last = Math.min(read.lastIndex(), read.firstIndex() + random.nextInt(8));
+    List<Entry> entries = durable.log.upTo(last).after(read.firstIndex() - 1);
+    boolean isForFollower = read.firstIndex() <= handedOut;
+    if (entries.isEmpty() || (isForFollower && random.nextInt(10) == 0)) {
+      input(core ->
+          require(
+              !core.onReadFailed(read) || !entries.isEmpty(), "only durable entries are evicted"));
+    } else {
+      history.count(isForFollower ? "a read of old entries" : "a read of entries to apply");
+      input(core -> core.onRead(read, entries));
+    }
+    return true;
+  }
+
   void apply() {
     applied = handedOut;
     input(core -> core.onApplied(applied));
@@ -464,7 +503,7 @@ final class WatchedCore {
     if (applied > written.snapshot.index()) {
       long index = applied;
       written = new Disk(written.term, written.vote, written.log.upTo(index), written.log);
-      writes.add(new Write(written, List.of(), core -> core.onSnapshot(index, random.nextInt(80))));
+      writes.add(new Write(written, List.of(), core -> core.compact(index - random.nextInt(4))));
     }
   }
 }

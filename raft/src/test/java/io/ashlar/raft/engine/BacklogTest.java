@@ -37,7 +37,7 @@ class BacklogTest {
           new Random(1));
   private final RaftCore follower =
       new RaftCore(CoreOptions.of(2), Cores.voters(2), StoredState.empty(), new Random(2));
-  private final Backlog backlog = new Backlog(MAX_BYTES, 0, () -> false);
+  private final Backlog backlog = new Backlog(follower, () -> MAX_BYTES, () -> false);
 
   /** The entries that the follower's state machine has not applied yet. */
   private final Queue<Entry> waiting = new ArrayDeque<>();
@@ -54,6 +54,7 @@ class BacklogTest {
     Output output = from.drain();
     if (output.persist() != null) {
       from.onPersisted(output.persist().number());
+      backlog.add(from == follower ? output.persist().entries() : List.of());
     }
     List<Message> messages = new ArrayList<>(output.messages());
     messages.addAll(output.messagesAfterPersist());
@@ -63,7 +64,6 @@ class BacklogTest {
         leader.onApplied(entry.index());
       } else {
         waiting.add(entry);
-        backlog.add(entry.index(), entry.bytes());
       }
     }
   }
@@ -105,19 +105,18 @@ class BacklogTest {
 
   @Test
   void limitsOnlyRequestsOfTheLeader() {
-    Backlog restarted = new Backlog(MAX_BYTES, 7, () -> false);
     SnapshotRequest offer = new SnapshotRequest(1, 2, 5, 40, 4, Cores.voters(3));
     VoteRequest candidacy = new VoteRequest(1, 2, 6, 40, 4, false, false);
-    restarted.add(7, MAX_BYTES + 1); // was in the log at the start
-    assertThat(restarted.limit(offer)).isSameAs(offer);
+    List<Entry> large = List.of(new Entry(1, 5, new byte[MAX_BYTES]));
 
-    restarted.add(9, MAX_BYTES + 1);
+    follower.step(new AppendRequest(1, 2, 5, 0, 0, large, 0, 0));
+    backlog.add(large);
+    assertThat(backlog.limit(offer)).as("nothing is committed").isSameAs(offer);
+    follower.step(new AppendRequest(1, 2, 5, 1, 5, List.of(), 1, 0));
 
-    assertThat(restarted.limit(offer)).isEqualTo(new AppendRequest(1, 2, 5, 0, 0, List.of(), 0, 0));
-    assertThat(restarted.limit(candidacy)).isSameAs(candidacy);
-    restarted.remove(8);
-    assertThat(restarted.limit(offer)).isNotSameAs(offer);
-    restarted.remove(9);
-    assertThat(restarted.limit(offer)).isSameAs(offer);
+    assertThat(backlog.limit(offer)).isEqualTo(new AppendRequest(1, 2, 5, 0, 0, List.of(), 0, 0));
+    assertThat(backlog.limit(candidacy)).isSameAs(candidacy);
+    backlog.remove(1);
+    assertThat(backlog.limit(offer)).isSameAs(offer);
   }
 }

@@ -29,12 +29,13 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
   private final CrashFileSystem disk = CrashFileSystem.create();
   private Executor snapshotThread = Runnable::run;
+  private final SnapshotCounters counters = new SnapshotCounters();
   private final SnapshotDownload download =
       new SnapshotDownload(
           "beta",
           new SnapshotStore(disk.getPath("/beta")),
-          task -> snapshotThread.execute(task),
-          Runnable::run,
+          new SnapshotThreads(Runnable::run, task -> snapshotThread.execute(task), Runnable::run),
+          counters,
           this);
   private final List<SnapshotFetch> fetches = new ArrayList<>();
   private final List<SnapshotRequest> arrivals = new ArrayList<>();
@@ -144,6 +145,37 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     respondUntilItHasArrived();
   }
 
+  /** Each repeated request put another copy of the piece on the link, which slowed it further. */
+  @Test
+  void repeatsRequestsLessOftenOnceAPieceHasArrivedTwice() throws IOException {
+    download.offered(OFFER);
+    respond();
+    download.received(LEADER, piece(0));
+    download.offered(OFFER); // there was progress since the last offer
+
+    download.offered(OFFER);
+    assertThat(fetches).hasSize(2);
+    download.offered(OFFER);
+    assertThat(fetches).hasSize(3);
+
+    download.lost(LEADER);
+    download.offered(OFFER);
+    assertThat(fetches).hasSize(4);
+  }
+
+  @Test
+  void deletesAnUnfinishedDownloadAfterCatchingUpFromTheLog() throws IOException {
+    download.offered(OFFER);
+    respond();
+    download.check(OFFER.index() - 1);
+    assertThat(counters.remainingDownloadBytes()).isEqualTo(sent.length() - PIECE);
+
+    download.check(OFFER.index());
+
+    assertThat(Files.list(disk.getPath("/beta"))).isEmpty();
+    assertThat(counters.remainingDownloadBytes()).isZero();
+  }
+
   @Test
   void ignoresPiecesThatItHasNotAskedFor() throws IOException {
     download.received(LEADER, piece(0));
@@ -169,6 +201,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     respondUntilItHasArrived();
 
     assertThat(arrivals).containsExactly(new SnapshotRequest(1, 2, 5, 50, 5, Cores.voters(3)));
+    assertThat(counters.restartedDownloads()).isEqualTo(1);
   }
 
   @Test

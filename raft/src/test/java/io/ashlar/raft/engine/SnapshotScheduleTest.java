@@ -3,52 +3,87 @@ package io.ashlar.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.storage.MemberStorage;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class SnapshotScheduleTest {
   private static final int MAX_LOG_BYTES = 10_000;
+  private static final int HEAP_BYTES = 100 * MAX_LOG_BYTES;
 
-  private static SnapshotSchedule schedule(long maxLogBytes) {
+  private final Tuning tuning =
+      new Tuning(
+          UnaryOperator.identity(), 1 << 16, 0, MAX_LOG_BYTES, 1, 1, new HeapBudget(HEAP_BYTES));
+  private boolean isStateAhead;
+
+  private SnapshotSchedule schedule(long maxLogBytes, boolean isInMemory) {
     return new SnapshotSchedule(
-        maxLogBytes, 2 * MAX_LOG_BYTES, StoredState.empty(), new SplittableRandom(1));
+        new LogLimits(maxLogBytes, tuning, isInMemory),
+        MemberStorage.none(),
+        () -> isStateAhead,
+        new SplittableRandom(1));
   }
 
-  private static List<Entry> command(int bytes) {
-    return List.of(new Entry(1, 1, new byte[bytes]));
-  }
-
-  /** With a slow connection, the follower would begin again and again. */
-  @Test
-  void waitsWhileAFollowerGetsTheLastSnapshot() {
-    SnapshotSchedule schedule = schedule(MAX_LOG_BYTES);
-
-    schedule.onCommitted(command(MAX_LOG_BYTES));
-
-    assertThat(schedule.isDue(true)).isFalse();
-    assertThat(schedule.isDue(false)).isTrue();
-  }
-
-  @Test
-  void slowFollowerDoesNotFillTheLog() {
-    SnapshotSchedule schedule = schedule(MAX_LOG_BYTES);
-
-    while (!schedule.isDue(true)) {
-      schedule.onCommitted(command(100));
+  private static long bytesUntil(BooleanSupplier condition, SnapshotSchedule schedule) {
+    List<Entry> command = List.of(new Entry(1, 1, new byte[100]));
+    long bytes = 0;
+    while (!condition.getAsBoolean()) {
+      schedule.onCommitted(command);
+      bytes += command.get(0).heapBytes();
     }
+    return bytes;
+  }
 
+  @Test
+  void costlySnapshotLengthensTheIntervalBeyondTheHeap() {
+    SnapshotSchedule schedule = schedule(MAX_LOG_BYTES, false);
+
+    schedule.onSnapshot(10L * HEAP_BYTES, 10L * HEAP_BYTES);
+
+    assertThat(bytesUntil(schedule::isDue, schedule)).isBetween(5L * HEAP_BYTES, 10L * HEAP_BYTES);
+    assertThat(schedule.isFull()).isFalse();
+  }
+
+  @Test
+  void largeSnapshotOfHardLinksKeepsTheBasicInterval() {
+    SnapshotSchedule schedule = schedule(MAX_LOG_BYTES, false);
+
+    schedule.onSnapshot(10L * HEAP_BYTES, 100);
+
+    assertThat(bytesUntil(schedule::isDue, schedule)).isLessThan(MAX_LOG_BYTES + 200);
+  }
+
+  @Test
+  void logInMemoryStaysWithinItsShareOfTheHeap() {
+    SnapshotSchedule schedule = schedule(Long.MAX_VALUE, true);
+
+    long due = bytesUntil(schedule::isDue, schedule);
+
+    assertThat(due).isLessThan(HEAP_BYTES / 2 + 200);
+    assertThat(due + bytesUntil(schedule::isFull, schedule)).isLessThan(HEAP_BYTES + 200);
+  }
+
+  @Test
+  void logIsNeitherDueNorFullWhileTheStateIsAheadOfIt() {
+    SnapshotSchedule schedule = schedule(MAX_LOG_BYTES, false);
+    bytesUntil(schedule::isFull, schedule);
+
+    isStateAhead = true;
+
+    assertThat(schedule.isDue()).isFalse();
     assertThat(schedule.isFull()).isFalse();
   }
 
   @Test
   void largestLogSizeDoesNotOverflow() {
-    SnapshotSchedule schedule = schedule(Long.MAX_VALUE);
+    SnapshotSchedule schedule = schedule(Long.MAX_VALUE, false);
 
-    schedule.onCommitted(command(1 << 20));
+    schedule.onCommitted(List.of(new Entry(1, 1, new byte[1 << 20])));
 
-    assertThat(schedule.isDue(true)).isFalse();
-    assertThat(schedule.admitsCommands()).isTrue();
+    assertThat(schedule.isDue()).isFalse();
+    assertThat(schedule.admitsCommands(1)).isTrue();
   }
 }

@@ -310,7 +310,8 @@ final class Troubles {
   }
 
   private void slowDownThread() {
-    for (String purpose : List.of("disk", "state", "snapshots", "listeners", "callbacks")) {
+    for (String purpose :
+        List.of("disk", "state", "snapshots", "reads", "listeners", "callbacks")) {
       anyMember().thread(purpose).delayMillis = random.nextInt(1 << (6 + random.nextInt(6)));
       pause(0.5);
     }

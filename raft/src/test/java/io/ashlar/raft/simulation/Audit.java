@@ -4,6 +4,7 @@ import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.LogRead;
 import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Message;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view of the whole cluster that no member has. It checks each {@link Invariant} after every
@@ -39,6 +41,9 @@ import java.util.function.Supplier;
  * so that each check takes constant time.
  */
 final class Audit {
+  /** Differs from every hash code. */
+  private static final long NO_RESULT = Long.MIN_VALUE;
+
   private final Simulation simulation;
   private final List<AuditedMember> members = new ArrayList<>();
 
@@ -215,6 +220,8 @@ final class Audit {
         elected(member, change.term());
       }
     }
+    member.reads.addAll(output.logReads());
+
     member.membership = core.membership();
     member.leads = core.role() == Role.LEADER ? core.term() : 0;
     if (persist != null) {
@@ -255,6 +262,7 @@ final class Audit {
       long first = entries.get(0).index();
       if (first <= member.log.last()) {
         simulation.reached("a follower replaced entries");
+        noteChange(member);
         onMoment.accept(Moment.REPLACES, member.number);
         require(
             Invariant.LEADER_APPEND_ONLY,
@@ -281,6 +289,25 @@ final class Audit {
     member.unconfirmed.add(persist);
   }
 
+  private void noteChange(AuditedMember member) {
+    if (!member.reads.isEmpty()) {
+      simulation.reached("a log changed during a read");
+    }
+  }
+
+  /** A member has tried to read entries that had left its heap. */
+  void readEntries(int number, LogRead read, boolean isSuccessful) {
+    AuditedMember member = member(number);
+    member.reads.remove(read);
+    if (read.firstIndex() > member.applied) {
+      simulation.reached("a member read entries that it had not applied");
+    } else if (isSuccessful) {
+      simulation.reached("a leader read old entries");
+    } else {
+      simulation.reached("a leader could not read old entries");
+    }
+  }
+
   /** A leader has appended a membership that lists a member. */
   private void listed(AuditedMember leader, Member member) {
     if (!member.isVoter()) {
@@ -296,6 +323,7 @@ final class Audit {
 
   private void install(AuditedMember member, SnapshotMark snapshot) {
     simulation.reached("a snapshot replaced a log");
+    noteChange(member);
     Long known = written.get(new Place(snapshot.index(), snapshot.term()));
     require(
         Invariant.STATE_MACHINE_SAFETY,
@@ -387,6 +415,8 @@ final class Audit {
     } else if (message instanceof VoteResponse vote && vote.granted()) {
       durable = vote.preVote() || member.hasVoted(vote.term(), vote.to());
       onMoment.accept(Moment.VOTES, number);
+    } else if (message instanceof AppendRequest request && member.leads == request.term()) {
+      request.entries().forEach(entry -> requireInLog(member, entry));
     } else if (message instanceof AppendResponse response && response.accepted()) {
       AuditedMember leader = disksOf(response.to()).element();
       durable &=
@@ -398,8 +428,16 @@ final class Audit {
         () -> "member " + number + " is not sure of what it says: " + message);
   }
 
-  /** A member has applied an entry. */
-  void applied(int number, Entry entry, byte[] result) {
+  private void requireInLog(AuditedMember leader, Entry entry) {
+    require(
+        Invariant.LOG_MATCHING,
+        entry.index() <= leader.log.last()
+            && leader.log.with(entry) == leader.log.at(entry.index()),
+        () -> "leader " + leader.number + " sends " + entry + ", which is not in its log");
+  }
+
+  /** A member has applied an entry. It has no result if its durable state contained the entry. */
+  void applied(int number, Entry entry, byte @Nullable [] result) {
     long index = entry.index();
     require(
         Invariant.STATE_MACHINE_SAFETY,
@@ -419,13 +457,25 @@ final class Audit {
     commands = withRoom(commands, position(index));
     if (index > lastResult) {
       lastResult = index;
-      results[position(index)] = Arrays.hashCode(result);
+      results[position(index)] = NO_RESULT;
       commands[position(index)] = Arrays.hashCode(entry.command());
+    }
+    if (result == null) {
+      simulation.reached("a member passed an entry without its result");
+      return;
+    } else if (results[position(index)] == NO_RESULT) {
+      results[position(index)] = Arrays.hashCode(result);
     }
     require(
         Invariant.EQUAL_RESULTS,
         results[position(index)] == Arrays.hashCode(result),
-        () -> "member " + number + " returns another result for " + entry + " than others before");
+        () ->
+            "member "
+                + number
+                + " returns another result for "
+                + entry
+                + " than others before. "
+                + MachineCheck.ORDER);
   }
 
   /** A member has restored a snapshot. */
@@ -501,13 +551,12 @@ final class Audit {
 
   /** A member has returned its status. */
   void reported(int number, NodeStatus status) {
-    // The followers' disks may be faster. The audit sees that commit with the leader's next output.
+    // A commit causes no output while the entry waits for the disk or for the state machine.
     AuditedMember member = member(number);
     long index = status.commitIndex();
     boolean isCommitted =
         index <= committed.last()
             || (status.isLeader()
-                && index > member.durableLog.last()
                 && hasQuorum(member.membership, member.log, index, Member::isNewVoter)
                 && hasQuorum(member.membership, member.log, index, Member::isOldVoter));
     require(

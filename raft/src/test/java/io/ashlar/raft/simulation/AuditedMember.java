@@ -1,11 +1,14 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.core.LogRead;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 
 /** What the {@link Audit} knows about one member. */
 final class AuditedMember {
@@ -42,6 +45,9 @@ final class AuditedMember {
 
   /** The last entry of the newest snapshot that a caller has requested and received. */
   long acknowledgedSnapshot;
+
+  /** The reads of the log that are in flight. */
+  final Set<LogRead> reads = new HashSet<>();
 
   /** The term that the member leads, 0 if none. */
   long leads;
@@ -97,6 +103,7 @@ final class AuditedMember {
     LogDigest found = logOf(stored);
     boolean complete = isKeptBy(stored);
     unconfirmed.clear();
+    reads.clear();
     durableLog = found;
     durableTerm = stored.term();
     durableVote = stored.vote();

@@ -211,7 +211,7 @@ class KeyValueScenariosTest {
 
     Path directory = simulation.node("member1").fileSystem().getPath("/raft");
     try (MemberStorage log = MemberStorage.open(directory, 1 << 12)) {
-      assertThat(log.stored().entries().stream().mapToInt(Entry::bytes).sum())
+      assertThat(StoredLogs.readAll(log).entries().stream().mapToInt(Entry::bytes).sum())
           .isLessThanOrEqualTo(8 * MAX_LOG_BYTES);
       assertThat(
               new SnapshotStore(directory.resolve("snapshots"))

@@ -1,5 +1,6 @@
 package io.ashlar.raft.simulation;
 
+import io.ashlar.raft.DurableStateMachine;
 import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
  * every run and reported by name. It compares results and snapshot files.
  */
 final class MachineCheck {
+  /** The advice for members that differ although no state is missing. */
+  static final String ORDER =
+      "A restored map has insertion order: does a command depend on the order of a HashMap or TreeMap?";
+
   private static final int COMMANDS = 30;
 
   private final Supplier<? extends StateMachine> machines;
@@ -51,13 +56,19 @@ final class MachineCheck {
     StateMachine restored = machines.get();
     restored.restore(saved);
     long[] ofRestored = digest(save(restored, () -> {}));
-    require(next.equals(apply(restored, 1)), "a restored snapshot lacks a part of the state");
+    require(
+        next.equals(apply(restored, 1)),
+        "a restored snapshot lacks a part of the state, or has it in another order. " + ORDER);
 
     StateMachine late = machines.get();
     late.restore(delayed);
-    require(
-        isSame(late, ofRestored, isStable, next),
-        "a snapshot contains later commands: copy the state before the task runs");
+    if (late instanceof DurableStateMachine durable && durable.appliedIndex() > COMMANDS) {
+      requireCatchesUp(durable, first);
+    } else {
+      require(
+          isSame(late, ofRestored, isStable, next),
+          "a snapshot contains later commands: copy the state before the task runs. Only a DurableStateMachine may include them, together with their index");
+    }
 
     apply(second, 1);
     apply(second, 2);
@@ -65,6 +76,16 @@ final class MachineCheck {
     require(
         isSame(second, ofRestored, isStable, next),
         "restore keeps a part of the old state: clear it first");
+  }
+
+  /** A member skips the commands that a durable state machine contains after a restore. */
+  private void requireCatchesUp(DurableStateMachine late, StateMachine original) {
+    for (long index = late.appliedIndex() + 1; index <= 2 * COMMANDS; index++) {
+      late.apply(index, commands.get((int) index - 1).clone());
+    }
+    require(
+        apply(late, 2).equals(apply(original, 2)),
+        "the state in a snapshot does not match its appliedIndex: save both atomically");
   }
 
   private boolean isSame(

@@ -2,14 +2,26 @@ package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.CommandTypes;
+import io.ashlar.raft.DurableStateMachine;
 import io.ashlar.raft.SnapshotTask;
+import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.TypedStateMachine;
+import io.ashlar.raft.generated.Sweeps;
+import io.ashlar.testkit.Tier;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,5 +79,99 @@ class MachineMistakesTest {
   @Test
   void correctStateMachineWithAHashTablePasses() {
     assertThat(failureOf("none")).isEmpty();
+  }
+
+  /** A sum whose snapshot task reads the live state, as the backup of a store does. */
+  private static class LateSum implements StateMachine {
+    long sum;
+    long index;
+
+    @Override
+    public byte[] apply(long next, byte[] command) {
+      index = next;
+      sum += command[0];
+      return ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+    }
+
+    @Override
+    public SnapshotTask snapshot(Path folder) {
+      return () -> Files.write(folder.resolve("sum"), List.of("" + sum, "" + index));
+    }
+
+    @Override
+    public void restore(Path folder) throws IOException {
+      List<String> lines = Files.readAllLines(folder.resolve("sum"));
+      sum = Long.parseLong(lines.get(0));
+      index = Long.parseLong(lines.get(1));
+    }
+  }
+
+  private static final class DurableLateSum extends LateSum implements DurableStateMachine {
+    @Override
+    public long appliedIndex() {
+      return index;
+    }
+
+    @Override
+    public void clear() {
+      sum = 0;
+      index = 0;
+    }
+  }
+
+  private static RaftSimulation simulationOf(Supplier<StateMachine> machines) {
+    return RaftSimulation.of(machines, random -> new byte[] {(byte) (1 + random.nextInt(20))});
+  }
+
+  @Test
+  void snapshotOfAPlainStateMachineMustNotContainLaterCommands() {
+    assertThat(MutantsTest.Trial.failureOf(simulationOf(LateSum::new), 1))
+        .contains("Only a DurableStateMachine");
+  }
+
+  @Test
+  @Tag("generated")
+  void snapshotOfADurableStateMachineMayContainLaterCommands() {
+    simulationOf(DurableLateSum::new)
+        .runner()
+        .demanding("a member passed an entry without its result")
+        .sweep(Sweeps.seeds(Tier.select(4, 8, 2_000)));
+  }
+
+  /**
+   * Reports the first name of a sorted map, which a restore turns into one with insertion order.
+   */
+  private static final class FirstName extends TypedStateMachine<Integer, Integer> {
+    static final CommandTypes<Integer, Integer> TYPES =
+        CommandTypes.of(Integer.class, Integer.class);
+
+    public record State(Map<Integer, Long> names) {}
+
+    private State state = new State(new TreeMap<>());
+
+    FirstName() {
+      super(TYPES);
+    }
+
+    @Override
+    protected Integer execute(long index, Integer name) {
+      state.names.put(name - (int) index, index);
+      return state.names.keySet().iterator().next();
+    }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return Snapshotter.ofValue(State.class, () -> state, saved -> state = saved);
+    }
+  }
+
+  @Test
+  void dependenceOnTheOrderOfAMapIsSuggested() {
+    RaftSimulation simulation =
+        RaftSimulation.of(
+            FirstName::new, random -> FirstName.TYPES.encodeCommand(random.nextInt(5)));
+
+    assertThat(MutantsTest.Trial.failureOf(simulation, 1))
+        .contains("order of a HashMap or TreeMap");
   }
 }

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  */
 final class Maintenance {
   private static final long PAUSE_MILLIS = 250;
+  private static final long MIN_LINK_BYTES_PER_SECOND = 64 << 10;
 
   private final Simulation simulation;
   private final SimulatedCluster cluster;
@@ -74,6 +75,9 @@ final class Maintenance {
           default -> this::planSlowDisk;
         });
     plans.add(() -> steps.add(this::snapshot));
+    if (random.nextInt(3) == 0) {
+      plans.add(this::planSlowLink);
+    }
     while (!plans.isEmpty()) {
       plans.remove(random.nextInt(plans.size())).run();
     }
@@ -236,6 +240,14 @@ final class Maintenance {
     then(() -> cluster.member(victim).setDiskDelay(400));
     pause();
     then(() -> cluster.member(victim).setDiskDelay(0));
+  }
+
+  /** A member loses its disk, and must vote again before its link becomes fast. */
+  private void planSlowLink() {
+    planCorruption("a member returned over a slow link", SnapshotStore::delete);
+    then(() -> cluster.limitLinksTo(victim, MIN_LINK_BYTES_PER_SECOND << random.nextInt(4)));
+    steps.add(this::isHealthy);
+    then(() -> cluster.limitLinksTo(victim, 0));
   }
 
   private boolean snapshot() {

@@ -2,10 +2,12 @@ package io.ashlar.raft.simulation;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
+import io.ashlar.raft.DurableStateMachine;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.LogRead;
 import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
@@ -51,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberProcess implements NodeProgram {
   private static final int OPERATIONS_PER_IMAGE = 400;
   private static final int NAMES_PER_IMAGE = 10;
+  private static final int READS_PER_SLOW_READ = 8;
+  private static final int LATE_SNAPSHOT_MILLIS = 20;
   private static final List<CrashPolicy> POWER_LOSSES =
       List.of(CrashPolicy.LOSE_UNSYNCED, CrashPolicy.RANDOM_SUBSET, CrashPolicy.REORDERED);
 
@@ -76,10 +80,21 @@ final class MemberProcess implements NodeProgram {
   private @Nullable DirectoryChange change;
 
   private long diskDelayMillis;
+  private ReadFaults readFaults = ReadFaults.NONE;
 
   /** Something that an operator or a fault does to the directory of a stopped member. */
   interface DirectoryChange {
     void apply(Path directory) throws IOException;
+  }
+
+  /**
+   * What happens to the reads of old entries and of pieces of snapshots.
+   *
+   * @param maxDelayMillis a slow read takes up to this time, in which the log can change
+   * @param failureRarity one in so many reads of the log fails; 0 for none
+   */
+  record ReadFaults(int maxDelayMillis, int failureRarity) {
+    static final ReadFaults NONE = new ReadFaults(0, 0);
   }
 
   MemberProcess(int number, ClusterPlan plan, Audit audit, Supplier<LinkConditions> conditions) {
@@ -137,6 +152,7 @@ final class MemberProcess implements NodeProgram {
       throw new AssertionError("a crash has corrupted the directory of " + name);
     }
     ((CrashFileSystem) node.fileSystem()).onOperation(started::beforeOperation);
+    ((CrashFileSystem) node.fileSystem()).inject(FileFault.ioError(), started::failsRead);
     SeededRandom random = node.random().fork("disk errors");
     if (plan.diskErrors()
         && random.nextInt(8) == 0
@@ -210,6 +226,10 @@ final class MemberProcess implements NodeProgram {
     diskDelayMillis = millis;
   }
 
+  void setReadFaults(ReadFaults faults) {
+    readFaults = faults;
+  }
+
   /** Rejects all writes for a while. A member that stops because of that restarts with space. */
   void fillDisk(long millis) {
     Incarnation running = current;
@@ -248,10 +268,15 @@ final class MemberProcess implements NodeProgram {
 
     private final SeededRandom images;
     private boolean hasRemovedAName;
+    private final SeededRandom reads;
+    private boolean isReadFailing;
+    private boolean hasFailedRead;
+    private @Nullable StoredState found;
 
     Incarnation(SimulatedNode node) {
       this.node = node;
       this.images = node.random().fork("images");
+      this.reads = node.random().fork("reads");
     }
 
     void beforeOperation(FileOperation operation) {
@@ -272,9 +297,9 @@ final class MemberProcess implements NodeProgram {
         Objects.requireNonNull(storage.member(), "the member's id");
         long snapshot = storage.stored().snapshotIndex();
         if (snapshot > 0) {
-          new SnapshotStore(copy.resolve("snapshots")).open(snapshot);
+          new SnapshotStore(copy.resolve("snapshots")).verify(snapshot);
         }
-        audit.wouldRecover(number, storage.stored());
+        audit.wouldRecover(number, StoredLogs.readAll(storage));
       } catch (RuntimeException e) {
         audit.wouldBeCorrupt(number, e);
       }
@@ -282,7 +307,12 @@ final class MemberProcess implements NodeProgram {
 
     Executor executor(String purpose) {
       ScheduledExecutorService thread = node.executor(purpose);
-      if (!purpose.equals("disk")) {
+      if (purpose.equals("reads")) {
+        return task -> scheduleRead(thread, task);
+      } else if (purpose.equals("snapshots") && machine instanceof DurableStateMachine) {
+        // Its snapshot tasks may see later commands, and only do if they are late.
+        return task -> thread.schedule(task, LATE_SNAPSHOT_MILLIS, TimeUnit.MILLISECONDS);
+      } else if (!purpose.equals("disk")) {
         return thread;
       }
       return task -> {
@@ -294,6 +324,29 @@ final class MemberProcess implements NodeProgram {
       };
     }
 
+    private void scheduleRead(ScheduledExecutorService thread, Runnable task) {
+      ReadFaults faults = readFaults;
+      boolean isSlow = faults.maxDelayMillis() > 0 && reads.nextInt(READS_PER_SLOW_READ) == 0;
+      boolean fails = faults.failureRarity() > 0 && reads.nextInt(faults.failureRarity()) == 0;
+      Runnable read =
+          () -> {
+            isReadFailing = fails;
+            task.run();
+            isReadFailing = false;
+          };
+      thread.schedule(
+          read, isSlow ? reads.nextInt(faults.maxDelayMillis()) : 0, TimeUnit.MILLISECONDS);
+    }
+
+    boolean failsRead(FileOperation operation) {
+      boolean fails =
+          isReadFailing
+              && operation.kind() == OperationKind.READ
+              && operation.path().endsWith(".log");
+      hasFailedRead |= fails;
+      return fails;
+    }
+
     private boolean isAlive() {
       return current == this && node.isUp();
     }
@@ -301,12 +354,13 @@ final class MemberProcess implements NodeProgram {
     @Override
     public void opened(MemberStorage storage) {
       logs.add(storage);
+      found = StoredLogs.readAll(storage);
     }
 
     @Override
     public void joined(int id, StoredState stored) {
       if (isAlive()) {
-        audit.started(number, id, stored);
+        audit.started(number, id, Objects.requireNonNull(found));
       }
     }
 
@@ -342,7 +396,14 @@ final class MemberProcess implements NodeProgram {
     }
 
     @Override
-    public void applied(Entry entry, byte[] result) {
+    public void read(LogRead read, boolean isSuccessful) {
+      if (isAlive()) {
+        audit.readEntries(number, read, isSuccessful);
+      }
+    }
+
+    @Override
+    public void applied(Entry entry, byte @Nullable [] result) {
       if (isAlive()) {
         audit.applied(number, entry, result);
       }
@@ -359,7 +420,7 @@ final class MemberProcess implements NodeProgram {
     public void failed(Throwable cause) {
       node.executor()
           .execute(() -> {
-            if (!hasFaultyDisk || !(cause instanceof StorageException)) {
+            if (!(hasFaultyDisk || hasFailedRead) || !(cause instanceof StorageException)) {
               throw new AssertionError(node.name() + " has stopped: " + cause, cause);
             }
             // The disk may have dropped what it could not write.

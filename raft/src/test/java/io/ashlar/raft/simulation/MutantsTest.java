@@ -217,6 +217,20 @@ public class MutantsTest {
             "recovery.base().term(), false);",
             "recovery.base().term(), recovery.base().isWholeLog());",
             "9"),
+        // After a restart, the member applies commands that were never committed.
+        new Mutant(
+            "a read returns entries that a later leader has replaced",
+            "storage/LogIndex",
+            "    isLastExtentOpen = false;\n",
+            "",
+            "1"),
+        // The download finishes, but the entries after its snapshot are gone by then.
+        new Mutant(
+            "the leader keeps no log for a member that downloads a snapshot",
+            "engine/LogRetention",
+            "      return downloaded;",
+            "      return Long.MAX_VALUE;",
+            "simulation.CatchUpSimulationTest.firstSeeds"),
         // A caller learns that its command is committed, although it is not.
         new Mutant(
             "a follower takes the result of another forwarded command",
@@ -243,7 +257,7 @@ public class MutantsTest {
         new Mutant(
             "listeners do not learn that the leader has stepped down",
             "engine/LeaderListeners",
-            "listeners.forEach(listener -> call(listener.lost, ended));",
+            "losses.publish(ended);",
             "",
             "8"),
         // After a power loss, the member starts from an older snapshot.

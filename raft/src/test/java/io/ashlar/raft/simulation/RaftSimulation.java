@@ -2,6 +2,7 @@ package io.ashlar.raft.simulation;
 
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.engine.HeapBudget;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
@@ -38,12 +39,13 @@ import java.util.random.RandomGenerator;
  *
  * <p>A run takes a minute of virtual time and a fraction of a second of real time. Its seed decides
  * the size of the cluster, the commands and the faults: lost, late and duplicated messages, reset
- * and half-open connections, partitions, killed processes, power losses, failed fsyncs. In each
- * run, the membership changes and a disk is lost. The members are {@link RaftNode}s, with the code
- * of production from the handshake down to the log. After every event, the run checks what Raft
- * promises, and that the state machines of all members return the same results. A state machine
- * that depends on a clock or on the order of a hash table fails, and so does one whose snapshots
- * lack a part of the state. At the end only a majority is repaired, and must make progress.
+ * and half-open connections, partitions, slow links, killed processes, power losses, failed fsyncs,
+ * slow and failed reads. In most runs, the logs do not fit the heap. In each run, the membership
+ * changes and a disk is lost. The members are {@link RaftNode}s, with the code of production from
+ * the handshake down to the log. After every event, the run checks what Raft promises, and that the
+ * state machines of all members return the same results. A state machine that depends on a clock or
+ * on the order of a hash table fails, and so does one whose snapshots lack a part of the state. At
+ * the end only a majority is repaired, and must make progress.
  *
  * <p>A failure is an {@link io.ashlar.testkit.simulation.SimulationFailedError}. It names the few
  * faults that are enough to repeat it.
@@ -215,6 +217,7 @@ public final class RaftSimulation {
     Maintenance maintenance = new Maintenance(simulation, cluster);
     if (!faults.isEmpty()) {
       maintenance.start();
+      cluster.setReadFaults(drawReadFaults(simulation.random("reads")));
     }
     simulation.faults().targets(cluster.names()).aim("leader", cluster::leaderName);
     simulation.faults().unleash(swarm(simulation, cluster), time);
@@ -222,6 +225,7 @@ public final class RaftSimulation {
     simulation.faults().cease();
     cluster.ambush().end();
     cluster.setConditions(LinkConditions.ofDefaults());
+    cluster.setReadFaults(MemberProcess.ReadFaults.NONE);
     if (!simulation.runUntil(
         () -> cluster.audit().haveJoined() && maintenance.isDone(), Duration.ofMinutes(2))) {
       throw new AssertionError(
@@ -242,6 +246,7 @@ public final class RaftSimulation {
     int batch = 1 + random.nextInt(1 << random.nextInt(14));
     int logBytes = (1 << 10) + random.nextInt(1 << (10 + random.nextInt(7)));
     long maxLogBytes = random.nextInt(4) == 0 ? Long.MAX_VALUE : logBytes;
+    long heapBytes = 1L << random.nextInt(9, 20);
     Tuning tuning =
         new Tuning(
             options ->
@@ -251,10 +256,11 @@ public final class RaftSimulation {
                     .withMaxInflightBytes(1 << 14)
                     .withMaxUncommittedBytes(1 << 13),
             maxLogBytes == Long.MAX_VALUE ? 1 << 16 : Math.max(1 << 12, logBytes / 2),
-            random.nextInt(logBytes),
+            random.nextInt(logBytes << random.nextInt(4)),
             1L << random.nextInt(10, 20),
             1 << (5 + 2 * random.nextInt(6)),
-            Long.MAX_VALUE);
+            Long.MAX_VALUE,
+            new HeapBudget(heapBytes));
     return new ClusterPlan(
         size,
         machines,
@@ -263,6 +269,12 @@ public final class RaftSimulation {
         maxLogBytes,
         tuning,
         !faults.isEmpty());
+  }
+
+  private static MemberProcess.ReadFaults drawReadFaults(SeededRandom random) {
+    int maxDelayMillis = random.nextBoolean() ? 1 << random.nextInt(4, 12) : 0;
+    int failureRarity = random.nextInt(3) == 0 ? 1 << random.nextInt(4, 9) : 0;
+    return new MemberProcess.ReadFaults(maxDelayMillis, failureRarity);
   }
 
   /** Draws the faults. Members that crash all the time would do nothing but recover. */

@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clusters with random faults, one for each seed. */
 @Tag("generated")
 class RaftSimulationTest {
+  private static final int SEEDS_FOR_RARE_SITUATIONS = 100;
+
   @Test
   void invariantsHoldUnderRandomFaults() {
     SweepResult result =
@@ -32,6 +34,8 @@ class RaftSimulationTest {
             .demanding(
                 "a follower replaced entries",
                 "a snapshot replaced a log",
+                "a member read entries that it had not applied",
+                "a leader read old entries",
                 "a leader was elected while entries were not committed",
                 "a member crashed at a transition",
                 "a leader crashed before the others heard from it",
@@ -45,6 +49,13 @@ class RaftSimulationTest {
 
     System.out.println(result);
     assertThat(result.reached()).containsEntry("a disk was lost", result.runs());
+    if (result.runs() >= SEEDS_FOR_RARE_SITUATIONS) {
+      assertThat(result.reached())
+          .containsKeys(
+              "a member returned over a slow link",
+              "a log changed during a read",
+              "a leader could not read old entries");
+    }
     assertThat(result.elapsed()).isGreaterThan(Duration.ofMinutes(result.runs()));
   }
 
@@ -113,6 +124,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0xb27b0b4680a200cbL);
+    assertThat(result.traceHash()).isEqualTo(0x9f4cecbe1359f905L);
   }
 }

@@ -73,6 +73,19 @@ final class SimulatedCluster {
     conditions = next;
   }
 
+  void setReadFaults(MemberProcess.ReadFaults faults) {
+    members.forEach(member -> member.setReadFaults(faults));
+  }
+
+  /** Limits the bandwidth of all links to a member, or lifts the limit with 0. */
+  void limitLinksTo(int number, long bytesPerSecond) {
+    LinkConditions slow = LinkConditions.ofDefaults().withBytesPerSecond(bytesPerSecond);
+    String to = names.get(number - 1);
+    names.stream()
+        .filter(from -> !from.equals(to))
+        .forEach(from -> simulation.network().conditions(from, to, slow));
+  }
+
   /** Sets the source of the time that each call may take; null stands for no deadline. */
   void setDeadlines(Supplier<@Nullable Duration> next) {
     deadlines = next;

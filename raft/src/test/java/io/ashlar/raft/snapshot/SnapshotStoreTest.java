@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class SnapshotStoreTest {
   void findsACompleteSnapshotByItsIndex() throws IOException {
     write(store, 7, "seven");
 
-    Snapshot snapshot = store.open(7);
+    Snapshot snapshot = store.verify(7);
 
     assertThat(snapshot.mark()).isEqualTo(new SnapshotMark(7, 2));
     assertThat(snapshot.state().resolve("text")).hasContent("seven");
@@ -62,7 +63,7 @@ class SnapshotStoreTest {
     for (CrashPolicy policy : CrashPolicy.values()) {
       Path found = disk.crash(policy, random).getPath("/snapshots");
 
-      assertThat(new SnapshotStore(found).open(7).state().resolve("text")).hasContent("seven");
+      assertThat(new SnapshotStore(found).verify(7).state().resolve("text")).hasContent("seven");
     }
   }
 
@@ -79,7 +80,7 @@ class SnapshotStoreTest {
     write(store, 7, "seven");
 
     Path found = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(3)).getPath("/snapshots");
-    assertThat(new SnapshotStore(found).open(7).state().resolve("text")).hasContent("seven");
+    assertThat(new SnapshotStore(found).verify(7).state().resolve("text")).hasContent("seven");
   }
 
   /**
@@ -187,7 +188,7 @@ class SnapshotStoreTest {
     write(store, 10, "ten");
     Files.createFile(directory.resolve("notes"));
 
-    store.deleteBefore(8);
+    store.deleteBefore(8, Set.of());
 
     assertThat(Files.list(directory).map(path -> path.getFileName().toString()))
         .containsExactlyInAnyOrder("8", "10", "notes");
@@ -206,7 +207,7 @@ class SnapshotStoreTest {
     receiver.write(ByteBuffer.wrap(sent.read(0, (int) sent.length())));
     receiver.complete();
 
-    Path received = other.open(7).state();
+    Path received = other.verify(7).state();
     assertThat(received.resolve("buckets/photos")).isEmptyDirectory();
     assertThat(received.resolve("CORP\\ada")).hasContent("Ada");
   }

@@ -7,6 +7,7 @@ import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.simulation.StoredLogs;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.storage.log.CorruptionException;
@@ -23,8 +24,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -50,7 +53,7 @@ class MemberStorageTest {
 
     try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isEqualTo(ALPHA);
-      assertThat(storage.stored())
+      assertThat(StoredLogs.readAll(storage))
           .isEqualTo(new StoredState(4, 0, 0, 0, List.of(entry(1, 1), entry(2, 2))));
     }
   }
@@ -65,7 +68,7 @@ class MemberStorageTest {
     }
 
     try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
-      assertThat(storage.stored().entries()).containsExactly(entry(1, 1), entry(2, 2));
+      assertThat(StoredLogs.readAll(storage).entries()).containsExactly(entry(1, 1), entry(2, 2));
     }
   }
 
@@ -78,7 +81,7 @@ class MemberStorageTest {
 
     for (int term = 2; term <= 4; term++) {
       try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
-        assertThat(storage.stored().entries()).containsExactly(entry(6, 1));
+        assertThat(StoredLogs.readAll(storage).entries()).containsExactly(entry(6, 1));
         persist(storage, new Persist(1, term, 0, null, List.of()));
       }
     }
@@ -99,7 +102,7 @@ class MemberStorageTest {
 
     try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
       assertThat(storage.member()).isEqualTo(ALPHA);
-      assertThat(storage.stored()).isEqualTo(new StoredState(7, 1, 0, 0, entries));
+      assertThat(StoredLogs.readAll(storage)).isEqualTo(new StoredState(7, 1, 0, 0, entries));
     }
   }
 
@@ -127,17 +130,27 @@ class MemberStorageTest {
           storage.sync();
           synced[0] = i;
         } else if (random.nextInt(5) == 0) {
-          storage.release();
+          storage.checkpoint();
+          storage.release(states.get(i).snapshotIndex() - random.nextInt(20));
           synced[0] = i;
         }
+        assertReads(storage, states.get(i).entries());
       }
     }
 
     assertThat(images).hasSizeGreaterThan(200);
     for (Image image : images) {
       try (MemberStorage storage = MemberStorage.open(image.disk.getPath("/raft"), 4_000)) {
-        assertThat(states.subList(image.synced, states.size())).contains(storage.stored());
+        assertThat(states.subList(image.synced, states.size()))
+            .contains(StoredLogs.readAll(storage));
       }
+    }
+  }
+
+  private static void assertReads(MemberStorage storage, List<Entry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      List<Entry> found = storage.read(entries.get(i).index(), Long.MAX_VALUE, Long.MAX_VALUE);
+      assertThat(entries.subList(i, entries.size())).startsWith(found.toArray(Entry[]::new));
     }
   }
 
@@ -191,14 +204,14 @@ class MemberStorageTest {
       long before = segments();
 
       storage.write(new SnapshotMark(48, 1));
-      storage.release();
+      storage.release(Long.MAX_VALUE);
 
       assertThat(before).isGreaterThan(10);
       assertThat(segments()).isLessThan(before);
     }
     try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
       assertThat(storage.member()).isEqualTo(ALPHA);
-      assertThat(storage.stored())
+      assertThat(StoredLogs.readAll(storage))
           .isEqualTo(
               new StoredState(
                   1,
@@ -219,10 +232,40 @@ class MemberStorageTest {
       }
       storage.sync();
       storage.write(new SnapshotMark(20, 1));
-      storage.release();
+      storage.release(Long.MAX_VALUE);
     }
     try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
-      assertThat(storage.stored().entries()).hasSize(30);
+      assertThat(StoredLogs.readAll(storage).entries()).hasSize(30);
+    }
+  }
+
+  @Test
+  void oldLogIsReadableUntilARestartWhichDoesNotScanIt() throws IOException {
+    try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
+      storage.write(ALPHA);
+      for (int index = 1; index <= 50; index++) {
+        persist(
+            storage, new Persist(index, 1, 2, null, List.of(new Entry(index, 1, new byte[1_000]))));
+      }
+      storage.write(new SnapshotMark(48, 1));
+      storage.checkpoint();
+      storage.release(10);
+
+      assertThat(storage.read(11, 48, 1)).containsExactly(new Entry(11, 1, new byte[1_000]));
+      assertThat(storage.bytesBetween(10, 48)).isEqualTo(38 * (1_000 + Entry.OVERHEAD_BYTES));
+      assertThatThrownBy(() -> storage.read(5, 48, 1)).hasMessage("the log does not hold entry 5");
+    }
+    Set<String> read = new HashSet<>();
+    disk.onOperation(operation -> {
+      if (operation.kind() == OperationKind.READ && operation.path().endsWith(".log")) {
+        read.add(operation.path());
+      }
+    });
+
+    try (MemberStorage storage = MemberStorage.open(directory, 4_000)) {
+      assertThat(storage.stored().lastIndex()).isEqualTo(50);
+      assertThat(read).hasSizeLessThanOrEqualTo(2);
+      assertThat(segments()).isLessThanOrEqualTo(3);
     }
   }
 

@@ -1,0 +1,47 @@
+package io.ashlar.raft.engine;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The part of the heap that the logs of all groups in a process share. Each group that holds more
+ * than a few entries gets an equal share, so idle groups leave the whole budget to a busy one.
+ *
+ * <p>Thread-safe.
+ */
+public final class HeapBudget {
+  /** A quarter of the heap. */
+  static final HeapBudget PROCESS = new HeapBudget(Runtime.getRuntime().maxMemory() / 4);
+
+  /** A group with fewer bytes counts as idle. */
+  private static final long IDLE_BYTES = 64 << 10;
+
+  private final long totalBytes;
+  private final AtomicInteger busyGroups = new AtomicInteger();
+
+  /** Creates a budget of so many bytes. */
+  public HeapBudget(long totalBytes) {
+    this.totalBytes = totalBytes;
+  }
+
+  Share newShare() {
+    return new Share();
+  }
+
+  /** The share of one group. Confined to its event loop. */
+  final class Share {
+    private boolean isBusy;
+
+    /** Reports how many bytes the group holds. */
+    void use(long bytes) {
+      if (isBusy != (bytes > IDLE_BYTES)) {
+        isBusy = !isBusy;
+        busyGroups.addAndGet(isBusy ? 1 : -1);
+      }
+    }
+
+    /** Returns how many bytes the group may hold at present. */
+    long bytes() {
+      return totalBytes / (busyGroups.get() + (isBusy ? 0 : 1));
+    }
+  }
+}
