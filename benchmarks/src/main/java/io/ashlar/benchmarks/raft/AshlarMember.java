@@ -11,20 +11,41 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Ashlar with its defaults, which include snapshots. */
+/**
+ * Ashlar with its defaults, which include snapshots. With a store, it takes them by time instead of
+ * by the size of its log, because SOFAJRaft does.
+ */
 final class AshlarMember implements CounterMember {
   private final RaftNode node;
+  private final @Nullable LsmStateMachine store;
+  private final ScheduledExecutorService snapshots = Executors.newSingleThreadScheduledExecutor();
 
-  AshlarMember(int index, List<Integer> ports, Path folder) {
+  AshlarMember(Workload workload, int index, List<Integer> ports, Path folder) {
     String[] members =
         IntStream.range(0, ports.size())
             .mapToObj(member -> "member" + member + "=127.0.0.1:" + ports.get(member))
             .toArray(String[]::new);
     Cluster cluster = Cluster.of("member" + index, members).withDirectory(folder);
-    node = RaftNode.builder(cluster).stateMachine(new Counter()).build();
+    if (workload == Workload.COUNTER) {
+      store = null;
+      node = RaftNode.builder(cluster).stateMachine(new Counter()).build();
+    } else {
+      store = new LsmStateMachine(folder.resolve("store"));
+      node = RaftNode.builder(cluster).stateMachine(store).maxLogBytes(Long.MAX_VALUE).build();
+      long seconds = Workload.SNAPSHOT_SECONDS;
+      long first = seconds / 2 + index * seconds / (2 * ports.size()); // staggered, as SOFAJRaft's
+      Future<?> unused =
+          snapshots.scheduleAtFixedRate(node::snapshot, first, seconds, TimeUnit.SECONDS);
+    }
   }
 
   private static final class Counter implements StateMachine {
@@ -68,7 +89,15 @@ final class AshlarMember implements CounterMember {
   }
 
   @Override
+  public byte @Nullable [] get(byte[] key) {
+    return Objects.requireNonNull(store).get(key);
+  }
+
+  @Override
   public void close() {
-    node.close();
+    snapshots.shutdownNow();
+    try (store) {
+      node.close();
+    }
   }
 }

@@ -5,8 +5,10 @@ import io.ashlar.benchmarks.storage.TemporaryFolder;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -18,42 +20,70 @@ import java.util.stream.Stream;
  */
 final class CounterGroup implements Closeable {
   private static final int MEMBERS = 3;
-  private static final int COMMAND_BYTES = 256;
 
-  private final byte[] command = new byte[COMMAND_BYTES];
+  /** Values are cut from so many random bytes, which is far more than a compressor looks at. */
+  private static final int RANDOM_BYTES = 1 << 24;
+
+  private final Random random = new Random(1);
+  private final Workload workload;
+  private final byte[] randomBytes;
   private final TemporaryFolder folder;
   private final ServerProcesses followers;
   private final CounterMember leader;
   private long proposed;
 
-  CounterGroup(String library) throws IOException {
-    new Random(1).nextBytes(command);
+  CounterGroup(String library, Workload workload) throws IOException {
+    this.workload = workload;
+    randomBytes =
+        new byte[workload == Workload.STORE ? RANDOM_BYTES : Workload.COUNTER_COMMAND_BYTES];
+    random.nextBytes(randomBytes);
     folder = new TemporaryFolder();
     int members = library.equals("fsync") ? 1 : MEMBERS;
     List<Integer> ports = Stream.generate(FreePorts::next).limit(members).toList();
     List<List<String>> arguments = new ArrayList<>();
     for (int index = CounterMember.LEADER + 1; index < members; index++) {
       List<String> words =
-          new ArrayList<>(List.of(library, Integer.toString(index), folder.path().toString()));
+          new ArrayList<>(
+              List.of(library, workload.name(), Integer.toString(index), folder.path().toString()));
       ports.forEach(port -> words.add(port.toString()));
       arguments.add(words);
     }
     followers = ServerProcesses.start(CounterGroup.class, arguments);
-    leader = CounterMember.start(library, CounterMember.LEADER, ports, folder.path());
+    leader = CounterMember.start(library, workload, CounterMember.LEADER, ports, folder.path());
     leader.becomeLeader();
   }
 
-  /** Runs a follower. The arguments are the library, its index, the folder and all ports. */
+  /**
+   * Runs a follower. The arguments are the library, the workload, its index, the folder and all
+   * ports.
+   */
   public static void main(String[] arguments) throws Exception {
-    int index = Integer.parseInt(arguments[1]);
-    List<Integer> ports = Stream.of(arguments).skip(3).map(Integer::valueOf).toList();
+    Workload workload = Workload.valueOf(arguments[1]);
+    int index = Integer.parseInt(arguments[2]);
+    List<Integer> ports = Stream.of(arguments).skip(4).map(Integer::valueOf).toList();
     ServerProcesses.serve(
-        () -> CounterMember.start(arguments[0], index, ports, Path.of(arguments[2])));
+        () -> CounterMember.start(arguments[0], workload, index, ports, Path.of(arguments[3])));
   }
 
   CompletableFuture<Long> increment() {
+    return propose(nextCommand());
+  }
+
+  private CompletableFuture<Long> propose(byte[] command) {
     proposed++;
     return leader.propose(command);
+  }
+
+  private byte[] nextCommand() {
+    return workload == Workload.COUNTER
+        ? randomBytes
+        : ByteBuffer.allocate(Workload.KEY_BYTES + Workload.VALUE_BYTES)
+            .putLong(random.nextInt(Workload.KEYS))
+            .put(
+                randomBytes,
+                random.nextInt(RANDOM_BYTES - Workload.VALUE_BYTES),
+                Workload.VALUE_BYTES)
+            .array();
   }
 
   /** Checks that every command was applied once, stops all members and deletes their files. */
@@ -62,9 +92,13 @@ final class CounterGroup implements Closeable {
     try (folder;
         followers;
         leader) {
-      long applied = increment().join();
+      byte[] last = nextCommand();
+      long applied = propose(last).join();
       if (applied != proposed) {
         throw new IllegalStateException(applied + " of " + proposed + " commands were applied");
+      } else if (workload == Workload.STORE
+          && !Arrays.equals(leader.get(Workload.keyOf(last)), Workload.valueOf(last))) {
+        throw new IllegalStateException("the store lacks the last put");
       }
     }
   }

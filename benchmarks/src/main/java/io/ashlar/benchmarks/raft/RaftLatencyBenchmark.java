@@ -46,7 +46,7 @@ public class RaftLatencyBenchmark {
 
   @Setup
   public void start() throws IOException {
-    group = new CounterGroup(library);
+    group = new CounterGroup(library, Workload.COUNTER);
   }
 
   @Benchmark

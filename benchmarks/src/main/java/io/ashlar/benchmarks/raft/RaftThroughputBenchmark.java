@@ -47,7 +47,7 @@ public class RaftThroughputBenchmark {
 
   @Setup
   public void start() throws IOException {
-    group = new CounterGroup(library);
+    group = new CounterGroup(library, Workload.COUNTER);
   }
 
   @Benchmark
