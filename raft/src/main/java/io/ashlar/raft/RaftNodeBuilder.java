@@ -42,7 +42,7 @@ public final class RaftNodeBuilder {
   private @Nullable Transport transport;
   private @Nullable Function<String, Executor> executors;
   private Duration timeout = Duration.ofSeconds(10);
-  private LongSupplier ticker = System::nanoTime;
+  private LongSupplier ticker = RaftSettings.SYSTEM_TICKER;
   private @Nullable RandomGenerator random;
   private Tuning tuning = Tuning.DEFAULTS;
   private EngineObserver observer = EngineObserver.NONE;
@@ -231,7 +231,8 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}.
+   * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}. A member with
+   * another one counts as a simulated process, and does not share its log cache with other groups.
    *
    * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three processes with heaps of 128 MB and default options hold 2 GB of incompressible values in
  * LSM stores. The run takes about a quarter of an hour and 20 GB of disk space, and prints its
  * figures. The property {@code ashlar.stateMegabytes} sets another size.
+ *
+ * <p>The keys ascend. With random keys, the store's compactions would add to the bytes read.
  */
 @Tag("soak")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "counts the bytes read in /proc")
@@ -69,6 +71,8 @@ class LargeStateSoakTest {
   private final RaftClient client =
       RaftClient.builder(Cluster.ofClient(direct)).timeout(Duration.ofMinutes(1)).build();
 
+  private long lastKey;
+
   @TempDir Path directory;
 
   private static String members(int alpha, int beta, int gamma) {
@@ -86,8 +90,8 @@ class LargeStateSoakTest {
   void emptiedMemberReturnsOverASlowLinkAndRestartsReadLittle() throws Exception {
     VirtualNodes.NAMES.forEach(this::start);
     VirtualNodes.NAMES.forEach(name -> processes.get(name).awaitAcknowledged(1));
-    for (long key = 0; key < STATE_BYTES / VALUE_BYTES; key++) {
-      write("%012d".formatted(key));
+    for (long left = STATE_BYTES; left > 0; left -= VALUE_BYTES) {
+      write();
     }
     inFlight.acquire(MAX_IN_FLIGHT);
     inFlight.release(MAX_IN_FLIGHT);
@@ -109,7 +113,7 @@ class LargeStateSoakTest {
 
     processes.get("gamma").kill();
     for (long left = STATE_BYTES / 5; left > 0; left -= VALUE_BYTES) {
-      write("later %012d".formatted(STATE_BYTES - left));
+      write();
     }
     String leader = leader();
     long keptBytes = logBytes(leader);
@@ -139,9 +143,7 @@ class LargeStateSoakTest {
             .start());
   }
 
-  /**
-   * Writes new keys all over the store, at a constant rate, until a member votes and has caught up.
-   */
+  /** Writes at a constant rate, until a member votes and has caught up. */
   private Report startWhileWriting(String name) throws InterruptedException {
     start(name);
     ChildJvm process = processes.get(name);
@@ -149,7 +151,7 @@ class LargeStateSoakTest {
     for (long written = 0; process.acknowledged().isEmpty(); written += VALUE_BYTES) {
       process.requireAlive();
       LockSupport.parkNanos(begin + written * 1_000 / (WRITE_RATE / MB) - System.nanoTime());
-      write("%012d %x".formatted(random.nextLong(STATE_BYTES / VALUE_BYTES), random.nextLong()));
+      write();
     }
     String[] figures = process.acknowledged().get(0).split(" ", -1);
     return new Report(Long.parseLong(figures[0]), Long.parseLong(figures[1]));
@@ -158,7 +160,8 @@ class LargeStateSoakTest {
   private record Report(long snapshotBytes, long readBytes) {}
 
   /** Appends to a new key, so a longer value shows that the command was applied twice. */
-  private void write(String key) throws InterruptedException {
+  private void write() throws InterruptedException {
+    String key = "%012d".formatted(++lastKey);
     byte[] value = new byte[VALUE_BYTES];
     random.nextBytes(value);
     inFlight.acquire();

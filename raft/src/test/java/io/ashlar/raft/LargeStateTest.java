@@ -1,14 +1,18 @@
 package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.Cluster;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.HeapBudget;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -356,5 +360,17 @@ class LargeStateTest {
         .singleElement()
         .asString()
         .contains("table is missing or corrupt");
+  }
+
+  @Test
+  void recoveryDoesNotGiveACorruptTableANewChecksum() throws IOException {
+    String survivor = stopFollower();
+    Path home = disk(survivor).crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1)).getPath("/");
+    Path snapshot = list(home.resolve("raft/snapshots")).get(0);
+    Files.write(snapshot.resolve("state/table"), new byte[] {1}, StandardOpenOption.WRITE);
+    Cluster cluster = Cluster.of(survivor, survivor + "=localhost:7100").withDirectory(home);
+
+    assertThatThrownBy(() -> RaftRecovery.recover(cluster, stores.get(survivor)))
+        .hasMessageEndingWith("table is missing or corrupt");
   }
 }

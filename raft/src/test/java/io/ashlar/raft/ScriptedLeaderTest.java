@@ -230,22 +230,22 @@ class ScriptedLeaderTest {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("state").execute(busy::join);
     byte[] command = new byte[8 << 20];
-    for (long index = 2; index <= 10; index++) {
+    for (long index = 2; index <= 9; index++) {
       append(index, command);
       awaitConfirmation(index);
     }
-    // More than 64 MiB are committed now, and none of them is applied.
+    // More than 64 MiB are written now, and none of them is applied.
 
-    append(11, new byte[1]);
+    append(10, new byte[1]);
     awaitMessage(APPEND_RESPONSE);
     long taken = alpha.status().lastIndex();
     busy.complete(null);
-    await().until(() -> alpha.status().appliedIndex() == 9);
-    append(11, new byte[1]);
-    awaitConfirmation(11);
+    await().until(() -> alpha.status().appliedIndex() == 8);
+    append(10, new byte[1]);
+    awaitConfirmation(10);
 
-    assertThat(taken).isEqualTo(10);
-    assertThat(alpha.status().lastIndex()).isEqualTo(11);
+    assertThat(taken).isEqualTo(9);
+    assertThat(alpha.status().lastIndex()).isEqualTo(10);
   }
 
   /** Sends an entry, which commits the one before. */
@@ -254,12 +254,12 @@ class ScriptedLeaderTest {
     send(writer.message(new AppendRequest(2, alphaId, 1, index - 1, 1, entries, index - 1, 1)));
   }
 
-  /** While a long snapshot keeps the thread busy, a follower asks again every moment. */
+  /** While a slow disk keeps the thread busy, a follower asks again every moment. */
   @Test
   void duplicateSnapshotFetchesGetOneResponse() throws Exception {
     assertThat(result(alpha.snapshot())).isEqualTo(1);
     CompletableFuture<Void> busy = new CompletableFuture<>();
-    threads.get("snapshots").execute(busy::join);
+    threads.get("reads").execute(busy::join);
     for (int i = 0; i < 20; i++) {
       send(writer.message(new SnapshotFetch(0, 0)));
     }
@@ -267,7 +267,7 @@ class ScriptedLeaderTest {
     awaitConfirmation(2); // all requests have arrived
 
     busy.complete(null);
-    threads.get("snapshots").submit(() -> {}).get();
+    threads.get("reads").submit(() -> {}).get();
     awaitMessage(MessageKind.PIECE);
     append(3, new byte[1]);
     await().until(() -> received.stream().anyMatch(next -> next.get(0) == APPEND_RESPONSE));

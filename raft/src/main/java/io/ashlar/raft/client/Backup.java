@@ -7,6 +7,7 @@ import io.ashlar.raft.wire.MessageFormat;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
+import io.ashlar.storage.log.CorruptionException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,6 +89,11 @@ public final class Backup {
   private static long verify(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       return Manifest.verify(in).index();
+    } catch (CorruptionException e) {
+      throw new CorruptionException(
+          e.getMessage()
+              + ". If that happens again, the member that served it has a corrupt state: use the client of another member",
+          e);
     }
   }
 }

@@ -94,7 +94,7 @@ final class Admission {
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
   @Nullable Reply rejection(int uncommitted) {
-    if (!snapshots.admitsCommands(core.lastIndex())) {
+    if (!snapshots.admitsCommands()) {
       return Reply.of(Reply.Status.BUSY, "the leader's log is full until it has made a snapshot");
     } else if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
       // After a restart, a new leader only needs a round trip to learn that its log is committed.

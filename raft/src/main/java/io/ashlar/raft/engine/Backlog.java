@@ -11,11 +11,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the entries that wait for the state machine of a follower.
+ * Limits the entries that wait for the state machine or for the disk of a follower.
  *
  * <p>A leader waits for its own state machine and for a majority of the disks, but not for the
  * state machine of each follower. Without a limit, the entries that are not applied would fill the
- * disk or the memory of a follower that is slower than the others.
+ * disk or the memory of a follower that is slower than the others. Entries that are not durable
+ * cannot leave the heap, so they have a limit of their own.
  *
  * <p>While the backlog is too large, or the log is full for lack of a snapshot, each request from
  * the leader is replaced by an empty heartbeat before it reaches the core. To the leader, this
@@ -28,26 +29,34 @@ import java.util.function.LongSupplier;
 final class Backlog {
   private final RaftCore core;
   private final LongSupplier maxBytes;
+  private final LongSupplier maxUnwrittenBytes;
   private final BooleanSupplier isLogFull;
 
   /** The entries that were written since the start, and are not applied. */
   private final PendingBytes unapplied = new PendingBytes();
 
   private long appliedIndex;
+  private long unwrittenBytes;
 
   /**
    * Creates an empty backlog.
    *
    * @param maxBytes while more bytes wait, no further entries are taken
+   * @param maxUnwrittenBytes the same for the entries that wait for the disk
    */
-  Backlog(RaftCore core, LongSupplier maxBytes, BooleanSupplier isLogFull) {
+  Backlog(
+      RaftCore core,
+      LongSupplier maxBytes,
+      LongSupplier maxUnwrittenBytes,
+      BooleanSupplier isLogFull) {
+    this.maxUnwrittenBytes = maxUnwrittenBytes;
     this.core = core;
     this.maxBytes = maxBytes;
     this.isLogFull = isLogFull;
   }
 
-  /** Adds entries that are being written. */
-  void add(List<Entry> entries) {
+  /** Adds entries that are being written, and returns their size. */
+  long add(List<Entry> entries) {
     long bytes = 0;
     for (int i = 0; i < entries.size(); i++) {
       bytes += entries.get(i).heapBytes();
@@ -55,6 +64,13 @@ final class Backlog {
     if (bytes > 0) {
       unapplied.add(entries.get(entries.size() - 1).index(), bytes);
     }
+    unwrittenBytes += bytes;
+    return bytes;
+  }
+
+  /** Notes that entries of a size that {@link #add} has returned are durable. */
+  void onDurable(long bytes) {
+    unwrittenBytes -= bytes;
   }
 
   /** Removes the entries up to an index, which are applied. */
@@ -70,7 +86,9 @@ final class Backlog {
 
   /** Returns a message as the algorithm gets it: a request of the leader may become a heartbeat. */
   Message limit(Message message) {
-    if (!isTooLarge() && !isLogFull.getAsBoolean()) {
+    if (!isTooLarge()
+        && unwrittenBytes <= maxUnwrittenBytes.getAsLong()
+        && !isLogFull.getAsBoolean()) {
       return message;
     } else if (message instanceof AppendRequest request) {
       return heartbeat(request, request.round());

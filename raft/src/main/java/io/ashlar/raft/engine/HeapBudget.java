@@ -9,8 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Thread-safe.
  */
 public final class HeapBudget {
-  /** A quarter of the heap. */
-  static final HeapBudget PROCESS = new HeapBudget(Runtime.getRuntime().maxMemory() / 4);
+  private static final long PROCESS_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  /** A quarter of the heap, for all groups of this process. */
+  static final HeapBudget PROCESS = new HeapBudget(PROCESS_BYTES);
 
   /** A group with fewer bytes counts as idle. */
   private static final long IDLE_BYTES = 64 << 10;
@@ -21,6 +23,14 @@ public final class HeapBudget {
   /** Creates a budget of so many bytes. */
   public HeapBudget(long totalBytes) {
     this.totalBytes = totalBytes;
+  }
+
+  /**
+   * Returns the budget for a member in virtual time. A simulation must not depend on what else runs
+   * in its JVM, and its crashed members never return their shares.
+   */
+  HeapBudget inSimulation() {
+    return equals(PROCESS) ? new HeapBudget(PROCESS_BYTES) : this;
   }
 
   Share newShare() {

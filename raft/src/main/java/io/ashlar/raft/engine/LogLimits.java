@@ -19,19 +19,19 @@ final class LogLimits {
   /** So many bytes of entries may wait for the state machine of a follower. */
   private static final long MAX_BACKLOG_BYTES = 64L << 20;
 
-  /** A leader needs some commands in flight however many groups share its heap. */
-  private static final long MIN_UNAPPLIED_BYTES = 1L << 20;
+  /** A group needs some commands in flight however many others share its heap. */
+  private static final long MIN_IN_FLIGHT_BYTES = 256L << 10;
 
   private final long maxLogBytes;
   private final Tuning tuning;
   private final boolean isInMemory;
   private final HeapBudget.Share share;
 
-  LogLimits(long maxLogBytes, Tuning tuning, boolean isInMemory) {
+  LogLimits(long maxLogBytes, Tuning tuning, HeapBudget heap, boolean isInMemory) {
     this.maxLogBytes = maxLogBytes;
     this.tuning = tuning;
     this.isInMemory = isInMemory;
-    this.share = tuning.heap().newShare();
+    this.share = heap.newShare();
   }
 
   /** Evicts entries that exceed this member's share of the heap. Called before each iteration. */
@@ -75,7 +75,14 @@ final class LogLimits {
 
   /** Returns the size of the commands that a leader may hold until it has applied them. */
   long unappliedBytes() {
-    return Math.max(MIN_UNAPPLIED_BYTES, share.bytes() / 2);
+    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 2);
+  }
+
+  /**
+   * Returns the size of the entries that may wait for a follower's disk, each with its encoding.
+   */
+  long unwrittenBytes() {
+    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 4);
   }
 
   private double withinShare(double bytes, double fraction) {

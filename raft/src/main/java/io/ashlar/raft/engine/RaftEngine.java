@@ -159,10 +159,10 @@ final class RaftEngine implements Network.Inputs {
             stored,
             settings.random());
     handedOut = stored.snapshotIndex();
-    limits = new LogLimits(settings.maxLogBytes(), settings.tuning(), settings.isInMemory());
+    limits = settings.newLogLimits();
     schedule =
         new SnapshotSchedule(limits, directory.storage(), this::isStateAhead, settings.random());
-    backlog = new Backlog(core, limits::backlogBytes, schedule::isFull);
+    backlog = new Backlog(core, limits::backlogBytes, limits::unwrittenBytes, schedule::isFull);
 
     state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
     if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
@@ -438,7 +438,7 @@ final class RaftEngine implements Network.Inputs {
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
-      limits.use(core.heapBytes());
+      limits.use(end == null ? core.heapBytes() : 0);
       noteMembership();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
@@ -477,10 +477,12 @@ final class RaftEngine implements Network.Inputs {
     List<Message> later = output.messagesAfterPersist();
     SnapshotMark restored = persist == null ? null : persist.snapshot();
     if (persist != null) {
-      backlog.add(persist.entries());
+      schedule.onPersist(persist);
+      long bytes = backlog.add(persist.entries());
       disk.add(
           written -> written.write(persist, entries),
           () -> {
+            backlog.onDurable(bytes);
             observer.persisted();
             later.forEach(network::send);
             core.onPersisted(persist.number());

@@ -42,6 +42,9 @@ public record RaftSettings(
   /** The maximum number of voters and learners. */
   public static final int MAX_MEMBERS = 99;
 
+  /** The default time source. */
+  public static final LongSupplier SYSTEM_TICKER = System::nanoTime;
+
   /** An election timeout is at least so many ticks of the algorithm. */
   private static final int MIN_TICKS = 15;
 
@@ -65,6 +68,11 @@ public record RaftSettings(
   /** A start reads whole segments, so they are not much longer than the log between snapshots. */
   int segmentBytes() {
     return (int) Math.min(tuning.segmentBytes(), Math.max(MIN_SEGMENT_BYTES, maxLogBytes));
+  }
+
+  LogLimits newLogLimits() {
+    HeapBudget heap = ticker.equals(SYSTEM_TICKER) ? tuning.heap() : tuning.heap().inSimulation();
+    return new LogLimits(maxLogBytes, tuning, heap, isInMemory);
   }
 
   long tickNanos() {

@@ -135,8 +135,8 @@ public final class Restoration {
     ReplicatedState state = new ReplicatedState(machine, last);
     if (index > 0) {
       SnapshotStore store = new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS));
-      Snapshot snapshot = store.open(index);
-      state.restore(state.contains(snapshot) ? snapshot : store.verify(index));
+      // Even if it is not restored: the new snapshot would give a corrupt table a valid checksum.
+      state.restore(store.verify(index));
     }
     while (index < last) {
       for (Entry entry : storage.read(index + 1, last, PIECE_BYTES)) {

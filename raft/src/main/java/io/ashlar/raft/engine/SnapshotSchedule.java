@@ -1,6 +1,7 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.storage.MemberStorage;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -26,10 +27,11 @@ final class SnapshotSchedule {
   private final BooleanSupplier isStateAhead;
   private final RandomGenerator random;
 
-  /** The last entry that the log had at the start, and the heap size of that log. */
-  private final long storedIndex;
-
+  /** The heap size of the log at the start. */
   private final long storedBytes;
+
+  /** The last entry of that log that no leader has replaced. */
+  private long storedIndex;
 
   private long handedOut;
   private long position;
@@ -61,6 +63,15 @@ final class SnapshotSchedule {
         storage.bytesBetween(handedOut, storedIndex)
             + (storedIndex - handedOut) * Entry.HEAP_OVERHEAD_BYTES;
     beginInterval();
+  }
+
+  /** Notes a write, which can replace a part of the log that the member had at its start. */
+  void onPersist(Persist persist) {
+    if (persist.snapshot() != null) {
+      storedIndex = 0;
+    } else if (!persist.entries().isEmpty()) {
+      storedIndex = Math.min(storedIndex, persist.entries().get(0).index() - 1);
+    }
   }
 
   void onCommitted(List<Entry> entries) {
@@ -101,15 +112,9 @@ final class SnapshotSchedule {
   /**
    * Returns whether a leader may append a command. A log that was full before a restart counts
    * before it is replayed, because it would otherwise grow with each restart.
-   *
-   * @param lastIndex the leader's last entry
    */
-  boolean admitsCommands(long lastIndex) {
-    if (handedOut < storedIndex) {
-      return handedOut == lastIndex
-          || !exceedsLimit(storedBytes); // A leader may have cut that log.
-    }
-    return !exceedsLimit(position);
+  boolean admitsCommands() {
+    return !exceedsLimit(handedOut < storedIndex ? storedBytes : position);
   }
 
   private boolean exceedsLimit(long end) {

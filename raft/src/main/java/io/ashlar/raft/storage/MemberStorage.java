@@ -63,7 +63,7 @@ public final class MemberStorage implements AutoCloseable {
   private byte[] buffer = new byte[1 << 12];
   private long written;
 
-  /** Some segments, as one for those of earlier runs, and the greatest index in them. */
+  /** Some segments, as one for those of earlier runs, and the greatest valid index in them. */
   private static final class Part {
     final long segment;
     long greatestIndex;
@@ -84,7 +84,7 @@ public final class MemberStorage implements AutoCloseable {
     // Each new segment repeats the base. It must not replace the entries that follow it again.
     base = new RecordFormat.Base(recovery.base().index(), recovery.base().term(), false);
     stored = recovery.state();
-    parts.add(new Part(0, recovery.greatestIndex()));
+    parts.add(new Part(0, stored.lastIndex()));
   }
 
   /**
@@ -215,6 +215,7 @@ public final class MemberStorage implements AutoCloseable {
     if (snapshot != null) {
       startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), true));
       index.forget(Long.MAX_VALUE);
+      discardAfter(0);
     }
     List<Entry> entries = persist.entries();
     for (int begin = 0; begin < entries.size(); ) {
@@ -241,9 +242,17 @@ public final class MemberStorage implements AutoCloseable {
       buffer = new byte[Math.max(size, 2 * buffer.length)];
     }
     RecordFormat.encode(entries.get(0).index(), bytes, buffer);
-    index.add(append(buffer, size), entries);
-    Part part = parts.getLast();
-    part.greatestIndex = Math.max(part.greatestIndex, entries.get(entries.size() - 1).index());
+    long position = append(buffer, size);
+    if (entries.get(0).index() <= index.lastIndex()) {
+      discardAfter(entries.get(0).index() - 1);
+    }
+    index.add(position, entries);
+    parts.getLast().greatestIndex = entries.get(entries.size() - 1).index();
+  }
+
+  /** Replaced entries must not keep their segments until a snapshot reaches their indexes. */
+  private void discardAfter(long last) {
+    parts.forEach(part -> part.greatestIndex = Math.min(part.greatestIndex, last));
   }
 
   private void append(byte[] record) {

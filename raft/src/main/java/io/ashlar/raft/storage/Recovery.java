@@ -29,7 +29,6 @@ final class Recovery {
   private RecordFormat.Vote vote = new RecordFormat.Vote(0, 0);
   private RecordFormat.Base base = new RecordFormat.Base(0, 0, false);
   private @Nullable MemberRecord member;
-  private long greatestIndex;
 
   Recovery(LogIndex index) {
     this.index = index;
@@ -73,7 +72,6 @@ final class Recovery {
         kept.add(entry);
       }
     }
-    greatestIndex = Math.max(greatestIndex, index.lastIndex());
   }
 
   private static CorruptionException missing(long expected, long found) {
@@ -91,11 +89,6 @@ final class Recovery {
 
   RecordFormat.Base base() {
     return base;
-  }
-
-  /** Returns the greatest index of all entries, including those that were replaced. */
-  long greatestIndex() {
-    return greatestIndex;
   }
 
   StoredState state() {

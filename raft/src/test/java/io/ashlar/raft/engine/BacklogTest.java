@@ -37,7 +37,8 @@ class BacklogTest {
           new Random(1));
   private final RaftCore follower =
       new RaftCore(CoreOptions.of(2), Cores.voters(2), StoredState.empty(), new Random(2));
-  private final Backlog backlog = new Backlog(follower, () -> MAX_BYTES, () -> false);
+  private final Backlog backlog =
+      new Backlog(follower, () -> MAX_BYTES, () -> 2 * MAX_BYTES, () -> false);
 
   /** The entries that the follower's state machine has not applied yet. */
   private final Queue<Entry> waiting = new ArrayDeque<>();
@@ -54,7 +55,7 @@ class BacklogTest {
     Output output = from.drain();
     if (output.persist() != null) {
       from.onPersisted(output.persist().number());
-      backlog.add(from == follower ? output.persist().entries() : List.of());
+      backlog.onDurable(backlog.add(from == follower ? output.persist().entries() : List.of()));
     }
     List<Message> messages = new ArrayList<>(output.messages());
     messages.addAll(output.messagesAfterPersist());
@@ -118,5 +119,19 @@ class BacklogTest {
     assertThat(backlog.limit(candidacy)).isSameAs(candidacy);
     backlog.remove(1);
     assertThat(backlog.limit(offer)).isSameAs(offer);
+  }
+
+  /** With 24 groups, the leaders' windows filled the heap of a process whose disk hung. */
+  @Test
+  void followerTakesNoEntriesWhileTooManyWaitForItsDisk() {
+    List<Entry> large = List.of(new Entry(1, 5, new byte[2 * MAX_BYTES]));
+    AppendRequest next =
+        new AppendRequest(1, 2, 5, 1, 5, List.of(new Entry(2, 5, new byte[1])), 0, 0);
+
+    long bytes = backlog.add(large);
+    assertThat(backlog.limit(next)).isEqualTo(new AppendRequest(1, 2, 5, 0, 0, List.of(), 0, 0));
+
+    backlog.onDurable(bytes);
+    assertThat(backlog.limit(next)).isSameAs(next);
   }
 }

@@ -3,11 +3,16 @@ package io.ashlar.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.EncodedEntries;
+import io.ashlar.testkit.files.CrashFileSystem;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotScheduleTest {
@@ -21,7 +26,7 @@ class SnapshotScheduleTest {
 
   private SnapshotSchedule schedule(long maxLogBytes, boolean isInMemory) {
     return new SnapshotSchedule(
-        new LogLimits(maxLogBytes, tuning, isInMemory),
+        new LogLimits(maxLogBytes, tuning, tuning.heap(), isInMemory),
         MemberStorage.none(),
         () -> isStateAhead,
         new SplittableRandom(1));
@@ -77,6 +82,30 @@ class SnapshotScheduleTest {
     assertThat(schedule.isFull()).isFalse();
   }
 
+  /** The member waited for an index that its log no longer had, and took no snapshot until then. */
+  @Test
+  void replacedEndOfTheStoredLogDoesNotPostponeSnapshots() {
+    Path directory = CrashFileSystem.create().getPath("/raft");
+    List<Entry> stored =
+        LongStream.rangeClosed(1, 1_000)
+            .mapToObj(index -> new Entry(index, 1, new byte[1]))
+            .toList();
+    try (MemberStorage storage = MemberStorage.open(directory, 1 << 16)) {
+      storage.write(new Persist(1, 1, 0, null, stored), EncodedEntries.of(stored));
+    }
+    try (MemberStorage storage = MemberStorage.open(directory, 1 << 16)) {
+      LogLimits limits = new LogLimits(MAX_LOG_BYTES, tuning, tuning.heap(), false);
+      SnapshotSchedule schedule =
+          new SnapshotSchedule(limits, storage, () -> false, new SplittableRandom(1));
+      List<Entry> replacing = List.of(new Entry(1, 2, new byte[MAX_LOG_BYTES]));
+
+      schedule.onPersist(new Persist(1, 2, 0, null, replacing));
+      schedule.onCommitted(replacing);
+
+      assertThat(schedule.isDue()).isTrue();
+    }
+  }
+
   @Test
   void largestLogSizeDoesNotOverflow() {
     SnapshotSchedule schedule = schedule(Long.MAX_VALUE, false);
@@ -84,6 +113,6 @@ class SnapshotScheduleTest {
     schedule.onCommitted(List.of(new Entry(1, 1, new byte[1 << 20])));
 
     assertThat(schedule.isDue()).isFalse();
-    assertThat(schedule.admitsCommands(1)).isTrue();
+    assertThat(schedule.admitsCommands()).isTrue();
   }
 }

@@ -136,7 +136,7 @@ public class MutantsTest {
             ELECTIONS,
             "if (request.term() < state.term()) {",
             "if ((int) request.term() < (int) state.term()) {",
-            "11"),
+            "42"),
         // The log of a leader that is cut off fills its memory.
         new Mutant(
             "a leader accepts commands without limit",

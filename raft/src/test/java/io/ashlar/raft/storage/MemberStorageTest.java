@@ -31,6 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemberStorageTest {
   private static final MemberRecord ALPHA =
@@ -335,5 +337,38 @@ class MemberStorageTest {
 
   private static Entry entry(long index, long term) {
     return new Entry(index, term, new byte[] {(byte) index, (byte) term});
+  }
+
+  /**
+   * A leader without a majority had written 20,000 entries, and their segment held up all others.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void replacedEntriesDoNotKeepTheirSegments(boolean restarts) throws IOException {
+    MemberStorage storage = MemberStorage.open(directory, 4_000);
+    for (int index = 1; index <= 1_000; index++) {
+      persist(storage, new Persist(index, 1, 0, null, List.of(entry(index, 1))));
+    }
+    for (int index = 2; index <= 50; index++) {
+      persist(
+          storage, new Persist(index, 2, 0, null, List.of(new Entry(index, 2, new byte[1_000]))));
+    }
+    if (restarts) {
+      storage.close();
+      storage = MemberStorage.open(directory, 4_000);
+    }
+
+    storage.write(new SnapshotMark(50, 2));
+    while (storage.release(50)) {
+      assertThat(
+              StoredLogs.readAll(
+                  MemberStorage.open(
+                      disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1)).getPath("/raft"),
+                      4_000)))
+          .isEqualTo(new StoredState(2, 0, 50, 2, List.of()));
+    }
+
+    storage.close();
+    assertThat(segments()).isEqualTo(1);
   }
 }

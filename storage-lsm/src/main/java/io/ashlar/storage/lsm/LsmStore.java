@@ -97,7 +97,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * even if it is a mount point or a link. If the restore was interrupted, the next store that
    * opens the directory for writing completes or undoes it.
    *
-   * @param backup a directory that {@link #backup} has written, and that no store has open
+   * @param backup a directory that {@link #backup} has written, and that no store has open. A
+   *     process can run one restore of it at a time
    * @param directory the store's directory, which is created if necessary
    * @throws IllegalArgumentException if the directory lies within the backup
    * @throws io.ashlar.storage.log.StorageException if the backup is missing, unfinished or of
