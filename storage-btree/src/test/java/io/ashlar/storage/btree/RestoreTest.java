@@ -44,7 +44,7 @@ class RestoreTest {
   }
 
   private static void put(BTreeStore store, int key) {
-    store.update(transaction -> transaction.tree("keys").put(bytes(key), bytes(key)));
+    store.useTransaction(transaction -> transaction.tree("keys").put(bytes(key), bytes(key)));
   }
 
   private static List<Integer> keysIn(Path directory) {
