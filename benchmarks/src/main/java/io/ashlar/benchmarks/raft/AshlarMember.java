@@ -44,8 +44,12 @@ final class AshlarMember implements CounterMember {
       long seconds = Workload.SNAPSHOT_SECONDS;
       long first = seconds / 2 + index * seconds / (2 * ports.size()); // staggered, as SOFAJRaft's
       Future<?> unused =
-          snapshots.scheduleAtFixedRate(node::snapshot, first, seconds, TimeUnit.SECONDS);
+          snapshots.scheduleAtFixedRate(this::snapshot, first, seconds, TimeUnit.SECONDS);
     }
+  }
+
+  private void snapshot() {
+    CompletableFuture<Long> unused = node.snapshot(); // The member logs a failure.
   }
 
   private static final class Counter implements StateMachine {
