@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Prefix filters save reads, and never change what a scan returns. */
@@ -59,6 +60,21 @@ class PrefixFilterTest extends InMemoryStoreFixture {
 
       assertThat(scan(store, "m")).containsExactly("m1");
       assertThat(store.stats().filterNegatives()).isOne();
+    }
+  }
+
+  /** Fails if a prefix is only in the filter of the partition in which it begins. */
+  @Test
+  void aScanThatBeginsInTheMiddleOfALongPrefixFindsItsKeys() {
+    LsmOptions options =
+        options().blockBytes(64).prefixExtractor(PrefixExtractor.fixedLength(1)).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      writeTable(store, IntStream.range(1000, 2000).mapToObj(i -> "m" + i).toArray(String[]::new));
+
+      ReadOptions middle =
+          ReadOptions.ofDefaults().exactPrefix(bytes("m")).from(bytes("m1500")).to(bytes("m1502"));
+
+      assertThat(keys(store, middle)).containsExactly("m1500", "m1501");
     }
   }
 
