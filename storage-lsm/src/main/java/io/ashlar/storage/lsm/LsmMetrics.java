@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       <td>{@code part=memtables|index|iterators|cache}</td><td>bytes of memory, whose sum is
  *       limited by {@link LsmOptionsBuilder#memoryBytes}</td></tr>
  *   <tr><td>{@code ashlar.lsm.tables}</td><td></td><td>bytes of tables on disk</td></tr>
- * <tr><td>{@code ashlar.lsm.dead}</td><td></td><td>estimated bytes of them that are overwritten, deleted or expired</td></tr>
+ *   <tr><td>{@code ashlar.lsm.dead}</td><td></td><td>estimated bytes of tables that are
+ *       overwritten, deleted or expired</td></tr>
  *   <tr><td>{@code ashlar.lsm.level}</td><td>{@code level=0...}</td><td>bytes of tables in a
  *       level</td></tr>
  *   <tr><td>{@code ashlar.lsm.amplification}</td><td>{@code of=write|read|space}</td><td>see {@link
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code ashlar.lsm.background}</td><td></td><td>tasks that flush or compact</td></tr>
  *   <tr><td>{@code ashlar.lsm.written}</td><td>{@code to=store|tables}</td><td>bytes written by
  *       users, and by flushes and compactions</td></tr>
- * <tr><td>{@code ashlar.lsm.compaction}</td><td>{@code reason=flush|level_size|...}</td><td>bytes written to tables, by {@linkplain LsmStats#tableBytesByReason reason}</td></tr>
+ *   <tr><td>{@code ashlar.lsm.compaction}</td><td>{@code reason=flush|level_size|...}</td>
+ *       <td>bytes written to tables, by {@linkplain LsmStats#tableBytesByReason reason}</td></tr>
  *   <tr><td>{@code ashlar.lsm.cache}</td><td>{@code result=hit|miss}</td><td>block
  *       requests</td></tr>
  *   <tr><td>{@code ashlar.lsm.filter}</td><td>{@code result=spared|in_vain}</td><td>tables that
