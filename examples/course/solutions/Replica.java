@@ -1,22 +1,20 @@
 package io.ashlar.examples.course.homework;
 
+import io.ashlar.examples.course.homework.raft.Entry;
+import io.ashlar.examples.course.homework.raft.Log;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Week 8: Raft's log replication, from sections 5.3 and 5.4.2 of the paper. Log indexes start at 1,
- * so the entry with index {@code i} is {@code log.get(i - 1)}. A real member also writes its log to
- * disk before it responds.
+ * Week 8: Raft's log replication, from sections 5.3 and 5.4.2 of the paper at
+ * https://raft.github.io/raft.pdf. Your {@link RaftMember} will use it.
  */
 public final class Replica {
-  /** A command, and the term of the leader that created the entry. */
-  public record Entry(long term, String command) {}
-
-  final List<Entry> log;
+  final Log log;
   private int commitIndex;
 
-  public Replica(List<Entry> log, int commitIndex) {
-    this.log = new ArrayList<>(log);
+  public Replica(Log log, int commitIndex) {
+    this.log = log;
     this.commitIndex = commitIndex;
   }
 
@@ -28,7 +26,8 @@ public final class Replica {
   /**
    * Handles a request as a follower, and returns whether it passed the consistency check. A request
    * that fails the check changes nothing. The caller has already rejected leaders of older terms,
-   * but the current leader's requests can arrive late or twice.
+   * but the current leader's requests can arrive late or twice. For a late request, the formula in
+   * Figure 2 can therefore yield less than your commit index, which must not decrease.
    *
    * @param previousIndex the index that precedes the new entries, or 0 at the start of the log
    * @param previousTerm the term at that index in the leader's log
@@ -37,17 +36,17 @@ public final class Replica {
    */
   public boolean appendEntries(
       int previousIndex, long previousTerm, List<Entry> entries, int leaderCommit) {
-    if (previousIndex > log.size() || termAt(previousIndex) != previousTerm) {
+    if (previousIndex > log.lastIndex() || log.termAt(previousIndex) != previousTerm) {
       return false;
     }
     int index = previousIndex;
     for (Entry entry : entries) {
       index++;
-      if (index <= log.size() && termAt(index) != entry.term()) {
-        log.subList(index - 1, log.size()).clear();
+      if (index <= log.lastIndex() && log.termAt(index) != entry.term()) {
+        log.removeFrom(index);
       }
-      if (index > log.size()) {
-        log.add(entry);
+      if (index > log.lastIndex()) {
+        log.append(entry);
       }
     }
     // Entries beyond this request may still differ from the leader's.
@@ -63,18 +62,13 @@ public final class Replica {
    */
   public void advanceCommit(long currentTerm, List<Integer> matchIndexes) {
     List<Integer> stored = new ArrayList<>(matchIndexes);
-    stored.add(log.size());
+    stored.add(log.lastIndex());
     stored.sort(null);
     int majority = stored.size() / 2 + 1;
     int index = stored.get(stored.size() - majority);
     // A later leader can still overwrite an entry of an older term, even on a majority.
-    if (index > commitIndex && termAt(index) == currentTerm) {
+    if (index > commitIndex && log.termAt(index) == currentTerm) {
       commitIndex = index;
     }
-  }
-
-  /** Returns the term of an entry of the log, or 0 for index 0. */
-  long termAt(int index) {
-    return index == 0 ? 0 : log.get(index - 1).term();
   }
 }

@@ -19,6 +19,11 @@ final class CheckCommand {
    * Checks the selected exercises, or lists all if the selection is empty. Returns the exit code.
    */
   static int run(String selection, PrintStream out) throws IOException, ClassNotFoundException {
+    if (selection.equals("draw")) {
+      Grade grade = Grader.grade(Exercise.RAFT_DRAWING, Exercise.RAFT_DRAWING.skeleton());
+      out.println(grade.details().strip());
+      return grade.status() == Status.PASSED ? 0 : 1;
+    }
     boolean isOverview = selection.isEmpty();
     List<Exercise> exercises = isOverview ? Exercise.ALL : Exercise.select(selection);
     if (exercises.isEmpty()) {

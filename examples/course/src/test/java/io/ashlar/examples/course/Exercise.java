@@ -7,9 +7,24 @@ import java.util.List;
  * A piece of homework. Its paths are relative to this module.
  *
  * @param name the class that the learner fills in
- * @param test the class that checks it
+ * @param tests the classes that check it, one for each phase
+ * @param prerequisites the other exercises whose answers it uses
  */
-record Exercise(int week, String name, String test) {
+record Exercise(int week, String name, List<String> tests, List<String> prerequisites) {
+  static final Exercise RAFT_LAB =
+      new Exercise(
+          8,
+          "RaftMember",
+          List.of(
+              "RaftElectionTest",
+              "RaftReplicationTest",
+              "RaftPersistenceTest",
+              "RaftSnapshotTest",
+              "RaftChaosTest"),
+          List.of("Voter", "Replica"));
+
+  static final Exercise RAFT_DRAWING = RAFT_LAB.checkedBy("RaftDrawingTest");
+
   static final List<Exercise> ALL =
       List.of(
           new Exercise(1, "SimpleRing", "HashRingTest"),
@@ -23,17 +38,29 @@ record Exercise(int week, String name, String test) {
           new Exercise(7, "SimpleBreaker", "SimpleBreakerTest"),
           new Exercise(8, "Voter", "VoterTest"),
           new Exercise(8, "Replica", "ReplicaTest"),
+          RAFT_LAB,
           new Exercise(8, "SimpleStore", "StoreTest"),
           new Exercise(9, "LatencyHistogram", "LatencyHistogramTest"),
           new Exercise(10, "ReplayGuard", "ReplayGuardTest"),
           new Exercise(11, "GeoHash", "GeoHashTest"),
           new Exercise(12, "TimelineMerge", "TimelineMergeTest"));
 
+  Exercise(int week, String name, String test) {
+    this(week, name, List.of(test), List.of());
+  }
+
   /** Returns the exercises with this week number, class name or test name. */
   static List<Exercise> select(String word) {
     return ALL.stream()
-        .filter(each -> List.of(String.valueOf(each.week), each.name, each.test).contains(word))
+        .filter(each ->
+            List.of(String.valueOf(each.week), each.name).contains(word)
+                || each.tests.contains(word))
+        .map(each -> each.tests.contains(word) ? each.checkedBy(word) : each)
         .toList();
+  }
+
+  private Exercise checkedBy(String test) {
+    return new Exercise(week, name, List.of(test), prerequisites);
   }
 
   Path skeleton() {

@@ -10,20 +10,25 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
 /**
- * Compiles one answer to an exercise and runs the exercise's test on it. Each answer is compiled
- * alone, so that an error in one does not affect the others. Not thread-safe, because it redirects
- * {@code System.out}.
+ * Compiles one answer to an exercise and runs the exercise's tests on it, up to the first phase
+ * that fails. Each answer is compiled with only its prerequisites, which are in the same folder, so
+ * that an error in one does not affect the others. Not thread-safe, because it redirects {@code
+ * System.out}.
  */
 final class Grader {
   private static final String PACKAGE = Todo.class.getPackageName() + ".";
@@ -43,23 +48,52 @@ final class Grader {
   private Grader() {}
 
   static Grade grade(Exercise exercise, Path answer) throws IOException, ClassNotFoundException {
-    Path classes = Files.createDirectories(Path.of("target/answers", exercise.name()));
+    // Several processes can grade the same exercise at the same time.
+    Path classes = Files.createTempDirectory("answer");
+    try {
+      return grade(exercise, answer, classes);
+    } finally {
+      try (Stream<Path> files = Files.walk(classes)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private static Grade grade(Exercise exercise, Path answer, Path classes)
+      throws IOException, ClassNotFoundException {
     var output = new ByteArrayOutputStream();
-    String[] arguments = {"-proc:none", "-d", classes.toString(), answer.toString()};
-    if (ToolProvider.getSystemJavaCompiler().run(null, output, output, arguments) != 0) {
+    List<String> arguments =
+        new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), answer.toString()));
+    for (String prerequisite : exercise.prerequisites()) {
+      arguments.add(answer.resolveSibling(prerequisite + ".java").toString());
+    }
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    if (compiler.run(null, output, output, arguments.toArray(String[]::new)) != 0) {
       return new Grade(Status.DOES_NOT_COMPILE, output.toString());
     }
     PrintStream console = System.out;
     System.setOut(new PrintStream(output));
     try (var loader = new AnswerLoader(classes)) {
-      List<Failure> failures = run(loader.loadClass(PACKAGE + exercise.test()));
-      Status status = failures.isEmpty() ? Status.PASSED : Status.FAILED;
-      return failures.stream()
-          .flatMap(Grader::causes)
-          .filter(Grader::isTodo)
-          .map(todo -> new Grade(Status.TO_DO, todo.getMessage()))
-          .findFirst()
-          .orElseGet(() -> new Grade(status, output + describe(failures, exercise)));
+      for (String test : exercise.tests()) {
+        Class<?> testClass = loader.loadClass(PACKAGE + test);
+        List<Failure> failures = run(testClass);
+        if (!failures.isEmpty()) {
+          return failures.stream()
+              .flatMap(failure -> causes(failure.getException()))
+              .filter(Grader::isTodo)
+              .map(todo ->
+                  new Grade(Status.TO_DO, output + todo.getMessage() + location(todo, exercise)))
+              .findFirst()
+              .orElseGet(
+                  () -> new Grade(Status.FAILED, output + describe(failures, test, exercise)));
+        }
+        if (exercise.tests().size() > 1) {
+          System.out.println(testClass.getAnnotation(DisplayName.class).value() + " passed.");
+        }
+      }
+      return new Grade(Status.PASSED, output.toString());
     } finally {
       System.setOut(console);
     }
@@ -81,8 +115,8 @@ final class Grader {
     return listener.getSummary().getFailures();
   }
 
-  private static Stream<Throwable> causes(Failure failure) {
-    return Stream.iterate(failure.getException(), Objects::nonNull, Throwable::getCause);
+  private static Stream<Throwable> causes(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause);
   }
 
   /** Compares names, because the answer's class loader has its own copy of the class. */
@@ -90,29 +124,42 @@ final class Grader {
     return cause.getClass().getName().equals(Todo.class.getName());
   }
 
-  private static String describe(List<Failure> failures, Exercise exercise) {
+  private static String describe(List<Failure> failures, String test, Exercise exercise) {
+    // A failure of the Raft lab tells a whole story, so it is shown alone and in full.
+    boolean isLab = exercise.name().equals(Exercise.RAFT_LAB.name());
+    int maxLines = isLab ? Integer.MAX_VALUE : MAX_LINES_PER_FAILURE;
     return failures.stream()
-        .limit(MAX_FAILURES_SHOWN)
-        .map(failure -> describe(failure, exercise))
+        .limit(isLab ? 1 : MAX_FAILURES_SHOWN)
+        .map(failure ->
+            describe(failure, test, maxLines) + location(failure.getException(), exercise) + "\n")
         .collect(Collectors.joining());
   }
 
-  /**
-   * Returns the test's name and message, and the line of the answer that threw, if there is one.
-   */
-  private static String describe(Failure failure, Exercise exercise) {
+  /** Returns the test's name and message. */
+  private static String describe(Failure failure, String test, int maxLines) {
     Throwable thrown = failure.getException();
     String message =
         String.valueOf(thrown instanceof AssertionError ? thrown.getMessage() : thrown);
-    Stream<String> location =
-        causes(failure)
-            .flatMap(cause -> Stream.of(cause.getStackTrace()))
-            .filter(frame -> (exercise.name() + ".java").equals(frame.getFileName()))
-            .limit(1)
-            .map(frame -> "at " + frame.getFileName() + ":" + frame.getLineNumber());
-    String heading = exercise.test() + "." + failure.getTestIdentifier().getLegacyReportingName();
-    return Stream.concat(message.strip().lines().limit(MAX_LINES_PER_FAILURE), location)
-        .collect(Collectors.joining("\n  ", heading + "\n  ", "\n"));
+    String heading = test + "." + failure.getTestIdentifier().getLegacyReportingName();
+    return message
+        .strip()
+        .lines()
+        .limit(maxLines)
+        .collect(Collectors.joining("\n  ", heading + "\n  ", ""));
+  }
+
+  /** Returns a line that says where the answer threw, or an empty string if it did not. */
+  private static String location(Throwable thrown, Exercise exercise) {
+    List<String> files =
+        Stream.concat(Stream.of(exercise.name()), exercise.prerequisites().stream())
+            .map(name -> name + ".java")
+            .toList();
+    return causes(thrown)
+        .flatMap(cause -> Stream.of(cause.getStackTrace()))
+        .filter(frame -> files.contains(String.valueOf(frame.getFileName())))
+        .map(frame -> "\n  at " + frame.getFileName() + ":" + frame.getLineNumber())
+        .findFirst()
+        .orElse("");
   }
 
   /** Loads the homework package again, with the answer in place of the skeleton. */

@@ -80,7 +80,8 @@ class HomeworkTest {
           new Mistake("database.credit(", "database.commit(); database.credit(", "before call 3");
       case "SimpleBreaker" -> new Mistake("== State.CLOSED", "!= State.OPEN", "Only one probe");
       case "Voter" -> new Mistake("candidateLog.term() == ownLog.term()", "true", "older term");
-      case "Replica" -> new Mistake(" && termAt(index) == currentTerm", "", "Figure 8");
+      case "Replica" -> new Mistake(" && log.termAt(index) == currentTerm", "", "Figure 8");
+      case "RaftMember" -> new Mistake(" || !reply.voteGranted()", "", "Election Safety");
       case "SimpleStore" -> LOST_UPDATE;
       case "LatencyHistogram" -> new Mistake("100 < total", "100 <= total", "P98 is still fast");
       case "ReplayGuard" ->
@@ -103,7 +104,8 @@ class HomeworkTest {
     Grade grade = Grader.grade(exercise, exercise.solution());
 
     assertThat(grade.status()).as(grade.details()).isEqualTo(Status.PASSED);
-    assertThat(Files.readAllLines(exercise.solution())).hasSizeLessThan(100);
+    assertThat(Files.readAllLines(exercise.solution()))
+        .hasSizeLessThan(exercise.equals(Exercise.RAFT_LAB) ? 350 : 100);
   }
 
   @ParameterizedTest
@@ -161,7 +163,7 @@ class HomeworkTest {
 
   @Test
   void showsProgressWithoutArguments() throws Exception {
-    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 16 passed");
+    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 17 passed");
   }
 
   @Test
@@ -170,6 +172,10 @@ class HomeworkTest {
   }
 
   private Grade grade(Exercise exercise, String source) throws Exception {
+    for (String prerequisite : exercise.prerequisites()) {
+      Path solution = Exercise.select(prerequisite).get(0).solution();
+      Files.copy(solution, folder.resolve(solution.getFileName()));
+    }
     return Grader.grade(
         exercise, Files.writeString(folder.resolve(exercise.name() + ".java"), source));
   }

@@ -1,22 +1,19 @@
 package io.ashlar.examples.course.homework;
 
-import java.util.ArrayList;
+import io.ashlar.examples.course.homework.raft.Entry;
+import io.ashlar.examples.course.homework.raft.Log;
 import java.util.List;
 
 /**
- * Week 8: Raft's log replication, from sections 5.3 and 5.4.2 of the paper. Log indexes start at 1,
- * so the entry with index {@code i} is {@code log.get(i - 1)}. A real member also writes its log to
- * disk before it responds.
+ * Week 8: Raft's log replication, from sections 5.3 and 5.4.2 of the paper at
+ * https://raft.github.io/raft.pdf. Your {@link RaftMember} will use it.
  */
 public final class Replica {
-  /** A command, and the term of the leader that created the entry. */
-  public record Entry(long term, String command) {}
-
-  final List<Entry> log;
+  final Log log;
   private int commitIndex;
 
-  public Replica(List<Entry> log, int commitIndex) {
-    this.log = new ArrayList<>(log);
+  public Replica(Log log, int commitIndex) {
+    this.log = log;
     this.commitIndex = commitIndex;
   }
 
@@ -28,7 +25,8 @@ public final class Replica {
   /**
    * Handles a request as a follower, and returns whether it passed the consistency check. A request
    * that fails the check changes nothing. The caller has already rejected leaders of older terms,
-   * but the current leader's requests can arrive late or twice.
+   * but the current leader's requests can arrive late or twice. For a late request, the formula in
+   * Figure 2 can therefore yield less than your commit index, which must not decrease.
    *
    * @param previousIndex the index that precedes the new entries, or 0 at the start of the log
    * @param previousTerm the term at that index in the leader's log
@@ -49,10 +47,5 @@ public final class Replica {
    */
   public void advanceCommit(long currentTerm, List<Integer> matchIndexes) {
     throw new Todo("Find the last entry of the current term that a majority has. Count yourself.");
-  }
-
-  /** Returns the term of an entry of the log, or 0 for index 0. */
-  long termAt(int index) {
-    return index == 0 ? 0 : log.get(index - 1).term();
   }
 }

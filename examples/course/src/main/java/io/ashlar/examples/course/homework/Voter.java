@@ -1,24 +1,25 @@
 package io.ashlar.examples.course.homework;
 
 /**
- * Week 8: Raft's voting rules, from sections 5.2 and 5.4.1 of the paper. A real member also writes
- * its term and its vote to disk before it responds.
+ * Week 8: Raft's voting rules, from sections 5.2 and 5.4.1 of the paper at
+ * https://raft.github.io/raft.pdf. Your {@link RaftMember} will use them.
  */
 public final class Voter {
-  /** The term and the index of the last entry of a log. */
-  public record LogEnd(long term, long index) {}
+  /** The index and the term of the last entry of a log. */
+  public record LogEnd(int index, long term) {}
 
-  final LogEnd ownLog;
   long currentTerm;
 
-  /** Creates a member that has not voted in its current term. */
-  public Voter(long currentTerm, LogEnd ownLog) {
+  /** The candidate that has this member's vote in the current term, or null. */
+  String votedFor;
+
+  public Voter(long currentTerm, String votedFor) {
     this.currentTerm = currentTerm;
-    this.ownLog = ownLog;
+    this.votedFor = votedFor;
   }
 
   /** Returns whether the candidate gets this member's vote. A request can arrive twice. */
-  public boolean vote(String candidate, long term, LogEnd candidateLog) {
+  public boolean vote(String candidate, long term, LogEnd candidateLog, LogEnd ownLog) {
     throw new Todo("Adopt a higher term first. Then check the term, your vote and the logs.");
   }
 }

@@ -2,7 +2,9 @@ package io.ashlar.examples.course.homework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.examples.course.homework.Replica.Entry;
+import io.ashlar.examples.course.homework.raft.Entry;
+import io.ashlar.examples.course.homework.raft.Log;
+import io.ashlar.examples.course.homework.raft.Snapshot;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -13,13 +15,17 @@ class ReplicaTest {
     return LongStream.of(terms).mapToObj(term -> new Entry(term, "set x " + term)).toList();
   }
 
+  private static Log log(long... terms) {
+    return new Log(Snapshot.EMPTY, entries(terms));
+  }
+
   private static List<Long> terms(Replica replica) {
-    return replica.log.stream().map(Entry::term).toList();
+    return replica.log.entriesFrom(1).stream().map(Entry::term).toList();
   }
 
   @Test
   void followerAppendsAfterAMatchingEntry() {
-    Replica follower = new Replica(entries(), 0);
+    Replica follower = new Replica(log(), 0);
 
     assertThat(follower.appendEntries(0, 0, entries(1, 1), 0))
         .as("Every log matches at index 0")
@@ -27,12 +33,14 @@ class ReplicaTest {
     assertThat(follower.appendEntries(2, 1, entries(2), 0))
         .as("Entry 2 has term 1, as the leader expects")
         .isTrue();
-    assertThat(follower.log).as("The log after both requests").isEqualTo(entries(1, 1, 2));
+    assertThat(follower.log.entriesFrom(1))
+        .as("The log after both requests")
+        .isEqualTo(entries(1, 1, 2));
   }
 
   @Test
   void followerRejectsARequestThatFailsTheConsistencyCheck() {
-    Replica follower = new Replica(entries(1, 1), 0);
+    Replica follower = new Replica(log(1, 1), 0);
 
     assertThat(follower.appendEntries(3, 1, entries(3), 4))
         .as("The follower has no entry 3, so entry 4 would leave a gap")
@@ -49,7 +57,7 @@ class ReplicaTest {
 
   @Test
   void followerReplacesAConflictingEntryAndAllLaterOnes() {
-    Replica follower = new Replica(entries(1, 1, 2, 2, 2), 1);
+    Replica follower = new Replica(log(1, 1, 2, 2, 2), 1);
 
     follower.appendEntries(1, 1, entries(1, 3), 1);
 
@@ -60,7 +68,7 @@ class ReplicaTest {
 
   @Test
   void followerKeepsItsEntriesWhenARequestArrivesLate() {
-    Replica follower = new Replica(entries(1, 1, 1), 0);
+    Replica follower = new Replica(log(1, 1, 1), 0);
 
     assertThat(follower.appendEntries(1, 1, entries(1), 0))
         .as("A request that repeats entry 2 passes the consistency check")
@@ -72,7 +80,7 @@ class ReplicaTest {
 
   @Test
   void followerCommitsOnlyEntriesThatMatchTheLeader() {
-    Replica follower = new Replica(entries(1, 1, 2), 0);
+    Replica follower = new Replica(log(1, 1, 2), 0);
 
     follower.appendEntries(1, 1, entries(1), 1);
     assertThat(follower.commitIndex()).as("The leader has committed only entry 1").isEqualTo(1);
@@ -83,7 +91,9 @@ class ReplicaTest {
         .isEqualTo(2);
 
     follower.appendEntries(1, 1, entries(), 3);
-    assertThat(follower.commitIndex()).as("The commit index never decreases").isEqualTo(2);
+    assertThat(follower.commitIndex())
+        .as("A late heartbeat with previousIndex 1 must not lower the commit index from 2")
+        .isEqualTo(2);
 
     follower.appendEntries(3, 2, entries(), 3);
     assertThat(follower.commitIndex()).as("A heartbeat can commit entries too").isEqualTo(3);
@@ -91,7 +101,7 @@ class ReplicaTest {
 
   @Test
   void leaderCommitsTheEntriesThatAMajorityHas() {
-    Replica leader = new Replica(entries(1, 1, 1, 1), 0);
+    Replica leader = new Replica(log(1, 1, 1, 1), 0);
 
     leader.advanceCommit(1, List.of(4, 0, 2, 1));
 
@@ -102,7 +112,7 @@ class ReplicaTest {
 
   @Test
   void halfOfTheMembersAreNotAMajority() {
-    Replica leader = new Replica(entries(1, 1), 0);
+    Replica leader = new Replica(log(1, 1), 0);
 
     leader.advanceCommit(1, List.of(2, 1, 0));
 
@@ -113,7 +123,7 @@ class ReplicaTest {
 
   @Test
   void leaderCommitsAnOlderTermOnlyThroughAnEntryOfItsOwnTerm() {
-    Replica leader = new Replica(entries(1, 2, 4), 1);
+    Replica leader = new Replica(log(1, 2, 4), 1);
 
     leader.advanceCommit(4, List.of(2, 2, 1, 1));
     assertThat(leader.commitIndex())
@@ -130,7 +140,7 @@ class ReplicaTest {
 
   @Test
   void newLeaderKeepsItsCommitIndex() {
-    Replica leader = new Replica(entries(1, 1, 2), 2);
+    Replica leader = new Replica(log(1, 1, 2), 2);
 
     leader.advanceCommit(2, List.of(0, 0));
 
