@@ -29,6 +29,7 @@ record Exercise(int week, String name, List<String> tests, List<String> prerequi
       List.of(
           new Exercise(1, "SimpleRing", "HashRingTest"),
           new Exercise(1, "LeastBusy", "BalancingPolicyTest"),
+          new Exercise(1, "PhotoService", "PhotoServiceTest"),
           new Exercise(2, "TreeNode", "TreeNodeTest"),
           new Exercise(2, "SimpleLog", "WriteAheadLogTest"),
           new Exercise(3, "FrameDecoder", "FrameDecoderTest"),

@@ -71,6 +71,7 @@ class HomeworkTest {
     return switch (exercise.name()) {
       case "SimpleRing" -> new Mistake("ring.values()", "new int[0]", "beyond the last point");
       case "LeastBusy" -> new Mistake("fewestCalls = calls;", "", "Your P99");
+      case "PhotoService" -> new Mistake("Fleet.withSpareZone(needed, 3)", "needed", "two zones");
       case "TreeNode" -> new Mistake("isLeaf ? middle : ", "", "stay in the right leaf");
       case "SimpleLog" -> new Mistake("file.force(true);", "", "PowerLoss");
       case "FrameDecoder" -> new Mistake("length < 0 || ", "", "The length -1");
@@ -163,7 +164,7 @@ class HomeworkTest {
 
   @Test
   void showsProgressWithoutArguments() throws Exception {
-    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 17 passed");
+    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 18 passed");
   }
 
   @Test

@@ -26,7 +26,9 @@ import picocli.CommandLine.Spec;
       "Shows which balancing policy suits your load.",
       "",
       "It runs the policies in virtual time in front of simulated servers. The oracle knows all"
-          + " queues and speeds, so no policy can be better."
+          + " queues and speeds, so no policy can be better.",
+      "",
+      "Comparing all policies takes a few minutes. Use --policy or --seeds for a quicker result."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:done", "1:the picture could not be written", "2:wrong usage"})
