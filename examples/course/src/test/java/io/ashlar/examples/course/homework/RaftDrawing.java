@@ -95,12 +95,14 @@ final class RaftDrawing {
       } else {
         svg.rect(color(state.role()), left, barTop, right - left, BAR_HEIGHT);
       }
-      if (state.term() != labeledTerm && left >= labelEnd) {
+      // A label moves right to avoid the previous one, and is left out if its term is over by then.
+      double labelStart = Math.max(left, labelEnd);
+      if (state.term() != labeledTerm && labelStart <= right) {
         String term = String.valueOf(state.term());
-        labels.line("", left, barTop - 4, left, barTop + BAR_HEIGHT);
-        labels.text("", left, barTop - 6, term);
+        labels.line("", labelStart, barTop - 4, labelStart, barTop + BAR_HEIGHT);
+        labels.text("", labelStart, barTop - 6, term);
         labeledTerm = state.term();
-        labelEnd = left + (term.length() + 1) * DIGIT_WIDTH;
+        labelEnd = labelStart + (term.length() + 1) * DIGIT_WIDTH;
       }
     }
     svg.group("g", "", labels);
