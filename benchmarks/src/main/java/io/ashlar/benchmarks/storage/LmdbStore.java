@@ -18,7 +18,7 @@ final class LmdbStore implements MeasuredStore {
 
   // Only used inside a write transaction, of which LMDB allows one at a time.
   private final ByteBuffer newKey = ByteBuffer.allocateDirect(KEY_BYTES);
-  private final ByteBuffer newValue = ByteBuffer.allocateDirect(VALUE_BYTES);
+  private final ByteBuffer newValue = ByteBuffer.allocateDirect(LARGE_VALUE_BYTES);
 
   @SuppressWarnings("deprecation") // The overloads that take the flags as arguments.
   LmdbStore(Path folder, boolean sync) {

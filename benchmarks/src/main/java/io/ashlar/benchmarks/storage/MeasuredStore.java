@@ -10,6 +10,9 @@ interface MeasuredStore extends AutoCloseable {
   int KEY_BYTES = 16;
   int VALUE_BYTES = 100;
 
+  /** The length of a value that is only written. Readers expect {@link #VALUE_BYTES}. */
+  int LARGE_VALUE_BYTES = 1_000;
+
   /** LMDB for Java writes the addresses of its pages into buffers of the JDK. */
   String OPEN_NIO = "--add-opens=java.base/java.nio=ALL-UNNAMED";
 
@@ -32,7 +35,8 @@ interface MeasuredStore extends AutoCloseable {
       case "lsm" -> new AshlarLsmStore(folder, sync, memoryBytes);
       case "je" -> new BerkeleyDbStore(folder, sync, memoryBytes);
       case "lmdb" -> new LmdbStore(folder, sync);
-      case "sqlite" -> new SqliteStore(folder, sync, memoryBytes);
+      case "sqlite" -> new SqliteStore(folder, sync, memoryBytes, SqliteStore.Table.CLUSTERED);
+      case "sqlite-rowid" -> new SqliteStore(folder, sync, memoryBytes, SqliteStore.Table.ROWID);
       case "rocksdb" -> new RocksDbStore(folder, sync, memoryBytes);
       case "fsync" -> new PlainFile(folder);
       default -> throw new IllegalArgumentException("unknown library: " + library);

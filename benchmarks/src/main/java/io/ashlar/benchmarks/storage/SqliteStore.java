@@ -8,21 +8,35 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** SQLite in WAL mode, with one clustered table, one connection and prepared statements. */
+/** SQLite in WAL mode, with one table, one connection and prepared statements. */
 final class SqliteStore implements MeasuredStore {
+  enum Table {
+    /** One B-tree of whole rows, which suits small rows. */
+    CLUSTERED(" WITHOUT ROWID"),
+
+    /** Rows in the order of their insertion, and an index of the keys, which suits large rows. */
+    ROWID("");
+
+    private final String option;
+
+    Table(String option) {
+      this.option = option;
+    }
+  }
+
   private final Connection connection;
   private final PreparedStatement insert;
   private final PreparedStatement selectOne;
   private final PreparedStatement selectRange;
 
-  SqliteStore(Path folder, boolean sync, long memoryBytes) throws SQLException {
+  SqliteStore(Path folder, boolean sync, long memoryBytes, Table table) throws SQLException {
     // A negative cache size is in KiB instead of pages.
     connection =
         DriverManager.getConnection(
             "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
                 .formatted(folder.resolve("data"), sync ? "FULL" : "OFF", -memoryBytes / 1024));
     try (Statement statement = connection.createStatement()) {
-      statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB) WITHOUT ROWID");
+      statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB)" + table.option);
     }
     connection.setAutoCommit(false);
     insert = connection.prepareStatement("INSERT OR REPLACE INTO entries VALUES (?, ?)");

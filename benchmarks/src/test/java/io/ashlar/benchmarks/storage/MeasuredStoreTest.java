@@ -22,7 +22,8 @@ class MeasuredStoreTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"btree", "locked", "lsm", "je", "lmdb", "rocksdb", "sqlite"})
+  @ValueSource(
+      strings = {"btree", "locked", "lsm", "je", "lmdb", "rocksdb", "sqlite", "sqlite-rowid"})
   void readsTheLatestValuesInTheOrderOfTheirKeys(String library) throws Exception {
     try (MeasuredStore store = MeasuredStore.open(library, folder, true, 16 << 20)) {
       store.commit(keys, values);

@@ -3,10 +3,20 @@ package io.ashlar.storage.btree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.management.ThreadMXBean;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,6 +42,29 @@ class CommitCostTest {
     long before = store.stats().pagesRead();
     action.run();
     return store.stats().pagesRead() - before;
+  }
+
+  /** Each split once decoded all separators of its parent, which took 16 KB for each insert. */
+  @Test
+  void randomInsertAllocatesLittleMoreThanItsPages(@TempDir Path directory) {
+    BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
+    SplittableRandom random = new SplittableRandom(1);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    byte[] value = new byte[1_000];
+    try (BTreeStore large = BTreeStore.open(directory, options)) {
+      IntConsumer commitAHundred =
+          commit ->
+              large.useTransaction(tx -> {
+                Tree<Long, byte[]> tree = tx.tree("t", StorageCodec.longs(), StorageCodec.bytes());
+                random.longs(100).forEach(key -> tree.put(key, value));
+              });
+      IntStream.range(0, 180).forEach(commitAHundred);
+
+      long before = threads.getCurrentThreadAllocatedBytes();
+      IntStream.range(0, 20).forEach(commitAHundred);
+
+      assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 2_000).isLessThan(12_000);
+    }
   }
 
   /** Validation once loaded every scanned leaf again, while all other writers waited. */

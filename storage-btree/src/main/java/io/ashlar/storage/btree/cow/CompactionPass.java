@@ -1,14 +1,13 @@
 package io.ashlar.storage.btree.cow;
 
+import io.ashlar.storage.btree.cow.PageBuilder.Replacement;
 import io.ashlar.storage.btree.page.Branch;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.btree.page.Page;
 import io.ashlar.storage.btree.page.PageLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +58,7 @@ public final class CompactionPass {
       return page.address() >= addressLimit ? copy(builder, page, bounds.from()) : null;
     }
     int index = branch.indexOf(position);
-    Map<Integer, List<Cell>> changes = new HashMap<>();
+    List<Replacement> changes = new ArrayList<>();
     if (PageLayout.level(branch.separators()) == 1) {
       int end = Math.min(index + STEP_PAGES, branch.children().length);
       nextPosition = TreeEditor.bounds(branch, end - 1, bounds).to();
@@ -73,7 +72,7 @@ public final class CompactionPass {
       List<Cell> pages =
           step(builder, branch.children()[index], TreeEditor.bounds(branch, index, bounds));
       if (pages != null) {
-        changes.put(index, pages);
+        changes.add(new Replacement(index, pages));
       }
     }
     return changes.isEmpty() && page.address() < addressLimit
@@ -82,26 +81,26 @@ public final class CompactionPass {
   }
 
   private static void repack(
-      PageBuilder builder, List<Cell> leaves, int index, Map<Integer, List<Cell>> changes) {
+      PageBuilder builder, List<Cell> leaves, int index, List<Replacement> changes) {
     List<Cell> cells = new ArrayList<>();
     for (Cell leaf : leaves) {
       cells.addAll(PageBuilder.cells(builder.pager().peek(leaf.page()), leaf.key()));
     }
     if (Packing.DENSE.split(cells, builder.pager().file().pageBytes()).size() < leaves.size()) {
-      for (int i = 0; i < leaves.size(); i++) {
-        builder.retire(leaves.get(i).page());
-        changes.put(index + i, List.of());
+      leaves.forEach(leaf -> builder.retire(leaf.page()));
+      changes.add(
+          new Replacement(index, builder.pack(0, leaves.get(0).key(), cells, Packing.DENSE)));
+      for (int i = 1; i < leaves.size(); i++) {
+        changes.add(new Replacement(index + i, List.of()));
       }
-      changes.put(index, builder.pack(0, leaves.get(0).key(), cells, Packing.DENSE));
     }
   }
 
-  private void move(
-      PageBuilder builder, List<Cell> leaves, int index, Map<Integer, List<Cell>> changes) {
+  private void move(PageBuilder builder, List<Cell> leaves, int index, List<Replacement> changes) {
     for (int i = 0; i < leaves.size(); i++) {
       Cell leaf = leaves.get(i);
       if (leaf.page().address() >= addressLimit) {
-        changes.put(index + i, copy(builder, leaf.page(), leaf.key()));
+        changes.add(new Replacement(index + i, copy(builder, leaf.page(), leaf.key())));
       }
     }
   }

@@ -15,6 +15,9 @@ enum Packing {
 
   /** Returns the cells of each page. */
   List<List<Cell>> split(List<Cell> cells, int pageBytes) {
+    if (!cells.isEmpty() && PageLayout.PAGE_OVERHEAD + bytes(cells) <= pageBytes) {
+      return List.of(cells);
+    }
     List<List<Cell>> dense = split(cells, pageBytes, 1);
     if (this == DENSE || dense.size() <= 1) {
       return dense;
@@ -30,8 +33,7 @@ enum Packing {
    */
   private static List<List<Cell>> split(List<Cell> cells, int pageBytes, int wantedPages) {
     List<List<Cell>> pages = new ArrayList<>(2);
-    long remainingBytes =
-        wantedPages == 1 ? Long.MAX_VALUE : cells.stream().mapToLong(Cell::bytes).sum();
+    long remainingBytes = wantedPages == 1 ? Long.MAX_VALUE : bytes(cells);
     int from = 0;
     while (from < cells.size()) {
       long share = remainingBytes / Math.max(1, wantedPages - pages.size());
@@ -49,6 +51,15 @@ enum Packing {
       from = to;
     }
     return pages;
+  }
+
+  /** Returns the size of cells in a page without a common prefix. */
+  static long bytes(List<Cell> cells) {
+    long bytes = 0;
+    for (int i = 0; i < cells.size(); i++) {
+      bytes += cells.get(i).bytes();
+    }
+    return bytes;
   }
 
   private static long savedByPrefix(List<Cell> cells, int first, int last) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the pages of one new version, and records the pages that they replace. It never modifies
@@ -145,8 +146,7 @@ public final class PageBuilder {
    */
   List<Cell> packShrunk(int level, byte[] lowerBound, List<Cell> cells) {
     List<Cell> parents = pack(level, lowerBound, cells, Packing.EVEN);
-    if (parents.size() == 1
-        && cells.stream().mapToInt(Cell::bytes).sum() < pager.file().pageBytes() / 3) {
+    if (parents.size() == 1 && Packing.bytes(cells) < pager.file().pageBytes() / 3) {
       underfull.add(parents.get(0).page());
     }
     return parents;
@@ -174,26 +174,30 @@ public final class PageBuilder {
     return cells;
   }
 
-  /** Copies an inner page, in which some children are replaced by any number of pages. */
+  /** The pages that take the place of an inner page's child. The first has its lower bound. */
+  record Replacement(int index, List<Cell> pages) {}
+
+  /**
+   * Copies an inner page, in which some children are replaced by any number of pages.
+   *
+   * @param changes in ascending order of their indexes
+   */
   List<Cell> replaceChildren(
-      Page page, Branch branch, byte[] lowerBound, Map<Integer, List<Cell>> changes) {
+      Page page, Branch branch, byte[] lowerBound, List<Replacement> changes) {
     retire(page);
-    if (keepsSeparators(changes)) {
-      Page[] children = branch.children().clone();
-      long entries = page.entries();
-      for (Map.Entry<Integer, List<Cell>> change : changes.entrySet()) {
-        Page child = change.getValue().get(0).page();
-        entries += child.entries() - children[change.getKey()].entries();
-        children[change.getKey()] = child;
-      }
-      Page copy = create(entries, new Branch(branch.separators(), children));
+    Page copy = splice(page, branch, changes);
+    if (copy != null) {
       return List.of(Cell.ofChild(lowerBound, copy));
     }
     List<Cell> old = cells(branch, lowerBound);
-    List<Cell> cells = new ArrayList<>();
-    for (int i = 0; i < old.size(); i++) {
-      cells.addAll(changes.getOrDefault(i, old.subList(i, i + 1)));
+    List<Cell> cells = new ArrayList<>(old.size() + changes.size());
+    int next = 0;
+    for (Replacement change : changes) {
+      cells.addAll(old.subList(next, change.index()));
+      cells.addAll(change.pages());
+      next = change.index() + 1;
     }
+    cells.addAll(old.subList(next, old.size()));
     if (!cells.isEmpty()) {
       cells.set(0, Cell.ofChild(lowerBound, cells.get(0).page()));
     }
@@ -204,13 +208,45 @@ public final class PageBuilder {
         : pack(level, lowerBound, cells, Packing.EVEN);
   }
 
-  private boolean keepsSeparators(Map<Integer, List<Cell>> changes) {
-    for (List<Cell> pages : changes.values()) {
-      if (pages.size() != 1 || underfull.contains(pages.get(0).page())) {
-        return false;
+  /**
+   * Handles the common case without decoding the page: its children were copied or split, and it
+   * has space for the new separators. Returns null otherwise.
+   */
+  private @Nullable Page splice(Page page, Branch branch, List<Replacement> changes) {
+    List<Cell> added = new ArrayList<>(0);
+    for (Replacement change : changes) {
+      List<Cell> pages = change.pages();
+      if (pages.isEmpty() || underfull.contains(pages.get(0).page())) {
+        return null;
+      }
+      for (int i = 1; i < pages.size(); i++) {
+        added.add(pages.get(i));
       }
     }
-    return true;
+    byte[] separators =
+        added.isEmpty()
+            ? branch.separators()
+            : PageLayout.withSeparators(branch.separators(), added, pager.file().pageBytes());
+    if (separators == null) {
+      return null;
+    }
+    Page[] old = branch.children();
+    Page[] children = Arrays.copyOf(old, old.length + added.size());
+    long entries = page.entries();
+    int shift = 0;
+    for (Replacement change : changes) {
+      int index = change.index();
+      entries -= old[index].entries();
+      for (int i = 0; i < change.pages().size(); i++) {
+        children[index + shift + i] = change.pages().get(i).page();
+        entries += children[index + shift + i].entries();
+      }
+      if (change.pages().size() > 1) {
+        shift += change.pages().size() - 1;
+        System.arraycopy(old, index + 1, children, index + 1 + shift, old.length - index - 1);
+      }
+    }
+    return create(entries, new Branch(separators, children));
   }
 
   /** Joins each underfull page with a sibling. If two pages remain, they share the cells evenly. */

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.cow;
 
+import io.ashlar.storage.btree.cow.PageBuilder.Replacement;
 import io.ashlar.storage.btree.page.Branch;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.btree.page.Page;
@@ -7,9 +8,7 @@ import io.ashlar.storage.btree.page.PageLayout;
 import io.ashlar.storage.btree.page.Pager;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +107,7 @@ public final class TreeEditor {
     if (!(pager.content(page) instanceof Branch branch)) {
       return writeLeaf(builder.take(page, bounds.from()), bounds, edits);
     }
-    Map<Integer, List<Cell>> changes = new HashMap<>(4);
+    List<Replacement> changes = new ArrayList<>(1);
     int from = 0;
     while (from < edits.size()) {
       int index = branch.indexOf(edits.get(from).key());
@@ -117,7 +116,8 @@ public final class TreeEditor {
       while (to < edits.size() && Keys.isBelow(edits.get(to).key(), childBounds.to())) {
         to++;
       }
-      changes.put(index, write(branch.children()[index], childBounds, edits.subList(from, to)));
+      List<Cell> pages = write(branch.children()[index], childBounds, edits.subList(from, to));
+      changes.add(new Replacement(index, pages));
       from = to;
     }
     return builder.replaceChildren(page, branch, bounds.from(), changes);
@@ -191,10 +191,11 @@ public final class TreeEditor {
       cells.removeIf(cell -> range.contains(cell.key()));
       return builder.packShrunk(0, bounds.from(), cells);
     }
-    Map<Integer, List<Cell>> changes = new HashMap<>();
+    List<Replacement> changes = new ArrayList<>();
     int last = branch.indexOf(range.to());
     for (int i = branch.indexOf(range.from()); i <= last; i++) {
-      changes.put(i, delete(branch.children()[i], level - 1, bounds(branch, i, bounds), range));
+      List<Cell> pages = delete(branch.children()[i], level - 1, bounds(branch, i, bounds), range);
+      changes.add(new Replacement(i, pages));
     }
     return builder.replaceChildren(page, branch, bounds.from(), changes);
   }

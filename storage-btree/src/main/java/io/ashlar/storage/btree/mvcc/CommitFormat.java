@@ -3,14 +3,13 @@ package io.ashlar.storage.btree.mvcc;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.page.Cell;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** The log record of a commit, which {@code docs/formats/btree.md} specifies. */
 record CommitFormat(long storeId, long version, WriteSet writes) {
   private static final int HEADER_BYTES = 20;
 
   byte[] encode() {
-    ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + (int) writes.bytes());
+    ByteBuffer record = ByteBuffer.allocate(length());
     record.putLong(storeId).putLong(version).putInt(writes.deleted.ranges().size());
     for (KeyRange range : writes.deleted.ranges()) {
       putKey(record, range.from());
@@ -20,7 +19,18 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
       putKey(record, entry.key());
       record.putInt(entry.length()).put(entry.source(), 0, Math.max(0, entry.length()));
     }
-    return Arrays.copyOf(record.array(), record.position());
+    return record.array();
+  }
+
+  private int length() {
+    int length = HEADER_BYTES;
+    for (KeyRange range : writes.deleted.ranges()) {
+      length += 2 * Character.BYTES + range.from().length + range.to().length;
+    }
+    for (Cell entry : writes.entries.values()) {
+      length += Character.BYTES + entry.key().length + Integer.BYTES + Math.max(0, entry.length());
+    }
+    return length;
   }
 
   private static void putKey(ByteBuffer record, byte[] key) {

@@ -234,6 +234,71 @@ public final class PageLayout {
     return copy;
   }
 
+  /**
+   * Returns a copy of an inner page with further cells, without decoding the old ones. Returns null
+   * if a new key lacks the page's common prefix, or the cells do not fit.
+   *
+   * @param added sorted cells, whose keys are not in the page
+   */
+  public static byte @Nullable [] withSeparators(byte[] inner, List<Cell> added, int pageBytes) {
+    int prefix = unsigned16(inner, PREFIX_LENGTH);
+    int size = usedBytes(inner);
+    for (Cell cell : added) {
+      if (cell.key().length < prefix
+          || !Arrays.equals(cell.key(), 0, prefix, inner, PREFIX, PREFIX + prefix)) {
+        return null;
+      }
+      size += cell.bytes() - prefix;
+    }
+    if (size > pageBytes) {
+      return null;
+    }
+    byte[] page = new byte[size];
+    int count = count(inner) + added.size();
+    System.arraycopy(inner, 0, page, 0, PREFIX + prefix);
+    CHAR.set(page, COUNT, (char) count);
+    CHAR.set(page, offsetSlot(page, 0), (char) offsetSlot(page, count + 1));
+    int from = 0;
+    for (int i = 0; i < added.size(); i++) {
+      int to = ~search(inner, added.get(i).key());
+      copyCells(inner, from, to, page, from + i);
+      putCell(page, to + i, added.get(i), prefix);
+      from = to;
+    }
+    copyCells(inner, from, count(inner), page, from + added.size());
+    return page;
+  }
+
+  /**
+   * Appends a run of cells to a page with the same prefix, which has {@code index} cells so far.
+   */
+  private static void copyCells(byte[] source, int from, int to, byte[] page, int index) {
+    int keys = PREFIX + unsigned16(page, PREFIX_LENGTH);
+    System.arraycopy(source, keys + 4 * from, page, keys + 4 * index, 4 * (to - from));
+    int start = cellOffset(source, from);
+    int shift = cellOffset(page, index) - start;
+    System.arraycopy(source, start, page, start + shift, cellOffset(source, to) - start);
+    int oldSlot = offsetSlot(source, from);
+    int newSlot = offsetSlot(page, index);
+    for (int i = 1; i <= to - from; i++) {
+      CHAR.set(page, newSlot + 2 * i, (char) (unsigned16(source, oldSlot + 2 * i) + shift));
+    }
+  }
+
+  /** Appends a cell to a page that has {@code index} cells so far, without a part of its key. */
+  private static void putCell(byte[] page, int index, Cell cell, int skipped) {
+    int at = cellOffset(page, index);
+    int suffix = cell.key().length - skipped;
+    INT.set(
+        page,
+        PREFIX + unsigned16(page, PREFIX_LENGTH) + 4 * index,
+        abbreviate(cell.key(), skipped));
+    CHAR.set(page, at, (char) (suffix | (cell.overflow() ? OVERFLOW_FLAG : 0)));
+    System.arraycopy(cell.key(), skipped, page, at + 2, suffix);
+    System.arraycopy(cell.source(), cell.offset(), page, at + 2 + suffix, cell.length());
+    CHAR.set(page, offsetSlot(page, index + 1), (char) (at + 2 + suffix + cell.length()));
+  }
+
   /** Returns the length of the common prefix of two keys. */
   public static int commonPrefix(byte[] left, byte[] right) {
     int mismatch = Arrays.mismatch(left, right);
@@ -257,20 +322,11 @@ public final class PageLayout {
     if (prefix > 0) {
       System.arraycopy(cells.get(firstKey).key(), 0, page, PREFIX, prefix);
     }
-    int offsets = PREFIX + prefix + 4 * count;
-    int at = offsets + 2 * (count + 1);
+    CHAR.set(page, offsetSlot(page, 0), (char) offsetSlot(page, count + 1));
     for (int i = 0; i < count; i++) {
       Cell cell = cells.get(i);
-      int start = i < firstKey ? cell.key().length : prefix;
-      int suffix = cell.key().length - start;
-      INT.set(page, PREFIX + prefix + 4 * i, abbreviate(cell.key(), start));
-      CHAR.set(page, offsets + 2 * i, (char) at);
-      CHAR.set(page, at, (char) (suffix | (cell.overflow() ? OVERFLOW_FLAG : 0)));
-      System.arraycopy(cell.key(), start, page, at + 2, suffix);
-      System.arraycopy(cell.source(), cell.offset(), page, at + 2 + suffix, cell.length());
-      at += 2 + suffix + cell.length();
+      putCell(page, i, cell, i < firstKey ? cell.key().length : prefix);
     }
-    CHAR.set(page, offsets + 2 * count, (char) at);
     return page;
   }
 
