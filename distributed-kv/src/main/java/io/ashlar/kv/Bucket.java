@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Asynchronous calls are concurrent until their futures complete, even if one thread makes them.
  * If two writes to the same key are in flight, either may win.
  *
+ * <p>An encoded key has at most 32 KiB, and a value at most 8 MiB, or 1,000,000 bytes if a client
+ * writes it. A larger one, or a string with half of a surrogate pair, cannot be stored.
+ *
  * <p>In tests, use a single {@link KvNode} without a directory.
  *
  * @param <K> the type of the keys
@@ -46,6 +49,7 @@ public interface Bucket<K, V> {
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
    * @return a view of this bucket
+   * @throws IllegalArgumentException if a quorum is out of range, or the bucket does not allow it
    */
   default Bucket<K, V> withQuorums(int read, int write) {
     return this;
@@ -56,6 +60,7 @@ public interface Bucket<K, V> {
    *
    * @param key the key
    * @return the value, or null if there is none, or if it was deleted or has expired
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws NotEnoughReplicasException if too few replicas respond
    * @throws OverloadedException if the node has too many calls in flight
    */
@@ -66,6 +71,7 @@ public interface Bucket<K, V> {
    *
    * @param key the key
    * @param absent the result if the key has no value
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws KvException as {@link #get} does
    */
   default V getOrDefault(K key, V absent) {
@@ -76,6 +82,7 @@ public interface Bucket<K, V> {
    * {@return whether a key has a value} This costs as much as {@link #get}.
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws KvException as {@link #get} does
    */
   default boolean containsKey(K key) {
@@ -97,6 +104,7 @@ public interface Bucket<K, V> {
    *
    * @param keys any number of keys
    * @return the keys that have a value, in the given order
+   * @throws IllegalArgumentException if a key cannot be stored
    */
   default Map<K, V> getAll(Iterable<? extends K> keys) {
     Map<K, V> found = new LinkedHashMap<>();
@@ -109,6 +117,7 @@ public interface Bucket<K, V> {
    *
    * @param key the key
    * @param value the value
+   * @throws IllegalArgumentException if the key or the value cannot be stored
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
    * @throws UnknownOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if there are too many calls, or a memory budget or a disk is full;
@@ -136,6 +145,8 @@ public interface Bucket<K, V> {
    * @param key the key
    * @param value the value
    * @param timeToLive at least a millisecond
+   * @throws IllegalArgumentException if the time to live is too short, or the key or the value
+   *     cannot be stored
    * @throws KvException as {@link #put(Object, Object)} does
    */
   void put(K key, V value, Duration timeToLive);
@@ -158,6 +169,7 @@ public interface Bucket<K, V> {
    * exception, any of the entries may have been written.
    *
    * @param entries any number of entries
+   * @throws IllegalArgumentException if a key or a value cannot be stored
    * @throws KvException as {@link #put(Object, Object)} does
    */
   default void putAll(Map<? extends K, ? extends V> entries) {
@@ -168,6 +180,7 @@ public interface Bucket<K, V> {
    * Deletes a key. The replicas keep a tombstone until all of them have it.
    *
    * @param key the key; need not exist
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws KvException as {@link #put(Object, Object)} does
    */
   void delete(K key);
@@ -235,6 +248,7 @@ public interface Bucket<K, V> {
    *
    * @param key the key
    * @return the versions of all replicas
+   * @throws IllegalArgumentException if the key cannot be stored
    */
   Explanation explain(K key);
 }

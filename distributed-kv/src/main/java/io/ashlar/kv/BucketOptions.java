@@ -73,6 +73,7 @@ public final class BucketOptions {
    *
    * @param replicas from 1 to 16, and at most the number of nodes
    * @return changed options
+   * @throws IllegalArgumentException if the number is not from 1 to 16
    */
   public BucketOptions withReplicas(int replicas) {
     requireCount("replicas", replicas);
@@ -85,6 +86,8 @@ public final class BucketOptions {
    * @param readQuorum from 1 to the number of replicas; at least a majority in a linearizable
    *     bucket
    * @return changed options
+   * @throws IllegalArgumentException if the quorum is not from 1 to 16. The other limits are
+   *     checked when the bucket is opened
    */
   public BucketOptions withReadQuorum(int readQuorum) {
     requireCount("readQuorum", readQuorum);
@@ -98,6 +101,8 @@ public final class BucketOptions {
    * @param writeQuorum from 1 to the number of replicas; at least a majority in a linearizable
    *     bucket
    * @return changed options
+   * @throws IllegalArgumentException if the quorum is not from 1 to 16. The other limits are
+   *     checked when the bucket is opened
    */
   public BucketOptions withWriteQuorum(int writeQuorum) {
     requireCount("writeQuorum", writeQuorum);
@@ -128,6 +133,7 @@ public final class BucketOptions {
    *
    * @param timeToLive at least a millisecond
    * @return changed options
+   * @throws IllegalArgumentException if the time to live is shorter than a millisecond
    */
   public BucketOptions withTimeToLive(Duration timeToLive) {
     return new BucketOptions(

@@ -26,6 +26,7 @@ public final class ClusterChange {
    * the change cancels its removal.
    *
    * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public static ClusterChange join(String member) {
     return addition(member, null);
@@ -36,6 +37,7 @@ public final class ClusterChange {
    * change cancels the join.
    *
    * @param name the node
+   * @throws IllegalArgumentException if the name is not a valid name of a member
    */
   public static ClusterChange leave(String name) {
     return new ClusterChange(new Request.Change(null, "", Names.require("name", name)));
@@ -46,6 +48,8 @@ public final class ClusterChange {
    *
    * @param name the node that leaves, which may be down
    * @param member the new node, as {@code name=host:port}
+   * @throws IllegalArgumentException if the name or the member is malformed, or both have the same
+   *     name
    */
   public static ClusterChange replace(String name, String member) {
     return addition(member, Names.require("name", name));
@@ -68,6 +72,7 @@ public final class ClusterChange {
    *
    * @param zone as in {@link Host}
    * @param weight as in {@link Host}
+   * @throws IllegalArgumentException if the weight is out of range
    * @throws IllegalStateException if no node joins
    */
   public ClusterChange withPlacement(String zone, double weight) {

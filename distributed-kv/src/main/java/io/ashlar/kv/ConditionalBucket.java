@@ -47,6 +47,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param key the key
    * @param value the value
    * @return whether the value was written
+   * @throws IllegalArgumentException if the key or the value cannot be stored
    */
   boolean putIfAbsent(K key, V value);
 
@@ -57,6 +58,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param value the value
    * @param timeToLive at least a millisecond
    * @return whether the value was written
+   * @throws IllegalArgumentException if the time to live is too short, or the key or the value
+   *     cannot be stored
    */
   boolean putIfAbsent(K key, V value, Duration timeToLive);
 
@@ -85,6 +88,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param expected the value that the key must have; use {@link #putIfAbsent} for none
    * @param value the new value
    * @return whether the value was replaced
+   * @throws IllegalArgumentException if the key or a value cannot be stored
    */
   boolean compareAndSet(K key, V expected, V value);
 
@@ -96,6 +100,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param value the new value
    * @param timeToLive at least a millisecond
    * @return whether the value was replaced
+   * @throws IllegalArgumentException if the time to live is too short, or the key or the value
+   *     cannot be stored
    */
   boolean compareAndSet(K key, V expected, V value, Duration timeToLive);
 
@@ -124,6 +130,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param key the key
    * @param expected the value that the key must have
    * @return whether this call has deleted the key
+   * @throws IllegalArgumentException if the key or a value cannot be stored
    */
   boolean compareAndDelete(K key, V expected);
 
@@ -148,6 +155,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * @param function receives the value, or null if there is none, and returns the new value, or
    *     null to delete the key
    * @return the result that was written
+   * @throws IllegalArgumentException if the key or the value cannot be stored
    */
   @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function);
 

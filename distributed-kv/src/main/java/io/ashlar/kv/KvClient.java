@@ -28,6 +28,7 @@ public final class KvClient extends KvStore {
    *
    * @param cluster from {@link Cluster#ofClient}; one member is enough to discover the others. The
    *     nodes must {@linkplain KvNodeBuilder#serveClients serve clients}
+   * @throws IllegalArgumentException if the cluster describes a member instead of a client
    */
   public static KvClient connect(Cluster cluster) {
     return builder(cluster).build();
@@ -37,6 +38,7 @@ public final class KvClient extends KvStore {
    * {@return the builder of a client}
    *
    * @param cluster as for {@link #connect}
+   * @throws IllegalArgumentException if the cluster describes a member instead of a client
    */
   public static KvClientBuilder builder(Cluster cluster) {
     return new KvClientBuilder(Objects.requireNonNull(cluster, "cluster"));

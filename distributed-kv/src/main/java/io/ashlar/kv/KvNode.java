@@ -33,6 +33,7 @@ public final class KvNode extends KvStore {
    * identified by its name, even if it restarts with a different address or without its data.
    *
    * @param cluster the members and this node. Without a directory, everything is in memory
+   * @throws IllegalArgumentException if the cluster describes a client, or has too many members
    */
   public static KvNodeBuilder builder(Cluster cluster) {
     return new KvNodeBuilder(Objects.requireNonNull(cluster, "cluster"), null);
@@ -43,6 +44,7 @@ public final class KvNode extends KvStore {
    *
    * @param peers their cluster is used as in {@link #builder(Cluster)}; the node does not close
    *     them
+   * @throws IllegalArgumentException if the cluster describes a client, or has too many members
    */
   public static KvNodeBuilder builder(Peers peers) {
     return new KvNodeBuilder(peers.cluster(), peers);

@@ -44,6 +44,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    *
    * @param host a member's name, zone and weight, which must be the same on all founders
    * @return this builder
+   * @throws IllegalArgumentException if the host is not one of the members
    */
   public KvNodeBuilder host(Host host) {
     if (hosts.replace(host.name(), host) == null) {
@@ -59,6 +60,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    *
    * @param count from 1 to 65,535, the same on all founders
    * @return this builder
+   * @throws IllegalArgumentException if the count is out of range
    */
   public KvNodeBuilder partitions(int count) {
     if (count < 1 || count > KeyLayout.MAX_PARTITIONS) {
@@ -74,6 +76,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    *
    * @param bytes at least 8 MiB
    * @return this builder
+   * @throws IllegalArgumentException if the size is below 8 MiB
    */
   public KvNodeBuilder storeMemoryBytes(long bytes) {
     this.storeMemoryBytes = atLeast("storeMemoryBytes", bytes, MIN_STORE_BYTES);
@@ -87,6 +90,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    *
    * @param bytes at least 1 KiB
    * @return this builder
+   * @throws IllegalArgumentException if the rate is below 1 KiB per second
    */
   public KvNodeBuilder repairBytesPerSecond(long bytes) {
     this.repairBytesPerSecond = atLeast("repairBytesPerSecond", bytes, 1 << 10);

@@ -51,6 +51,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param values the class of the values
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException as {@link #bucket(String, DataType, DataType, BucketOptions)}
+   *     does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> Bucket<K, V> bucket(String name, Class<K> keys, Class<V> values) {
@@ -66,6 +68,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param options its consistency, replicas and storage, and the defaults of its calls
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException as {@link #bucket(String, DataType, DataType, BucketOptions)}
+   *     does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> Bucket<K, V> bucket(
@@ -93,8 +97,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param <V> the type of the values
    * @throws KvException if the bucket exists with another consistency, storage, number of replicas
    *     or type, or if it is new and the cluster has 500 buckets already
-   * @throws IllegalArgumentException if a type cannot be encoded, a key contains a set or a map, or
-   *     an option is invalid
+   * @throws IllegalArgumentException if the name does not have 1 to 200 characters, a type cannot
+   *     be encoded, a key contains a set or a map, or an option is invalid
    */
   public final <K, V> Bucket<K, V> bucket(
       String name, DataType<K> keys, DataType<V> values, BucketOptions options) {
@@ -114,6 +118,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param values the class of the values
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException as {@link #bucket(String, DataType, DataType, BucketOptions)}
+   *     does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> SiblingBucket<K, V> siblingBucket(
@@ -130,6 +136,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param options the options, which must not set a consistency model or a time to live
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException if the options set a consistency model or a time to live, or
+   *     as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> SiblingBucket<K, V> siblingBucket(
@@ -146,6 +154,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param options the options, which must not set a consistency model or a time to live
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException if the options set a consistency model or a time to live, or
+   *     as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> SiblingBucket<K, V> siblingBucket(
@@ -169,6 +179,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param values the class of the values
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException as {@link #bucket(String, DataType, DataType, BucketOptions)}
+   *     does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> ConditionalBucket<K, V> conditionalBucket(
@@ -185,6 +197,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param options the options, which must not set a consistency model or a quorum
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException if the options set a consistency model or a quorum, or as
+   *     {@link #bucket(String, DataType, DataType, BucketOptions)} does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> ConditionalBucket<K, V> conditionalBucket(
@@ -201,6 +215,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * @param options the options, which must not set a consistency model or a quorum
    * @param <K> the type of the keys
    * @param <V> the type of the values
+   * @throws IllegalArgumentException if the options set a consistency model or a quorum, or as
+   *     {@link #bucket(String, DataType, DataType, BucketOptions)} does
    * @throws KvException as {@link #bucket(String, DataType, DataType, BucketOptions)} does
    */
   public final <K, V> ConditionalBucket<K, V> conditionalBucket(
@@ -316,6 +332,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * directory, and with itself and the present members in its configuration.
    *
    * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public final void join(String member) {
     change(ClusterChange.join(member));
@@ -325,6 +342,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    * Removes a node, as {@link #change} does. It can be stopped afterwards.
    *
    * @param name the node, which may be down
+   * @throws IllegalArgumentException if the name is not a valid name of a member
    */
   public final void leave(String name) {
     change(ClusterChange.leave(name));
@@ -335,6 +353,8 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
    *
    * @param name the node that leaves, which may be down
    * @param member as for {@link #join}
+   * @throws IllegalArgumentException if the name or the member is malformed, or both have the same
+   *     name
    */
   public final void replace(String name, String member) {
     change(ClusterChange.replace(name, member));

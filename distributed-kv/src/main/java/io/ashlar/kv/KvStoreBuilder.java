@@ -53,6 +53,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    *
    * @param timeout from 1 millisecond to a day
    * @return this builder
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public final B timeout(Duration timeout) {
     this.timeout = checked("timeout", timeout, Duration.ofMillis(1));
@@ -66,6 +67,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    *
    * @param wait from 0 to a day
    * @return this builder
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public final B startupWait(Duration wait) {
     this.startupWait = checked("startupWait", wait, Duration.ZERO);
@@ -79,6 +81,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    *
    * @param skew from 100 milliseconds, because messages take time, to a day
    * @return this builder
+   * @throws IllegalArgumentException if the duration is out of range
    */
   public final B maxClockSkew(Duration skew) {
     this.maxClockSkew = checked("maxClockSkew", skew, Duration.ofMillis(100));
@@ -100,6 +103,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    *
    * @param bytes at least 1 MiB
    * @return this builder
+   * @throws IllegalArgumentException if the size is below 1 MiB
    */
   public final B memoryBytes(long bytes) {
     this.memoryBytes = atLeast("memoryBytes", bytes, MIN_MEMORY_BYTES);
@@ -119,6 +123,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    *
    * @param maxCalls from 1 to 1,048,576
    * @return this builder
+   * @throws IllegalArgumentException if the number is out of range
    */
   public final B maxCalls(int maxCalls) {
     if (maxCalls < 1 || maxCalls > MAX_CALLS) {

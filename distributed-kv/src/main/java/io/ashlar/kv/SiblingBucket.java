@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * KvStoreBuilder#timeout timeout}, or until the caller's {@link io.ashlar.resilience.Deadline}.
  * Thread-safe.
  *
- * <p>Keys are compared by their encoded bytes, as in a {@link Bucket}.
+ * <p>Keys are compared by their encoded bytes, and the same keys and values can be stored, as in a
+ * {@link Bucket}.
  *
  * <p>In tests, use a single {@link KvNode} without a directory.
  *
@@ -36,6 +37,7 @@ public interface SiblingBucket<K, V> {
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
    * @return a view of this bucket
+   * @throws IllegalArgumentException if a quorum is out of range
    */
   default SiblingBucket<K, V> withQuorums(int read, int write) {
     return this;
@@ -46,6 +48,7 @@ public interface SiblingBucket<K, V> {
    *
    * @param key the key
    * @return the values that no writer has replaced
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws NotEnoughReplicasException if too few replicas respond
    * @throws OverloadedException if the node has too many calls in flight
    */
@@ -55,6 +58,7 @@ public interface SiblingBucket<K, V> {
    * {@return whether a key has at least one value} This costs as much as {@link #get}.
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key cannot be stored
    * @throws KvException as {@link #get} does
    */
   default boolean containsKey(K key) {
@@ -76,6 +80,7 @@ public interface SiblingBucket<K, V> {
    *
    * @param key the key
    * @return a context for this key
+   * @throws IllegalArgumentException if the key cannot be stored
    */
   Context emptyContext(K key);
 
@@ -85,7 +90,8 @@ public interface SiblingBucket<K, V> {
    * @param key the key
    * @param value the value
    * @param context from a read of the same key
-   * @throws IllegalArgumentException if the context belongs to another key
+   * @throws IllegalArgumentException if the context belongs to another key, or the key or the value
+   *     cannot be stored
    * @throws NotEnoughReplicasException if too few replicas can be reached; nothing was written
    * @throws UnknownOutcomeException if too few replicas acknowledge; the write may exist
    * @throws OverloadedException if the node has too many calls; nothing was written
@@ -109,6 +115,8 @@ public interface SiblingBucket<K, V> {
    *
    * @param key the key
    * @param context from a read of the same key
+   * @throws IllegalArgumentException if the context belongs to another key, or the key cannot be
+   *     stored
    * @throws KvException as {@link #put} does
    */
   void delete(K key, Context context);
@@ -131,6 +139,7 @@ public interface SiblingBucket<K, V> {
    * @param key the key
    * @param merger computes the new value from the current siblings; the list may be empty
    * @return the new value
+   * @throws IllegalArgumentException if the key or the value cannot be stored
    * @throws KvException as {@link #get} and {@link #put} do
    */
   default V merge(K key, Function<? super List<V>, ? extends V> merger) {
@@ -193,6 +202,7 @@ public interface SiblingBucket<K, V> {
    *
    * @param key the key
    * @return the versions of all replicas
+   * @throws IllegalArgumentException if the key cannot be stored
    */
   Explanation explain(K key);
 }

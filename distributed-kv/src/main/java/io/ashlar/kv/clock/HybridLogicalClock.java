@@ -45,6 +45,7 @@ public final class HybridLogicalClock {
    *
    * @param clock the wall clock
    * @param maxSkew how far a timestamp of another node may be ahead of the wall clock
+   * @throws IllegalArgumentException if the skew is negative
    */
   public HybridLogicalClock(InstantSource clock, Duration maxSkew) {
     this.clock = Objects.requireNonNull(clock, "clock");
@@ -117,6 +118,7 @@ public final class HybridLogicalClock {
    * @param millis milliseconds since 1970; values out of range are clamped
    * @param counter from 0 to 65,535
    * @return the timestamp
+   * @throws IllegalArgumentException if the counter is out of range
    */
   public static long timestamp(long millis, int counter) {
     if (counter < 0 || counter >= 1 << COUNTER_BITS) {

@@ -19,6 +19,7 @@ public record Host(String name, String zone, double weight) {
    * @param name see the record
    * @param zone see the record
    * @param weight see the record
+   * @throws IllegalArgumentException if the weight is out of range
    */
   public Host {
     Objects.requireNonNull(name, "name");

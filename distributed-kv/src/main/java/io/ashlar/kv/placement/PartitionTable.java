@@ -68,6 +68,8 @@ public final class PartitionTable implements Placement<Host> {
    * @param replicas how many hosts hold each key; at least 1, at most the number of hosts with a
    *     positive weight
    * @return the table
+   * @throws IllegalArgumentException if two hosts have the same name, the number of partitions is
+   *     out of range, or the number of replicas is not from 1 to the number of hosts with a weight
    */
   public static PartitionTable of(Collection<Host> hosts, int partitions, int replicas) {
     List<Host> sorted = checked(hosts, replicas);
@@ -102,6 +104,8 @@ public final class PartitionTable implements Placement<Host> {
    *
    * @param hosts all hosts of the new table; those with the name of an old one keep its replicas
    * @return the table, with the same number of partitions and replicas
+   * @throws IllegalArgumentException if two hosts have the same name, or there are fewer hosts with
+   *     a weight than replicas
    */
   public PartitionTable with(Collection<Host> hosts) {
     List<Host> sorted = checked(hosts, replicas);
