@@ -2,6 +2,8 @@ package io.ashlar.cache.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -169,6 +171,15 @@ class TimerWheelTest {
     assertThat(wheel.pollExactly(1_001 * TICK)).isSameAs(next);
   }
 
+  private enum Step {
+    @Weight(4)
+    ADD,
+    @Weight(2)
+    POSTPONE_OR_REMOVE,
+    @Weight(4)
+    ADVANCE
+  }
+
   @Test
   void agreesWithASetOfTimers() {
     for (long seed = 0; seed < 300; seed++) {
@@ -177,12 +188,12 @@ class TimerWheelTest {
       Set<Timer> model = new HashSet<>();
       long now = 0;
       for (int i = 0; i < 400; i++) {
-        int operation = random.nextInt(10);
-        if (operation < 4) {
+        Step operation = Choices.sample(random, Step.class);
+        if (operation == Step.ADD) {
           Timer timer = new Timer(now + delay(random));
           tested.add(timer);
           model.add(timer);
-        } else if (operation < 6 && !model.isEmpty()) {
+        } else if (operation == Step.POSTPONE_OR_REMOVE && !model.isEmpty()) {
           Timer timer = model.iterator().next();
           if (random.nextBoolean()) {
             timer.expiresAt += delay(random);

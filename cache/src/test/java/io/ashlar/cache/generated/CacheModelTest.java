@@ -12,7 +12,9 @@ import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -146,6 +148,24 @@ class CacheModelTest {
     SeedRange.select(0, SEEDS).forEach(seed -> run(seed, maximum, heaviest, keys, hashes));
   }
 
+  private enum Step {
+    @Weight(35)
+    GET_IF_PRESENT,
+    @Weight(20)
+    LOAD,
+    @Weight(5)
+    FAIL_TO_LOAD,
+    @Weight(25)
+    PUT,
+    @Weight(5)
+    PUT_SAME_VALUE,
+    @Weight(7)
+    INVALIDATE,
+    @Weight(2)
+    SET_MAXIMUM,
+    INVALIDATE_ALL
+  }
+
   private static void run(long seed, long maximum, int heaviest, int keys, int hashes) {
     Random random = new Random(seed);
     List<String> removals = new ArrayList<>();
@@ -167,37 +187,39 @@ class CacheModelTest {
     for (int serial = 0; serial < OPERATIONS; serial++) {
       Key key = new Key(random.nextInt(keys), hashes);
       Value value = new Value(serial, weighted ? random.nextInt(heaviest + 1) : 1);
-      int operation = random.nextInt(100);
-      if (operation < 35) {
-        assertThat(cache.getIfPresent(key)).isSameAs(model.get(key));
-      } else if (operation < 55) {
-        load(cache, model, key, random.nextInt(10) == 0 ? null : value);
-      } else if (operation < 60) {
-        failToLoad(cache, model, key);
-      } else if (operation < 85) {
-        cache.put(key, value);
-        model.put(key, value);
-      } else if (operation < 90) {
-        Value present = model.entries.containsKey(key) ? model.get(key) : null;
-        if (present != null) {
-          cache.getIfPresent(key);
-          cache.put(key, present);
-          model.put(key, present);
+      switch (Choices.sample(random, Step.class)) {
+        case GET_IF_PRESENT -> assertThat(cache.getIfPresent(key)).isSameAs(model.get(key));
+        case LOAD -> load(cache, model, key, random.nextInt(10) == 0 ? null : value);
+        case FAIL_TO_LOAD -> failToLoad(cache, model, key);
+        case PUT -> {
+          cache.put(key, value);
+          model.put(key, value);
         }
-      } else if (operation < 97) {
-        cache.invalidate(key);
-        model.invalidate(key);
-      } else if (operation < 99) {
-        long newMaximum = random.nextLong(2 * maximum + 1);
-        cache.setMaximum(newMaximum);
-        model.setMaximum(newMaximum);
-      } else {
-        int before = removals.size();
-        cache.invalidateAll();
-        List.copyOf(model.entries.keySet()).forEach(model::invalidate);
-        // In no particular order.
-        removals.subList(before, removals.size()).sort(null);
-        model.removals.subList(before, model.removals.size()).sort(null);
+        case PUT_SAME_VALUE -> {
+          Value present = model.entries.containsKey(key) ? model.get(key) : null;
+          if (present != null) {
+            cache.getIfPresent(key);
+            cache.put(key, present);
+            model.put(key, present);
+          }
+        }
+        case INVALIDATE -> {
+          cache.invalidate(key);
+          model.invalidate(key);
+        }
+        case SET_MAXIMUM -> {
+          long newMaximum = random.nextLong(2 * maximum + 1);
+          cache.setMaximum(newMaximum);
+          model.setMaximum(newMaximum);
+        }
+        case INVALIDATE_ALL -> {
+          int before = removals.size();
+          cache.invalidateAll();
+          List.copyOf(model.entries.keySet()).forEach(model::invalidate);
+          // In no particular order.
+          removals.subList(before, removals.size()).sort(null);
+          model.removals.subList(before, model.removals.size()).sort(null);
+        }
       }
 
       Internals.verify(cache);

@@ -11,7 +11,9 @@ import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,25 +124,36 @@ class CacheStressTest {
     return new Value(key, weight);
   }
 
+  private enum Step {
+    @Weight(50)
+    GET_IF_PRESENT,
+    @Weight(25)
+    LOAD,
+    @Weight(20)
+    PUT,
+    @Weight(4)
+    INVALIDATE,
+    READ_WEIGHT
+  }
+
   private long work(LocalCache<Integer, Value> cache, SplittableRandom random) {
     long requests = 0;
     for (int i = 0; i < OPERATIONS; i++) {
       int key = random.nextInt(60);
-      int operation = random.nextInt(100);
-      if (operation < 50) {
-        requests++;
-        Value value = cache.getIfPresent(key);
-        assertThat(value == null || value.key == key).isTrue();
-      } else if (operation < 75) {
-        requests++;
-        int weight = random.nextInt(6);
-        assertThat(cache.get(key, k -> newValue(k, weight)).key).isEqualTo(key);
-      } else if (operation < 95) {
-        cache.put(key, newValue(key, random.nextInt(6)));
-      } else if (operation < 99) {
-        cache.invalidate(key);
-      } else {
-        assertThat(cache.weightedSize()).isBetween(0L, 100L);
+      switch (Choices.sample(random, Step.class)) {
+        case GET_IF_PRESENT -> {
+          requests++;
+          Value value = cache.getIfPresent(key);
+          assertThat(value == null || value.key == key).isTrue();
+        }
+        case LOAD -> {
+          requests++;
+          int weight = random.nextInt(6);
+          assertThat(cache.get(key, k -> newValue(k, weight)).key).isEqualTo(key);
+        }
+        case PUT -> cache.put(key, newValue(key, random.nextInt(6)));
+        case INVALIDATE -> cache.invalidate(key);
+        case READ_WEIGHT -> assertThat(cache.weightedSize()).isBetween(0L, 100L);
       }
     }
     return requests;
@@ -152,6 +165,14 @@ class CacheStressTest {
   @Test
   void losesAndRepeatsNoUpdate() {
     SeedRange.select(0, ROUNDS).forEach(seed -> count(new SplittableRandom(seed)));
+  }
+
+  private enum CounterStep {
+    REMOVE,
+    READ_SIZE,
+    LOAD,
+    @Weight(3)
+    INCREMENT
   }
 
   private static void count(SplittableRandom seeds) {
@@ -173,12 +194,12 @@ class CacheStressTest {
           Background.run(() -> {
             for (int i = 0; i < OPERATIONS / 10; i++) {
               int key = random.nextInt(5);
-              switch (random.nextInt(6)) {
-                case 0 ->
+              switch (Choices.sample(random, CounterStep.class)) {
+                case REMOVE ->
                     saved.addAndGet(Objects.requireNonNullElse(counters.asMap().remove(key), 0L));
-                case 1 -> assertThat(counters.size()).isLessThanOrEqualTo(3);
-                case 2 -> counters.get(key, same -> 0L);
-                default ->
+                case READ_SIZE -> assertThat(counters.size()).isLessThanOrEqualTo(3);
+                case LOAD -> counters.get(key, same -> 0L);
+                case INCREMENT ->
                     counters
                         .asMap()
                         .compute(

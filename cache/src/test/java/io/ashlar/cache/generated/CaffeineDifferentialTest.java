@@ -9,7 +9,9 @@ import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,17 +62,17 @@ class CaffeineDifferentialTest {
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
       int key = random.nextInt(KEYS);
-      int operation = random.nextInt(20);
+      Step operation = Choices.sample(random, Step.class);
       Value value = new Value(serial, Duration.ofSeconds(2L * random.nextInt(40)));
       Value known = random.nextInt(4) == 0 ? value : contents.getOrDefault(key, value);
-      String step = "step %d, operation %d of %d".formatted(serial, operation, key);
+      String step = "step %d, %s of %d".formatted(serial, operation, key);
 
       assertThat(apply(ours.asMap(), operation, key, value, known))
           .as(step)
           .isEqualTo(apply(theirs.asMap(), operation, key, value, known));
       contents = new HashMap<>(ours.asMap());
       assertThat(contents).as(step).isEqualTo(new HashMap<>(theirs.asMap()));
-      if (operation >= 16) {
+      if (operation == Step.CONTAINS_KEY_THEN_WAIT) {
         nanos[0] += 2_000_000_000L * (1 + random.nextInt(8));
       }
     }
@@ -86,29 +88,50 @@ class CaffeineDifferentialTest {
     }
   }
 
+  private enum Step {
+    @Weight(2)
+    GET,
+    @Weight(2)
+    PUT,
+    PUT_IF_ABSENT,
+    REPLACE,
+    REPLACE_IF_EQUAL,
+    REMOVE,
+    REMOVE_IF_EQUAL,
+    COMPUTE_IF_ABSENT,
+    COMPUTE_NULL_IF_ABSENT,
+    COMPUTE_IF_PRESENT,
+    COMPUTE,
+    MERGE,
+    CONTAINS_VALUE,
+    CLEAR_SOMETIMES,
+    @Weight(4)
+    CONTAINS_KEY_THEN_WAIT
+  }
+
   private static @Nullable Object apply(
-      ConcurrentMap<Integer, Value> map, int operation, int key, Value value, Value known) {
+      ConcurrentMap<Integer, Value> map, Step operation, int key, Value value, Value known) {
     return switch (operation) {
-      case 0, 1 -> map.get(key);
-      case 2, 3 -> map.put(key, value);
-      case 4 -> map.putIfAbsent(key, value);
-      case 5 -> map.replace(key, value);
-      case 6 -> map.replace(key, known, value);
-      case 7 -> map.remove(key);
-      case 8 -> map.remove(key, known);
-      case 9 -> map.computeIfAbsent(key, k -> value);
-      case 10 -> map.computeIfAbsent(key, k -> null);
-      case 11 -> map.computeIfPresent(key, (k, present) -> value);
-      case 12 -> map.compute(key, (k, present) -> present == null ? value : null);
-      case 13 -> map.merge(key, value, (present, given) -> given);
-      case 14 -> map.containsValue(known);
-      case 15 -> {
+      case GET -> map.get(key);
+      case PUT -> map.put(key, value);
+      case PUT_IF_ABSENT -> map.putIfAbsent(key, value);
+      case REPLACE -> map.replace(key, value);
+      case REPLACE_IF_EQUAL -> map.replace(key, known, value);
+      case REMOVE -> map.remove(key);
+      case REMOVE_IF_EQUAL -> map.remove(key, known);
+      case COMPUTE_IF_ABSENT -> map.computeIfAbsent(key, k -> value);
+      case COMPUTE_NULL_IF_ABSENT -> map.computeIfAbsent(key, k -> null);
+      case COMPUTE_IF_PRESENT -> map.computeIfPresent(key, (k, present) -> value);
+      case COMPUTE -> map.compute(key, (k, present) -> present == null ? value : null);
+      case MERGE -> map.merge(key, value, (present, given) -> given);
+      case CONTAINS_VALUE -> map.containsValue(known);
+      case CLEAR_SOMETIMES -> {
         if (value.serial % 10 == 0) {
           map.clear();
         }
         yield null;
       }
-      default -> map.containsKey(key);
+      case CONTAINS_KEY_THEN_WAIT -> map.containsKey(key);
     };
   }
 

@@ -8,7 +8,9 @@ import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,6 +99,21 @@ class ExpirationModelTest {
         .forEach(seed -> run(seed, policy(policy), rule, maximum, heaviest, keys));
   }
 
+  private enum Step {
+    @Weight(30)
+    GET_IF_PRESENT,
+    @Weight(15)
+    LOAD,
+    @Weight(25)
+    PUT,
+    @Weight(8)
+    INVALIDATE,
+    INVALIDATE_ALL,
+    SET_MAXIMUM,
+    @Weight(20)
+    ADVANCE_TIME
+  }
+
   private static void run(
       long seed,
       @Nullable PolicyFactory policy,
@@ -153,34 +170,37 @@ class ExpirationModelTest {
       if (present != null && present.end - now[0] <= 0) {
         present = null;
       }
-      int operation = random.nextInt(100);
-      if (operation < 30) {
-        assertThat(cache.getIfPresent(key)).isSameAs(present == null ? null : present.value);
-        use(present, now[0]);
-      } else if (operation < 45) {
-        if (present == null) {
-          model.put(key, new Dated(value, now[0], lifetime, idle));
+      switch (Choices.sample(random, Step.class)) {
+        case GET_IF_PRESENT -> {
+          assertThat(cache.getIfPresent(key)).isSameAs(present == null ? null : present.value);
+          use(present, now[0]);
         }
-        Value expected = present == null ? value : present.value;
-        assertThat(cache.get(key, k -> value)).isSameAs(expected);
-        use(present, now[0]);
-      } else if (operation < 70) {
-        model.put(key, new Dated(value, now[0], lifetime, idle));
-        cache.put(key, value);
-      } else if (operation < 78) {
-        model.remove(key);
-        cache.invalidate(key);
-      } else if (operation < 79) {
-        model.clear();
-        cache.invalidateAll();
-      } else if (operation < 80) {
-        cache.setMaximum(random.nextLong(2 * maximum));
-      } else {
-        now[0] += random.nextLong(1L << random.nextInt(1, 36));
+        case LOAD -> {
+          if (present == null) {
+            model.put(key, new Dated(value, now[0], lifetime, idle));
+          }
+          Value expected = present == null ? value : present.value;
+          assertThat(cache.get(key, k -> value)).isSameAs(expected);
+          use(present, now[0]);
+        }
+        case PUT -> {
+          model.put(key, new Dated(value, now[0], lifetime, idle));
+          cache.put(key, value);
+        }
+        case INVALIDATE -> {
+          model.remove(key);
+          cache.invalidate(key);
+        }
+        case INVALIDATE_ALL -> {
+          model.clear();
+          cache.invalidateAll();
+        }
+        case SET_MAXIMUM -> cache.setMaximum(random.nextLong(2 * maximum));
+        case ADVANCE_TIME -> now[0] += random.nextLong(1L << random.nextInt(1, 36));
       }
 
       Internals.verify(cache);
-      if (operation % 3 == 0) {
+      if (random.nextInt(3) == 0) {
         // This comes before size(), which would remove the expired entries.
         Map<Integer, Value> live = new HashMap<>();
         model.forEach((held, dated) -> {
@@ -199,7 +219,7 @@ class ExpirationModelTest {
                   .containsExactlyInAnyOrderElementsOf(live.entrySet());
         }
       }
-      if (operation % 5 == 0) {
+      if (random.nextInt(5) == 0) {
         long size = cache.size();
         assertThat(model.values()).allSatisfy(d -> assertThat(d.end - now[0]).isPositive());
         assertThat(size).isEqualTo(model.size());

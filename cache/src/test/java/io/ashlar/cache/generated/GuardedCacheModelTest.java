@@ -10,7 +10,9 @@ import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.cache.protection.GuardedCacheBuilder;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,16 +158,26 @@ class GuardedCacheModelTest {
       backOff(refresh.key);
     }
 
+    private enum Step {
+      @Weight(3)
+      ADVANCE_TIME,
+      CHANGE,
+      @Weight(2)
+      RUN_REFRESH,
+      @Weight(6)
+      GET
+    }
+
     void play() {
       for (int step = 0; step < 300; step++) {
         isDown = random.nextInt(3) == 0;
         inStore = random.nextInt(5) == 0 ? null : ++lastValue;
         loads = 0;
-        switch (random.nextInt(12)) {
-          case 0, 1, 2 -> now += TICK * random.nextInt(3);
-          case 3 -> change(random.nextInt(KEYS));
-          case 4, 5 -> runRefresh();
-          default -> get(random.nextInt(KEYS + 1));
+        switch (Choices.sample(random, Step.class)) {
+          case ADVANCE_TIME -> now += TICK * random.nextInt(3);
+          case CHANGE -> change(random.nextInt(KEYS));
+          case RUN_REFRESH -> runRefresh();
+          case GET -> get(random.nextInt(KEYS + 1));
         }
         assertThat(submitted).as("unexpected refreshes").isEmpty();
         removeExpired();
@@ -182,18 +194,26 @@ class GuardedCacheModelTest {
       return state.staleAt + (state.value == null ? 0 : servedStale);
     }
 
+    private enum Change {
+      INVALIDATE_ALL,
+      @Weight(2)
+      INVALIDATE,
+      @Weight(2)
+      PUT
+    }
+
     private void change(int key) {
-      switch (random.nextInt(5)) {
-        case 0 -> {
+      switch (Choices.sample(random, Change.class)) {
+        case INVALIDATE_ALL -> {
           cache.invalidateAll();
           states.clear();
           registered.clear();
         }
-        case 1, 2 -> {
+        case INVALIDATE -> {
           cache.invalidate(key);
           store(key, null);
         }
-        default -> {
+        case PUT -> {
           cache.put(key, ++lastValue);
           store(key, loaded(lastValue));
         }

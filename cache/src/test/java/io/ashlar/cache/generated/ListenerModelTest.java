@@ -8,6 +8,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalListener;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,17 +97,23 @@ class ListenerModelTest {
       };
     }
 
+    private enum Execution {
+      NOW,
+      LATER,
+      REJECTED
+    }
+
     private void execute(Runnable task) {
-      switch (random.nextInt(3)) {
-        case 0 -> {
+      switch (Choices.sample(random, Execution.class)) {
+        case NOW -> {
           reached.add(Situation.EXECUTOR_RUNS_NOW);
           task.run();
         }
-        case 1 -> {
+        case LATER -> {
           reached.add(Situation.EXECUTOR_RUNS_LATER);
           tasks.add(task);
         }
-        default -> {
+        case REJECTED -> {
           reached.add(Situation.EXECUTOR_REJECTS);
           throw new RejectedExecutionException();
         }

@@ -18,7 +18,9 @@ import io.ashlar.cache.generated.HeldBatch.Load;
 import io.ashlar.cache.generated.PendingRequest.Method;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -305,21 +307,40 @@ class OverlapModelTest {
       assertThat(seenByEvictionListener).isEqualTo(reportedAsEvicted);
     }
 
+    private enum NextStep {
+      @Weight(2)
+      ADVANCE_TIME,
+      @Weight(5)
+      REQUEST,
+      @Weight(4)
+      END_BATCH,
+      @Weight(3)
+      WRITE,
+      @Weight(3)
+      REMAP,
+      SWEEP,
+      INTERRUPT_WAITER,
+      ABORT_LOAD,
+      SET_MAXIMUM,
+      INVALIDATE_ALL,
+      GET_IF_PRESENT
+    }
+
     private void step() {
       int key = random.nextInt(KEYS);
       isExecutorFull = random.nextInt(8) == 0;
-      switch (random.nextInt(23)) {
-        case 0, 1 -> advanceTime();
-        case 2, 3, 4, 5, 6 -> request();
-        case 7, 8, 9, 10 -> endBatch();
-        case 11, 12, 13 -> write(key);
-        case 14, 15, 16 -> remap(key);
-        case 17 -> sweep(key);
-        case 18 -> interruptWaiter();
-        case 19 -> abortLoad(registered.get(key));
-        case 20 -> setMaximum();
-        case 21 -> invalidateAll();
-        default -> assertThat(cache.getIfPresent(key)).isEqualTo(live(key));
+      switch (Choices.sample(random, NextStep.class)) {
+        case ADVANCE_TIME -> advanceTime();
+        case REQUEST -> request();
+        case END_BATCH -> endBatch();
+        case WRITE -> write(key);
+        case REMAP -> remap(key);
+        case SWEEP -> sweep(key);
+        case INTERRUPT_WAITER -> interruptWaiter();
+        case ABORT_LOAD -> abortLoad(registered.get(key));
+        case SET_MAXIMUM -> setMaximum();
+        case INVALIDATE_ALL -> invalidateAll();
+        case GET_IF_PRESENT -> assertThat(cache.getIfPresent(key)).isEqualTo(live(key));
       }
       dropEvicted();
       evicted.clear();
@@ -651,6 +672,28 @@ class OverlapModelTest {
       values.values().removeIf(stored -> evicted.contains(stored.value));
     }
 
+    private enum MapWrite {
+      REMOVE,
+      REMOVE_THROUGH_KEYS,
+      PUT_IF_ABSENT,
+      REPLACE,
+      PUT,
+      REMOVE_IF_EQUAL,
+      REMOVE_THROUGH_VALUES,
+      REPLACE_IF_EQUAL,
+      MERGE;
+
+      boolean needsAValue() {
+        return Set.of(REMOVE_IF_EQUAL, REMOVE_THROUGH_VALUES, REPLACE_IF_EQUAL, MERGE)
+            .contains(this);
+      }
+
+      boolean removes() {
+        return Set.of(REMOVE, REMOVE_THROUGH_KEYS, REMOVE_IF_EQUAL, REMOVE_THROUGH_VALUES)
+            .contains(this);
+      }
+    }
+
     private void write(int key) {
       Integer value = ++lastValue;
       if (isWeighted && random.nextInt(12) == 0) {
@@ -675,23 +718,27 @@ class OverlapModelTest {
         return;
       }
       Integer before = live(key);
-      int kind = random.nextInt(before == null ? 5 : 9);
+      MapWrite kind;
+      do {
+        kind = Choices.sample(random, MapWrite.class);
+      } while (before == null && kind.needsAValue());
       Integer previous =
           switch (kind) {
-            case 0 -> map.remove(key);
-            case 1 -> map.keySet().removeIf(other -> other == key) ? before : null;
-            case 2 -> map.putIfAbsent(key, value);
-            case 3 -> map.replace(key, value);
-            case 4 -> map.put(key, value);
-            case 5 -> map.remove(key, before) ? before : null;
-            case 6 -> map.values().removeIf(before::equals) ? before : null;
-            case 7 -> map.replace(key, before, value) ? before : null;
-            default -> map.merge(key, value - before, Integer::sum) - value + before;
+            case REMOVE -> map.remove(key);
+            case REMOVE_THROUGH_KEYS ->
+                map.keySet().removeIf(other -> other == key) ? before : null;
+            case PUT_IF_ABSENT -> map.putIfAbsent(key, value);
+            case REPLACE -> map.replace(key, value);
+            case PUT -> map.put(key, value);
+            case REMOVE_IF_EQUAL -> map.remove(key, before) ? before : null;
+            case REMOVE_THROUGH_VALUES -> map.values().removeIf(before::equals) ? before : null;
+            case REPLACE_IF_EQUAL -> map.replace(key, before, value) ? before : null;
+            case MERGE -> map.merge(key, value - before, Integer::sum) - value + before;
           };
       assertThat(previous).isEqualTo(before);
-      if (kind != (before == null ? 3 : 2)) {
+      if (kind != (before == null ? MapWrite.REPLACE : MapWrite.PUT_IF_ABSENT)) {
         reachedIf(registered.containsKey(key), Situation.WRITE_DISCARDS_LOAD);
-        store(key, Set.of(0, 1, 5, 6).contains(kind) ? null : value);
+        store(key, kind.removes() ? null : value);
       }
     }
 

@@ -8,7 +8,9 @@ import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +74,20 @@ class PolicyCacheModelTest {
         .forEach(seed -> run(seed, policy(policy), maximum, heaviest, keys, hashes));
   }
 
+  private enum Step {
+    @Weight(50)
+    GET_IF_PRESENT,
+    @Weight(15)
+    LOAD,
+    @Weight(25)
+    PUT,
+    @Weight(7)
+    INVALIDATE,
+    @Weight(2)
+    SET_MAXIMUM,
+    INVALIDATE_ALL
+  }
+
   private static void run(
       long seed, @Nullable PolicyFactory policy, long maximum, int heaviest, int keys, int hashes) {
     Random random = new Random(seed);
@@ -100,34 +116,39 @@ class PolicyCacheModelTest {
     for (int serial = 0; serial < OPERATIONS; serial++) {
       Key key = new Key(Math.min(random.nextInt(keys), random.nextInt(keys)), hashes);
       Value value = new Value(serial, weighted ? random.nextInt(heaviest + 1) : 1);
-      int operation = random.nextInt(100);
+      Step operation = Choices.sample(random, Step.class);
       long before = weight(model);
       evicted.clear();
-      if (operation < 50) {
-        assertThat(cache.getIfPresent(key)).isSameAs(model.get(key));
-      } else if (operation < 65) {
-        Value present = model.get(key);
-        if (present == null) {
-          model.put(key, value);
-          assertThat(cache.get(key, k -> value)).isSameAs(value);
-        } else {
-          assertThat(cache.get(key, k -> value)).isSameAs(present);
+      switch (operation) {
+        case GET_IF_PRESENT -> assertThat(cache.getIfPresent(key)).isSameAs(model.get(key));
+        case LOAD -> {
+          Value present = model.get(key);
+          if (present == null) {
+            model.put(key, value);
+            assertThat(cache.get(key, k -> value)).isSameAs(value);
+          } else {
+            assertThat(cache.get(key, k -> value)).isSameAs(present);
+          }
         }
-      } else if (operation < 90) {
-        Value old = model.put(key, value);
-        before -= old == null ? 0 : old.weight;
-        cache.put(key, value);
-      } else if (operation < 97) {
-        cache.invalidate(key);
-        model.remove(key);
-      } else if (operation < 99) {
-        bound = random.nextLong(2 * maximum + 2);
-        cache.setMaximum(bound);
-        assertThat(evicted.isEmpty()).isEqualTo(before <= bound);
-        before += bound; // a newcomer's weight is not what they had to go for
-      } else {
-        cache.invalidateAll();
-        model.clear();
+        case PUT -> {
+          Value old = model.put(key, value);
+          before -= old == null ? 0 : old.weight;
+          cache.put(key, value);
+        }
+        case INVALIDATE -> {
+          cache.invalidate(key);
+          model.remove(key);
+        }
+        case SET_MAXIMUM -> {
+          bound = random.nextLong(2 * maximum + 2);
+          cache.setMaximum(bound);
+          assertThat(evicted.isEmpty()).isEqualTo(before <= bound);
+          before += bound; // a newcomer's weight is not what they had to go for
+        }
+        case INVALIDATE_ALL -> {
+          cache.invalidateAll();
+          model.clear();
+        }
       }
 
       Internals.verify(cache);

@@ -8,6 +8,7 @@ import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LoadInterruptedException;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.steady.SteadyState;
@@ -78,6 +79,13 @@ class SteadyStateTest {
     VirtualThreads.assertSchedulable();
   }
 
+  private enum Departure {
+    CANCEL,
+    COMPLETE_BULK_LOAD,
+    TIME_OUT_REFRESH,
+    INTERRUPT
+  }
+
   private void use(long key, Random random) {
     nanos.addAndGet(Duration.ofMillis(random.nextInt(300)).toNanos());
     assertThat(cache.get(Math.max(0, key - random.nextInt(500)))).startsWith("user");
@@ -89,15 +97,16 @@ class SteadyStateTest {
               Thread.yield();
               return random.nextInt(10) == 0 ? null : "user " + key;
             });
-    switch (random.nextInt(4)) {
-      case 0 -> cache.async().get(FROZEN_KEY, same -> new CompletableFuture<>()).cancel(false);
-      case 1 ->
+    switch (Choices.sample(random, Departure.class)) {
+      case CANCEL -> cache.async().get(FROZEN_KEY, same -> new CompletableFuture<>()).cancel(false);
+      case COMPLETE_BULK_LOAD ->
           cache
               .async()
               .getAll(List.of(FROZEN_KEY), keys -> new CompletableFuture<>())
               .complete(Map.of());
-      case 2 -> cache.refresh(FROZEN_KEY).completeExceptionally(new TimeoutException());
-      default -> {
+      case TIME_OUT_REFRESH ->
+          cache.refresh(FROZEN_KEY).completeExceptionally(new TimeoutException());
+      case INTERRUPT -> {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> cache.get(FROZEN_KEY))
             .isInstanceOf(LoadInterruptedException.class);

@@ -3,7 +3,9 @@ package io.ashlar.cache.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +76,14 @@ class PolicyModelTest {
         Arguments.of("ARC", PolicyFactory.ARC));
   }
 
+  private enum Step {
+    CLEAR,
+    @Weight(14)
+    REMOVE,
+    @Weight(85)
+    USE
+  }
+
   /** Weights, removals and clearing: the policy names entries that are here, each once. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
@@ -90,12 +100,12 @@ class PolicyModelTest {
           for (int i = 0; i < REQUESTS; i++) {
             long key = Math.min(random.nextInt(keys), random.nextInt(keys));
             Integer id = idByKey.get(key);
-            int operation = random.nextInt(100);
-            if (operation == 0) {
+            Step operation = Choices.sample(random, Step.class);
+            if (operation == Step.CLEAR) {
               policy.clear();
               weightById.clear();
               idByKey.clear();
-            } else if (id != null && operation < 15) {
+            } else if (id != null && operation == Step.REMOVE) {
               policy.remove(id);
               weightById.remove(id);
               idByKey.remove(key);

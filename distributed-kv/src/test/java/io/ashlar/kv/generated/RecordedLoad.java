@@ -11,7 +11,9 @@ import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,14 @@ final class RecordedLoad implements AutoCloseable {
     }
   }
 
+  private enum PlainCall {
+    DELETE,
+    @Weight(2)
+    PUT,
+    @Weight(2)
+    GET
+  }
+
   private void call(SeededRandom random) {
     String key = keyPrefix + random.nextInt(KEYS);
     String value = Long.toHexString(random.nextLong());
@@ -58,23 +68,30 @@ final class RecordedLoad implements AutoCloseable {
       callConditionally(conditional, key, value, random);
       return;
     }
-    switch (random.nextInt(5)) {
-      case 0 ->
+    switch (Choices.sample(random, PlainCall.class)) {
+      case DELETE ->
           record(
               new KeyValueModel.Delete(key),
               () -> {
                 bucket.delete(key);
                 return Reply.done();
               });
-      case 1, 2 ->
+      case PUT ->
           record(
               new KeyValueModel.Put(key, value),
               () -> {
                 bucket.put(key, value);
                 return Reply.done();
               });
-      default -> read(key);
+      case GET -> read(key);
     }
+  }
+
+  private enum ConditionalCall {
+    PUT_IF_ABSENT,
+    COMPARE_AND_SET,
+    COMPARE_AND_DELETE,
+    UPDATE
   }
 
   private void callConditionally(
@@ -83,20 +100,20 @@ final class RecordedLoad implements AutoCloseable {
       String value,
       SeededRandom random) {
     String seen = lastRead.getOrDefault(key, "none");
-    switch (random.nextInt(4)) {
-      case 0 ->
+    switch (Choices.sample(random, ConditionalCall.class)) {
+      case PUT_IF_ABSENT ->
           record(
               new KeyValueModel.CompareAndSet(key, "", value),
               () -> Reply.doneIf(conditional.putIfAbsent(key, value)));
-      case 1 ->
+      case COMPARE_AND_SET ->
           record(
               new KeyValueModel.CompareAndSet(key, seen, value),
               () -> Reply.doneIf(conditional.compareAndSet(key, seen, value)));
-      case 2 ->
+      case COMPARE_AND_DELETE ->
           record(
               new KeyValueModel.CompareAndSet(key, seen, ""),
               () -> Reply.doneIf(conditional.compareAndDelete(key, seen)));
-      default ->
+      case UPDATE ->
           record(
               new KeyValueModel.Append(key, value),
               () -> {

@@ -11,7 +11,9 @@ import io.ashlar.kv.topology.Member;
 import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.FaultBudget;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -279,17 +281,23 @@ final class SimulatedCluster {
     }
   }
 
+  private enum Stall {
+    ONE_DISK,
+    ALL_DISKS,
+    ALL_NODES
+  }
+
   private void hangOrSuspend() {
-    switch (random.nextInt(3)) {
-      case 0 -> {
+    switch (Choices.sample(random, Stall.class)) {
+      case ONE_DISK -> {
         simulation.reached("one disk hung");
         nodes.hangDisk(any(started));
       }
-      case 1 -> {
+      case ALL_DISKS -> {
         simulation.reached("all disks hung");
         started.forEach(nodes::hangDisk);
       }
-      default -> {
+      case ALL_NODES -> {
         simulation.reached("all nodes suspended");
         started.forEach(name -> suspend(simulation.node(name)));
       }
@@ -297,17 +305,25 @@ final class SimulatedCluster {
     later(random.nextInt(4_000), nodes::resumeDisks);
   }
 
+  private enum Administration {
+    CHANGE_MEMBERS_AND_WAIT,
+    CHANGE_MEMBERS,
+    CANCEL_A_MOVE,
+    @Weight(13)
+    OTHER_CALL
+  }
+
   /** Makes one blocking call, or changes the members. */
   private void administer() {
-    switch (random.nextInt(16)) {
-      case 0 -> changeMembers(this::changeAndWait);
-      case 1 -> changeMembers();
-      case 2 -> {
+    switch (Choices.sample(random, Administration.class)) {
+      case CHANGE_MEMBERS_AND_WAIT -> changeMembers(this::changeAndWait);
+      case CHANGE_MEMBERS -> changeMembers();
+      case CANCEL_A_MOVE -> {
         changeMembers();
         simulation.runUntil(() -> nodes.topology().isMoving(), Duration.ofSeconds(2));
         cancelMove();
       }
-      default -> administrator.step();
+      case OTHER_CALL -> administrator.step();
     }
     requireSeparateZones();
     simulation.runFor(Duration.ofMillis(random.nextInt(200)));

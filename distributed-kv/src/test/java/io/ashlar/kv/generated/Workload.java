@@ -13,7 +13,9 @@ import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.Simulation;
 import java.util.HashMap;
 import java.util.List;
@@ -148,18 +150,34 @@ final class Workload {
         name, () -> anyCall(at, key).whenComplete((result, failure) -> ended.complete(null)));
   }
 
+  private enum Step {
+    @Weight(4)
+    PUT,
+    DELETE,
+    @Weight(3)
+    GET,
+    @Weight(2)
+    READ_DELETE_READ,
+    @Weight(2)
+    PUT_TIMESTAMPED,
+    GET_TIMESTAMPED,
+    @Weight(3)
+    REPLACE_SIBLINGS
+  }
+
   private CompletableFuture<?> anyCall(Incarnation at, String key) {
     if (isConditionalOnly || random.nextInt(4) == 0) {
       return anyConditionalCall(at.conditional(), conditionalPrefix + key);
     }
-    return switch (random.nextInt(16)) {
-      case 0, 1, 2, 3 -> write(at, key, "v" + ++written + padding);
-      case 4 -> write(at, key, null);
-      case 5, 6, 7 -> read(at, key);
-      case 8, 9 -> readDeleteRead(at, key);
-      case 10, 11 -> writeTimestamped(at, key);
-      case 12 -> readTimestamped(at, key);
-      default -> readSiblings(at, key).thenCompose(read -> replaceSiblings(at, key, read));
+    return switch (Choices.sample(random, Step.class)) {
+      case PUT -> write(at, key, "v" + ++written + padding);
+      case DELETE -> write(at, key, null);
+      case GET -> read(at, key);
+      case READ_DELETE_READ -> readDeleteRead(at, key);
+      case PUT_TIMESTAMPED -> writeTimestamped(at, key);
+      case GET_TIMESTAMPED -> readTimestamped(at, key);
+      case REPLACE_SIBLINGS ->
+          readSiblings(at, key).thenCompose(read -> replaceSiblings(at, key, read));
     };
   }
 
@@ -242,23 +260,36 @@ final class Workload {
 
   // Conditional
 
+  private enum ConditionalStep {
+    PUT,
+    DELETE,
+    PUT_IF_ABSENT,
+    @Weight(2)
+    COMPARE_AND_SET,
+    COMPARE_AND_DELETE,
+    @Weight(2)
+    UPDATE,
+    @Weight(4)
+    GET
+  }
+
   /** An update appends, so the history would show if it were applied twice. */
   private CompletableFuture<?> anyConditionalCall(
       ConditionalBucket<String, String> bucket, String key) {
     String value = "c" + ++written + padding + ";";
     String guess = guesses.getOrDefault(key, "none");
-    return switch (random.nextInt(12)) {
-      case 0 ->
+    return switch (Choices.sample(random, ConditionalStep.class)) {
+      case PUT ->
           recorded(
               "conditional put",
               new KeyValueModel.Put(key, value),
               () -> bucket.putAsync(key, value).thenApply(done -> guessed(key, value, true)));
-      case 1 ->
+      case DELETE ->
           recorded(
               "conditional delete",
               new KeyValueModel.Delete(key),
               () -> bucket.deleteAsync(key).thenApply(done -> Reply.done()));
-      case 2 ->
+      case PUT_IF_ABSENT ->
           recorded(
               "putIfAbsent",
               new KeyValueModel.CompareAndSet(key, "", value),
@@ -266,7 +297,7 @@ final class Workload {
                   bucket
                       .putIfAbsentAsync(key, value)
                       .thenApply(isDone -> guessed(key, value, isDone)));
-      case 3, 4 ->
+      case COMPARE_AND_SET ->
           recorded(
               "compareAndSet",
               new KeyValueModel.CompareAndSet(key, guess, value),
@@ -274,12 +305,12 @@ final class Workload {
                   bucket
                       .compareAndSetAsync(key, guess, value)
                       .thenApply(isDone -> guessed(key, value, isDone)));
-      case 5 ->
+      case COMPARE_AND_DELETE ->
           recorded(
               "compareAndDelete",
               new KeyValueModel.CompareAndSet(key, guess, ""),
               () -> bucket.compareAndDeleteAsync(key, guess).thenApply(Reply::doneIf));
-      case 6, 7 ->
+      case UPDATE ->
           recorded(
               "update",
               new KeyValueModel.Append(key, value),
@@ -287,7 +318,7 @@ final class Workload {
                   bucket
                       .updateAsync(key, old -> Objects.toString(old, "") + value)
                       .thenApply(result -> guessed(key, result, true)));
-      default -> readConditional(bucket, key);
+      case GET -> readConditional(bucket, key);
     };
   }
 

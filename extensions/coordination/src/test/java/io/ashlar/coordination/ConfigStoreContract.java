@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.process.FreePorts;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,6 +192,12 @@ abstract class ConfigStoreContract {
         .isInstanceOf(BackendUnavailableException.class);
   }
 
+  private enum Step {
+    START,
+    UPDATE,
+    UPDATE_WITHOUT_VALIDATION
+  }
+
   /** Random updates, invalid values and starts, compared with one map. */
   @Seeds(value = 3, quick = 1)
   void processesFollowTheLastValidVersion(RandomGenerator random) {
@@ -207,12 +214,12 @@ abstract class ConfigStoreContract {
       Map<String, String> next = new HashMap<>(stored);
       next.put(key, value);
       UnaryOperator<ConfigSnapshot> change = values -> values.with(key, value);
-      int operation = random.nextInt(3);
-      if (operation == 0 && isValid(stored)) {
+      Step operation = Choices.sample(random, Step.class);
+      if (operation == Step.START && isValid(stored)) {
         sampled.add("start");
         running.set(process, coordinator.config("shop", KEYS)).close();
         assertThat(running.get(process).current()).isEqualTo(lastValid);
-      } else if (operation == 0) {
+      } else if (operation == Step.START) {
         sampled.add("failed start");
         assertThatThrownBy(() -> coordinator.config("shop", KEYS))
             .isInstanceOf(InvalidConfigException.class);
@@ -225,7 +232,7 @@ abstract class ConfigStoreContract {
         assertThat(running.get(process).current()).isEqualTo(result);
         lastValid = result;
         stored = next;
-      } else if (operation == 1) {
+      } else if (operation == Step.UPDATE) {
         sampled.add("rejected update");
         assertThatThrownBy(() -> running.get(process).update(change))
             .isInstanceOf(InvalidConfigException.class);

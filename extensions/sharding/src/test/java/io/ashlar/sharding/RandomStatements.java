@@ -3,6 +3,8 @@ package io.ashlar.sharding;
 import static java.util.stream.Collectors.joining;
 
 import io.ashlar.sharding.Twins.Elements;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -152,27 +154,39 @@ final class RandomStatements {
     return function.endsWith(")") ? function : function + "(" + column.name() + ")";
   }
 
+  private enum ConditionKind {
+    NULL_TEST,
+    FLAG,
+    LIKE,
+    CONTAINMENT,
+    @Weight(2)
+    ANY,
+    EQUALITY,
+    @Weight(2)
+    COMPARISON
+  }
+
   private String test() {
     Column column = chance(3) ? key : pick(columns);
     if (column.equals(key)) {
       count("key test");
     }
     String name = column.name();
-    return switch (random.nextInt(9)) {
-      case 0 -> name + " " + count(pick(List.of("IS NULL", "IS NOT NULL")));
-      case 1 -> count(pick(List.of("boolean", "NOT boolean"))).replace("boolean", "flag");
-      case 2 -> {
+    return switch (Choices.sample(random, ConditionKind.class)) {
+      case NULL_TEST -> name + " " + count(pick(List.of("IS NULL", "IS NOT NULL")));
+      case FLAG -> count(pick(List.of("boolean", "NOT boolean"))).replace("boolean", "flag");
+      case LIKE -> {
         Column text = columns.get(7 + random.nextInt(2));
         String operator = count(pick(List.of("LIKE", "NOT LIKE")));
         yield text.name() + " " + operator + " " + operand(text, pick(List.of("%a%", "_", "\\_%")));
       }
-      case 3 -> {
+      case CONTAINMENT -> {
         Column container = columns.get(14 + random.nextInt(2));
         yield container.name() + count("@>") + operand(container, pick(container.values()));
       }
-      case 4, 5 -> any(column.type().matches("_text|bytea") ? key : column);
-      case 6 -> name + " " + count("=") + " " + operand(column, pick(column.values()));
-      default ->
+      case ANY -> any(column.type().matches("_text|bytea") ? key : column);
+      case EQUALITY -> name + " " + count("=") + " " + operand(column, pick(column.values()));
+      case COMPARISON ->
           name + " " + count(pick(COMPARISONS)) + " " + operand(column, pick(column.values()));
     };
   }

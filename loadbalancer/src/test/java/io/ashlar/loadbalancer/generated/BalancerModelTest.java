@@ -18,8 +18,10 @@ import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -173,21 +175,36 @@ class BalancerModelTest {
     feed.publish(List.copyOf(listed.values()));
   }
 
+  private enum Change {
+    LIST,
+    REDEPLOY,
+    @Weight(2)
+    TOGGLE_DRAIN,
+    SET_POLICY,
+    KILL,
+    KILL_HOME_ZONE,
+    REVIVE,
+    REVIVE_ALL,
+    MOVE,
+    REPLACE_BREAKERS,
+    TOGGLE_PROBES
+  }
+
   private void change() {
     String id = anyId();
-    switch (random.nextInt(12)) {
-      case 9 -> move(id);
-      case 10 -> {
+    switch (Choices.sample(random, Change.class)) {
+      case MOVE -> move(id);
+      case REPLACE_BREAKERS -> {
         DRAWN.add("new breakers");
         balancer.setBreaker(options -> options);
         failures.clear();
       }
-      case 11 -> {
+      case TOGGLE_PROBES -> {
         hasProbes = !hasProbes;
         balancer.setChecks(hasProbes ? checks() : null);
       }
-      case 0 -> list();
-      case 1 -> {
+      case LIST -> list();
+      case REDEPLOY -> {
         // A rolling deployment: the drain ends when the endpoint has left and its calls have ended.
         Endpoint gone = listed.remove(id);
         failures.remove(id);
@@ -198,21 +215,21 @@ class BalancerModelTest {
           feed.publish(List.copyOf(listed.values()));
         }
       }
-      case 2, 3 -> {
+      case TOGGLE_DRAIN -> {
         if (listed.containsKey(id) && drained.add(id)) {
           balancer.drain(id);
         } else if (drained.remove(id)) {
           balancer.undrain(id);
         }
       }
-      case 4 -> balancer.setPolicy(policy());
-      case 5 -> dead.add(id);
-      case 6 ->
+      case SET_POLICY -> balancer.setPolicy(policy());
+      case KILL -> dead.add(id);
+      case KILL_HOME_ZONE ->
           listed.values().stream()
               .filter(each -> each.zone().equals(HOME))
               .forEach(each -> dead.add(each.id()));
-      case 7 -> dead.remove(id);
-      default -> dead.clear();
+      case REVIVE -> dead.remove(id);
+      case REVIVE_ALL -> dead.clear();
     }
   }
 
@@ -255,6 +272,13 @@ class BalancerModelTest {
         .collect(Collectors.toSet());
   }
 
+  private enum LeaseKind {
+    BY_KEY,
+    BY_ID,
+    FILTERED,
+    PLAIN
+  }
+
   private void call() {
     if (listed.keySet().stream().noneMatch(this::mayServe)) {
       DRAWN.add("nothing to call");
@@ -262,11 +286,11 @@ class BalancerModelTest {
       return;
     }
     Lease lease =
-        switch (random.nextInt(4)) {
-          case 0 -> balancer.lease("user " + random.nextInt(1_000));
-          case 1 -> balancer.leaseEndpoint(anyId()).orElseGet(balancer::lease);
-          case 2 -> balancer.lease(endpoint -> true);
-          default -> balancer.lease();
+        switch (Choices.sample(random, LeaseKind.class)) {
+          case BY_KEY -> balancer.lease("user " + random.nextInt(1_000));
+          case BY_ID -> balancer.leaseEndpoint(anyId()).orElseGet(balancer::lease);
+          case FILTERED -> balancer.lease(endpoint -> true);
+          case PLAIN -> balancer.lease();
         };
     open.add(lease);
     String id = lease.endpoint().id();

@@ -29,8 +29,10 @@ import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Hedge;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -113,6 +115,19 @@ class CallModelTest {
         .build();
   }
 
+  private enum CallStyle {
+    BLOCKING,
+    BLOCKING_WITH_KEY,
+    ASYNC,
+    ASYNC_WITH_KEY
+  }
+
+  private enum Repetition {
+    RETRY,
+    NESTED_RETRIES,
+    HEDGE
+  }
+
   @Seeds(100)
   void onlyLaterAttemptsAvoidEndpoints(SeededRandom random) {
     feed.publish(
@@ -123,12 +138,12 @@ class CallModelTest {
             endpoint(3).withPriority(3)));
     LoadBalancer balancer = builder(random, anyOf(random, POLICIES)).withoutBreaker().build();
     LoadBalancer other = builder(random, anyOf(random, POLICIES)).build();
-    int kind = random.nextInt(3);
+    Repetition kind = Choices.sample(random, Repetition.class);
     Guard guard =
         switch (kind) {
-          case 0 -> retry(4);
-          case 1 -> retry(2).around(retry(2));
-          default ->
+          case RETRY -> retry(4);
+          case NESTED_RETRIES -> retry(2).around(retry(2));
+          case HEDGE ->
               Hedge.builder(simulation.executor())
                   .maxAttempts(4)
                   .after(Duration.ofMillis(1))
@@ -141,11 +156,11 @@ class CallModelTest {
           for (int i = 0; i < callsPerAttempt; i++) {
             String key = "user " + random.nextInt(100);
             priorities.add(
-                switch (random.nextInt(4)) {
-                  case 0 -> balancer.call(Endpoint::priority);
-                  case 1 -> balancer.call(key, Endpoint::priority);
-                  case 2 -> balancer.callAsync(each -> completedFuture(each.priority())).join();
-                  default ->
+                switch (Choices.sample(random, CallStyle.class)) {
+                  case BLOCKING -> balancer.call(Endpoint::priority);
+                  case BLOCKING_WITH_KEY -> balancer.call(key, Endpoint::priority);
+                  case ASYNC -> balancer.callAsync(each -> completedFuture(each.priority())).join();
+                  case ASYNC_WITH_KEY ->
                       balancer.callAsync(key, each -> completedFuture(each.priority())).join();
                 });
           }
@@ -154,7 +169,7 @@ class CallModelTest {
           }
         };
 
-    if (kind < 2 && random.nextBoolean()) {
+    if (kind != Repetition.HEDGE && random.nextBoolean()) {
       catchThrowable(() ->
           guard.run(() -> {
             attempt.run();
@@ -163,7 +178,9 @@ class CallModelTest {
     } else {
       guard.callAsync(() -> {
         attempt.run();
-        return kind < 2 ? failedFuture(new IOException("reset")) : new CompletableFuture<>();
+        return kind != Repetition.HEDGE
+            ? failedFuture(new IOException("reset"))
+            : new CompletableFuture<>();
       });
       simulation.runFor(Duration.ofSeconds(1));
     }
@@ -204,6 +221,13 @@ class CallModelTest {
     }
   }
 
+  private enum Ending {
+    THROWS,
+    THROWS_IN_ASYNC_CALL,
+    FAILS_AFTER_CANCELLATION,
+    FAILS_LATE
+  }
+
   @Seeds(100)
   void callCountsAsRunningUntilItsWorkEnds(SeededRandom random) {
     feed.publish(endpoints(1));
@@ -228,16 +252,16 @@ class CallModelTest {
             }
             throw (Error) own;
           };
-      int kind = random.nextInt(4);
-      if (kind == 0) {
+      Ending kind = Choices.sample(random, Ending.class);
+      if (kind == Ending.THROWS) {
         assertThat(catchThrowable(() -> guard.call(() -> balancer.call(throwing)))).isSameAs(own);
-      } else if (kind == 1) {
+      } else if (kind == Ending.THROWS_IN_ASYNC_CALL) {
         assertThat(guard.callAsync(() -> balancer.callAsync(throwing))).isCompletedExceptionally();
       } else {
         CompletableFuture<Integer> work = new CompletableFuture<>();
         CompletableFuture<Integer> response =
             guard.callAsync(() -> balancer.callAsync(any -> work));
-        if (kind == 2) {
+        if (kind == Ending.FAILS_AFTER_CANCELLATION) {
           response.cancel(true);
         }
         // The endpoint leaves the list for a moment, and the policy changes.
@@ -250,7 +274,12 @@ class CallModelTest {
         assertThat(member.totals().failed()).isEqualTo(failed + (isLimited ? 1 : 0));
         work.completeExceptionally(own);
       }
-      failed += Outcome.of(own).isFailure() || (kind > 1 && isLimited) ? 1 : 0;
+      failed +=
+          Outcome.of(own).isFailure()
+                  || ((kind == Ending.FAILS_AFTER_CANCELLATION || kind == Ending.FAILS_LATE)
+                      && isLimited)
+              ? 1
+              : 0;
       assertThat(member.inFlight()).isZero();
       assertThat(member.totals().failed()).isEqualTo(failed);
     }
@@ -373,6 +402,13 @@ class CallModelTest {
         .toList();
   }
 
+  private enum ListChange {
+    REMOVE,
+    DRAIN,
+    RAISE_WEIGHT,
+    REPLACE
+  }
+
   @Seeds(40)
   void keysDependOnlyOnTheCurrentEndpoints(SeededRandom random) {
     String policy =
@@ -385,24 +421,25 @@ class CallModelTest {
       List<String> before = owners(balancer);
       int index = random.nextInt(listed.size());
       Endpoint changed = listed.get(index);
-      int kind = random.nextInt(4);
+      ListChange kind = Choices.sample(random, ListChange.class);
       switch (kind) {
-        case 0 -> listed.remove(index);
-        case 1 -> balancer.drain(changed.id());
-        case 2 -> listed.set(index, changed.withWeight(changed.weight() + 1));
-        default -> listed.set(index, endpoint(10 + change).withWeight(changed.weight()));
+        case REMOVE -> listed.remove(index);
+        case DRAIN -> balancer.drain(changed.id());
+        case RAISE_WEIGHT -> listed.set(index, changed.withWeight(changed.weight() + 1));
+        case REPLACE -> listed.set(index, endpoint(10 + change).withWeight(changed.weight()));
       }
       Collections.rotate(listed, random.nextInt(3));
       feed.publish(listed);
 
       List<String> after = owners(balancer);
-      if (kind == 1 || (kind == 0 && !List.of("ketama", "maglev").contains(policy))) {
+      if (kind == ListChange.DRAIN
+          || (kind == ListChange.REMOVE && !List.of("ketama", "maglev").contains(policy))) {
         for (int key = 0; key < before.size(); key++) {
           assertThat(after.get(key).equals(before.get(key)))
               .isEqualTo(!before.get(key).equals(changed.id()));
         }
       }
-      if (kind == 1) {
+      if (kind == ListChange.DRAIN) {
         balancer.undrain(changed.id());
       }
       List<Endpoint> reordered = new ArrayList<>(listed);
@@ -429,6 +466,15 @@ class CallModelTest {
     assertThat(owners(builder(SeededRandom.of(1), policy).build()).hashCode()).isEqualTo(recorded);
   }
 
+  private enum ProbeBehavior {
+    THROWS,
+    HANGS,
+    FAILS,
+    UNHEALTHY,
+    @Weight(4)
+    HEALTHY
+  }
+
   @Seeds(50)
   void healthFollowsTheRunsOfProbeResults(SeededRandom random) {
     int rise = random.nextInt(1, 4);
@@ -441,13 +487,13 @@ class CallModelTest {
         ActiveChecks.by(
                 (endpoint, timeout) -> {
                   verdicts.add(!balancer.pick().has(HealthReason.PROBE_FAILED));
-                  int kind = random.nextInt(8);
-                  results.add(kind > 3);
+                  ProbeBehavior kind = Choices.sample(random, ProbeBehavior.class);
+                  results.add(kind == ProbeBehavior.HEALTHY);
                   return switch (kind) {
-                    case 0 -> throw new IllegalStateException("a broken probe");
-                    case 1 -> new CompletableFuture<>();
-                    case 2 -> failedFuture(new IOException("refused"));
-                    default -> completedFuture(kind > 3);
+                    case THROWS -> throw new IllegalStateException("a broken probe");
+                    case HANGS -> new CompletableFuture<>();
+                    case FAILS -> failedFuture(new IOException("refused"));
+                    case UNHEALTHY, HEALTHY -> completedFuture(kind == ProbeBehavior.HEALTHY);
                   };
                 })
             .thresholds(rise, fall));
@@ -520,16 +566,24 @@ class CallModelTest {
     }
   }
 
+  private enum LoadProbeBehavior {
+    THROWS,
+    @Weight(2)
+    HANGS,
+    @Weight(17)
+    REPORTS
+  }
+
   /** Load probes respond, stay silent or throw. */
   @Seeds(20)
   void prequalAndItsExplanationAvoidADrainedEndpointWhateverItReports(SeededRandom random) {
     feed.publish(endpoints(4));
     LoadProbe probe =
         (endpoint, callback) -> {
-          switch (random.nextInt(20)) {
-            case 0 -> throw new IllegalStateException("a broken probe");
-            case 1, 2 -> {}
-            default ->
+          switch (Choices.sample(random, LoadProbeBehavior.class)) {
+            case THROWS -> throw new IllegalStateException("a broken probe");
+            case HANGS -> {}
+            case REPORTS ->
                 callback.accept(
                     new LoadReport(endpoint.equals(endpoint(0)) ? 0 : random.nextInt(9), 1_000));
           }

@@ -12,8 +12,10 @@ import io.ashlar.resilience.Background;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Permits;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -349,6 +351,14 @@ class SheddingTest {
     assertEmpty();
   }
 
+  private enum Step {
+    @Weight(3)
+    ASK,
+    RELEASE,
+    CANCEL,
+    ADVANCE_TIME
+  }
+
   /**
    * Random histories in virtual time; at rest nothing is taken and no caller waits, and everybody
    * has got exactly one result.
@@ -369,26 +379,26 @@ class SheddingTest {
     List<CompletableFuture<Void>> holders = new ArrayList<>();
 
     for (int i = 0; i < 200; i++) {
-      switch (random.nextInt(6)) {
-        case 0, 1, 2 -> {
+      switch (Choices.sample(random, Step.class)) {
+        case ASK -> {
           Criticality criticality = Criticality.values()[random.nextInt(3)];
           CompletableFuture<Void> one =
               Admissions.admit(door, criticality, Duration.ofMillis(random.nextInt(200)), clock);
           asked.add(one);
           one.thenRun(() -> holders.add(one));
         }
-        case 3 -> {
+        case RELEASE -> {
           if (!holders.isEmpty()) {
             holders.remove(random.nextInt(holders.size()));
             door.release();
           }
         }
-        case 4 -> {
+        case CANCEL -> {
           if (!asked.isEmpty()) {
             asked.get(random.nextInt(asked.size())).cancel(false);
           }
         }
-        default -> clock.advance(Duration.ofMillis(random.nextInt(60)));
+        case ADVANCE_TIME -> clock.advance(Duration.ofMillis(random.nextInt(60)));
       }
       assertThat(door.inFlight()).isEqualTo(holders.size()).isLessThanOrEqualTo(limit);
     }

@@ -7,8 +7,10 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.breaker.CircuitStats;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -294,6 +296,15 @@ class CircuitBreakerModelTest {
     return builder.build();
   }
 
+  private enum Step {
+    @Weight(50)
+    ACQUIRE,
+    @Weight(48)
+    RELEASE,
+    @Weight(2)
+    TRANSITION
+  }
+
   @Seeds(300)
   void agreesWithTheRules(SeededRandom random) {
     Setting setting = draw(random);
@@ -311,15 +322,15 @@ class CircuitBreakerModelTest {
         clock.advance(drawPause(random));
       }
       long now = clock.now();
-      int operation = random.nextInt(100);
-      if (operation < 50 || calls.isEmpty()) {
+      Step operation = Choices.sample(random, Step.class);
+      if (operation == Step.ACQUIRE || calls.isEmpty()) {
         Probe admitted = model.acquire(now);
         long permit = breaker.tryAcquire();
         assertThat(permit != 0).as("admitted at step %s", i).isEqualTo(admitted != null);
         if (admitted != null && calls.size() < 20) {
           calls.add(new Call(permit, model.phase, admitted, breaker.startNanos()));
         }
-      } else if (operation < 98) {
+      } else if (operation == Step.RELEASE) {
         Call call = calls.remove(random.nextInt(calls.size()));
         if (random.nextInt(10) == 0) {
           Exception uncounted = random.nextBoolean() ? INVALID_REQUEST : CANCELLED;
@@ -351,14 +362,23 @@ class CircuitBreakerModelTest {
     }
   }
 
+  private enum Pause {
+    ONE_NANOSECOND,
+    ONE_SECOND,
+    UP_TO_A_SECOND,
+    UP_TO_FIVE_SECONDS,
+    RARELY_A_MINUTE,
+    TEN_MILLISECONDS
+  }
+
   private static long drawPause(SeededRandom random) {
-    return switch (random.nextInt(6)) {
-      case 0 -> 1;
-      case 1 -> Duration.ofSeconds(1).toNanos();
-      case 2 -> random.nextLong(Duration.ofSeconds(1).toNanos());
-      case 3 -> random.nextLong(Duration.ofSeconds(5).toNanos());
-      case 4 -> random.nextInt(10) == 0 ? Duration.ofSeconds(60).toNanos() : 1_000;
-      default -> Duration.ofMillis(10).toNanos();
+    return switch (Choices.sample(random, Pause.class)) {
+      case ONE_NANOSECOND -> 1;
+      case ONE_SECOND -> Duration.ofSeconds(1).toNanos();
+      case UP_TO_A_SECOND -> random.nextLong(Duration.ofSeconds(1).toNanos());
+      case UP_TO_FIVE_SECONDS -> random.nextLong(Duration.ofSeconds(5).toNanos());
+      case RARELY_A_MINUTE -> random.nextInt(10) == 0 ? Duration.ofSeconds(60).toNanos() : 1_000;
+      case TEN_MILLISECONDS -> Duration.ofMillis(10).toNanos();
     };
   }
 }

@@ -30,8 +30,10 @@ import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -183,6 +185,12 @@ class FaultPlanTest {
     }
   }
 
+  private enum Departure {
+    CANCEL,
+    COMPLETE,
+    TIME_OUT
+  }
+
   /** The caller's own outcome must win, and nothing may begin while its callback runs. */
   private void leaveWithSlowCallback(CompletableFuture<?> response) {
     if (response.isDone()) {
@@ -195,10 +203,11 @@ class FaultPlanTest {
           return true;
         });
     assertThat(
-            switch (random.nextInt(3)) {
-              case 0 -> response.cancel(true);
-              case 1 -> response.complete(null);
-              default -> response.completeExceptionally(new IOException("the caller's timeout"));
+            switch (Choices.sample(random, Departure.class)) {
+              case CANCEL -> response.cancel(true);
+              case COMPLETE -> response.complete(null);
+              case TIME_OUT ->
+                  response.completeExceptionally(new IOException("the caller's timeout"));
             })
         .isTrue();
     callback.join();
@@ -546,13 +555,23 @@ class FaultPlanTest {
     }
   }
 
+  private enum ServiceFault {
+    OUTAGE,
+    FULL_POOL,
+    SOCKET_TIMEOUT,
+    @Weight(5)
+    NONE
+  }
+
   private int respond() {
     RuntimeException failure =
-        switch (random.nextInt(8)) {
-          case 0 -> new OutageException(null);
-          case 1 -> new OutageException(new RejectedExecutionException("the service's own pool"));
-          case 2 -> new UncheckedIOException(new SocketTimeoutException("an expired session"));
-          default -> null;
+        switch (Choices.sample(random, ServiceFault.class)) {
+          case OUTAGE -> new OutageException(null);
+          case FULL_POOL ->
+              new OutageException(new RejectedExecutionException("the service's own pool"));
+          case SOCKET_TIMEOUT ->
+              new UncheckedIOException(new SocketTimeoutException("an expired session"));
+          case NONE -> null;
         };
     if (failure != null) {
       throw random.nextBoolean() ? failure : new CompletionException(failure);
@@ -630,15 +649,23 @@ class FaultPlanTest {
     return response.get();
   }
 
+  private enum ResponseTime {
+    @Weight(2)
+    IMMEDIATE,
+    A_DAY,
+    @Weight(7)
+    RANDOM
+  }
+
   /** Responds immediately, soon, late or after a day. */
   private CompletableFuture<Integer> begin() {
-    int choice = random.nextInt(10);
-    if (choice < 2) {
+    ResponseTime choice = Choices.sample(random, ResponseTime.class);
+    if (choice == ResponseTime.IMMEDIATE) {
       return completedFuture(respond());
     }
     CompletableFuture<Integer> work = new CompletableFuture<>();
     later(
-        choice == 2 ? 86_400_000 : random.nextInt(1_500),
+        choice == ResponseTime.A_DAY ? 86_400_000 : random.nextInt(1_500),
         () -> {
           try {
             work.complete(respond());

@@ -25,8 +25,10 @@ import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -77,15 +79,26 @@ class PipelineModelTest {
     breaker.transitionTo(CircuitState.METRICS_ONLY);
   }
 
+  private enum Ending {
+    REJECTION,
+    CANCELLATION,
+    INTERRUPT,
+    @Weight(3)
+    SUCCESS,
+    UNCHECKED_EXCEPTION,
+    @Weight(3)
+    CHECKED_EXCEPTION
+  }
+
   /** Returns a failure of the service, or one that says nothing about it. Null is a success. */
   private static Exception anyOutcome(SeededRandom random) {
-    return switch (random.nextInt(10)) {
-      case 0 -> new CallRejectedException("inner", "rejected", 0);
-      case 1 -> new CancellationException();
-      case 2 -> new InterruptedException();
-      case 3, 4, 5 -> null;
-      case 6 -> new IllegalStateException("unchecked");
-      default -> new IOException("checked");
+    return switch (Choices.sample(random, Ending.class)) {
+      case REJECTION -> new CallRejectedException("inner", "rejected", 0);
+      case CANCELLATION -> new CancellationException();
+      case INTERRUPT -> new InterruptedException();
+      case SUCCESS -> null;
+      case UNCHECKED_EXCEPTION -> new IllegalStateException("unchecked");
+      case CHECKED_EXCEPTION -> new IOException("checked");
     };
   }
 

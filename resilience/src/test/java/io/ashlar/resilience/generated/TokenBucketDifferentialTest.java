@@ -6,8 +6,10 @@ import io.ashlar.resilience.VirtualTime;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeMeter;
 import java.time.Duration;
@@ -34,15 +36,29 @@ class TokenBucketDifferentialTest {
     }
   }
 
+  private enum PeriodScale {
+    NANOSECONDS,
+    MILLISECONDS,
+    HOURS
+  }
+
   private static Rate drawRate(SeededRandom random) {
     long permits = 1 + random.nextInt(random.nextBoolean() ? 10 : 10_000);
     Duration period =
-        switch (random.nextInt(3)) {
-          case 0 -> Duration.ofNanos(permits + random.nextInt(1_000));
-          case 1 -> Duration.ofMillis(1 + random.nextInt(1_000));
-          default -> Duration.ofHours(1 + random.nextInt(48));
+        switch (Choices.sample(random, PeriodScale.class)) {
+          case NANOSECONDS -> Duration.ofNanos(permits + random.nextInt(1_000));
+          case MILLISECONDS -> Duration.ofMillis(1 + random.nextInt(1_000));
+          case HOURS -> Duration.ofHours(1 + random.nextInt(48));
         };
     return Rate.of(permits, period);
+  }
+
+  private enum Pause {
+    NONE,
+    ONE_PERMIT,
+    UP_TO_A_BURST,
+    @Weight(2)
+    EXPONENTIAL
   }
 
   @Seeds(100)
@@ -60,11 +76,11 @@ class TokenBucketDifferentialTest {
 
     for (int i = 0; i < OPERATIONS; i++) {
       clock.advance(
-          switch (random.nextInt(5)) {
-            case 0 -> 0;
-            case 1 -> (long) spacing;
-            case 2 -> (long) (spacing * burst * random.nextDouble());
-            default -> (long) (spacing * random.nextExponential());
+          switch (Choices.sample(random, Pause.class)) {
+            case NONE -> 0;
+            case ONE_PERMIT -> (long) spacing;
+            case UP_TO_A_BURST -> (long) (spacing * burst * random.nextDouble());
+            case EXPONENTIAL -> (long) (spacing * random.nextExponential());
           });
       long permits = 1 + random.nextInt((int) burst);
       assertThat(ours.tryAcquire(permits)).isEqualTo(theirs.tryConsume(permits));

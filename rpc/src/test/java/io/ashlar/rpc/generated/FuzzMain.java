@@ -13,6 +13,7 @@ import io.ashlar.network.codec.Format;
 import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.call.MethodSignature;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.ByteArrayOutputStream;
@@ -100,6 +101,14 @@ final class FuzzMain {
     }
   }
 
+  private enum Mutation {
+    RANDOM_BYTE,
+    FLIP_BIT,
+    HUGE_VARINT,
+    REPEAT_BYTES,
+    DROP_BYTE
+  }
+
   /** Changes, removes, repeats or inserts some bytes. */
   private byte[] damage(byte[] valid) {
     byte[] bytes = valid;
@@ -107,12 +116,12 @@ final class FuzzMain {
       int at = random.nextInt(bytes.length);
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       out.write(bytes, 0, at);
-      switch (random.nextInt(5)) {
-        case 0 -> out.write(random.nextInt(256));
-        case 1 -> out.write(bytes[at] ^ 1 << random.nextInt(8));
-        case 2 -> out.writeBytes(new byte[] {-1, -1, -1, -1, (byte) random.nextInt(128)});
-        case 3 -> out.write(bytes, at, random.nextInt(bytes.length - at + 1));
-        default -> {}
+      switch (Choices.sample(random, Mutation.class)) {
+        case RANDOM_BYTE -> out.write(random.nextInt(256));
+        case FLIP_BIT -> out.write(bytes[at] ^ 1 << random.nextInt(8));
+        case HUGE_VARINT -> out.writeBytes(new byte[] {-1, -1, -1, -1, (byte) random.nextInt(128)});
+        case REPEAT_BYTES -> out.write(bytes, at, random.nextInt(bytes.length - at + 1));
+        case DROP_BYTE -> {}
       }
       int skipped = Math.min(bytes.length, at + random.nextInt(3));
       out.write(bytes, skipped, bytes.length - skipped);

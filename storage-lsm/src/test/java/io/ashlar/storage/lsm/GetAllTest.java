@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,16 +41,24 @@ class GetAllTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
+  private enum Write {
+    DELETE,
+    MERGE,
+    PUT_WITH_EXPIRY,
+    @Weight(5)
+    PUT
+  }
+
   private void change(LsmStore store, int times) {
     for (int i = 0; i < times; i++) {
       byte[] key = key(random.nextInt(KEYS));
       byte[] value = new byte[random.nextInt(40)];
       random.nextBytes(value);
-      switch (random.nextInt(8)) {
-        case 0 -> store.delete(key);
-        case 1 -> store.merge(key, value);
-        case 2 -> store.put(key, value, Duration.ofHours(1));
-        default -> store.put(key, value);
+      switch (Choices.sample(random, Write.class)) {
+        case DELETE -> store.delete(key);
+        case MERGE -> store.merge(key, value);
+        case PUT_WITH_EXPIRY -> store.put(key, value, Duration.ofHours(1));
+        case PUT -> store.put(key, value);
       }
     }
   }

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketException;
@@ -103,24 +105,33 @@ class RetriesTest {
     }
   }
 
+  private enum Reaction {
+    RESPOND,
+    RESET,
+    REFUSE_AFTER_THE_HEAD,
+    GO_AWAY_AND_CLOSE,
+    @Weight(2)
+    RANDOM_FRAMES
+  }
+
   /** Sends frames of which none may be taken as proof that the request was not processed. */
   private static void misbehave(Http2Origin.Request request, OutputStream out, Random random)
       throws IOException {
-    switch (random.nextInt(6)) {
-      case 0 -> out.write(request.ok());
-      case 1 -> out.write(request.reset(random.nextInt(Http2Origin.REFUSED_STREAM)));
-      case 2 -> {
+    switch (Choices.sample(random, Reaction.class)) {
+      case RESPOND -> out.write(request.ok());
+      case RESET -> out.write(request.reset(random.nextInt(Http2Origin.REFUSED_STREAM)));
+      case REFUSE_AFTER_THE_HEAD -> {
         out.write(request.head());
         out.write(
             random.nextBoolean()
                 ? request.goAway(false)
                 : request.reset(Http2Origin.REFUSED_STREAM));
       }
-      case 3 -> {
+      case GO_AWAY_AND_CLOSE -> {
         out.write(request.goAway(true));
         out.close();
       }
-      default -> {
+      case RANDOM_FRAMES -> {
         for (int i = random.nextInt(4); i > 0; i--) {
           byte[] payload = new byte[random.nextInt(10)];
           random.nextBytes(payload);

@@ -18,8 +18,10 @@ import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,13 +93,24 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
     });
   }
 
+  private enum Activity {
+    COMPACT,
+    VERIFY,
+    CHECKPOINT,
+    BACK_UP,
+    @Weight(4)
+    LOSE_A_CONFLICT,
+    @Weight(22)
+    READ
+  }
+
   @Override
   protected void maintain(BTreeStore store, SeededRandom random) {
-    switch (random.nextInt(30)) {
-      case 0 -> store.compact();
-      case 1 -> store.verify();
-      case 2 -> store.checkpoint();
-      case 3 -> {
+    switch (Choices.sample(random, Activity.class)) {
+      case COMPACT -> store.compact();
+      case VERIFY -> store.verify();
+      case CHECKPOINT -> store.checkpoint();
+      case BACK_UP -> {
         Path backup = CrashFileSystem.create().getPath("/backup");
         int[] before = read(store);
         store.backup(backup);
@@ -106,8 +119,8 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
               .isGreaterThanOrEqualTo(IntStream.of(before).sum());
         }
       }
-      case 4, 5, 6, 7 -> loseAConflict(store);
-      default -> read(store);
+      case LOSE_A_CONFLICT -> loseAConflict(store);
+      case READ -> read(store);
     }
   }
 

@@ -11,6 +11,7 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -142,13 +143,21 @@ final class FileDamage {
     }
   }
 
+  private enum Access {
+    GET_EACH_KEY,
+    BACK_UP,
+    COMPACT,
+    COUNT,
+    VERIFY
+  }
+
   /** No way to read may give a corrupt page a new checksum, or leave it in the cache. */
   private void read(Path directory) {
     try (BTreeStore store = BTreeStore.open(directory, options)) {
       boolean hasFailed = false;
       for (int left = 4; left > 0; left--) {
-        switch (random.nextInt(5)) {
-          case 0 -> {
+        switch (Choices.sample(random, Access.class)) {
+          case GET_EACH_KEY -> {
             for (Map.Entry<Integer, String> entry : content.entrySet()) {
               hasFailed |=
                   fails(() ->
@@ -158,7 +167,7 @@ final class FileDamage {
                           .isEqualTo(entry.getValue()));
             }
           }
-          case 1 ->
+          case BACK_UP ->
               fails(() -> {
                 Path backup = CrashFileSystem.create().getPath("/backup");
                 store.backup(backup);
@@ -166,12 +175,12 @@ final class FileDamage {
                   verify(copy);
                 }
               });
-          case 2 -> fails(store::compact);
-          case 3 ->
+          case COMPACT -> fails(store::compact);
+          case COUNT ->
               fails(() ->
                   assertThat(store.<Long, RuntimeException>read(view -> Stores.reader(view).size()))
                       .isEqualTo(content.size()));
-          default -> hasFailed |= fails(() -> verify(store));
+          case VERIFY -> hasFailed |= fails(() -> verify(store));
         }
       }
       store.verify();

@@ -20,6 +20,8 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,15 +107,27 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         });
   }
 
+  private enum Write {
+    @Weight(5)
+    PUT_LARGE,
+    @Weight(75)
+    PUT,
+    @Weight(18)
+    DELETE,
+    @Weight(2)
+    DELETE_RANGE
+  }
+
   private Consumer<Tree<Integer, String>> change(NavigableMap<Integer, String> model) {
     int key = random().nextInt(KEYS);
-    int kind = random().nextInt(100);
-    if (kind < 80) {
-      String value = ++lastValue + "v".repeat(random().nextInt(kind < 5 ? 2_000 : 120));
+    Write kind = Choices.sample(random(), Write.class);
+    if (kind == Write.PUT || kind == Write.PUT_LARGE) {
+      String value =
+          ++lastValue + "v".repeat(random().nextInt(kind == Write.PUT_LARGE ? 2_000 : 120));
       model.put(key, value);
       return tree -> tree.put(key, value);
     }
-    if (kind < 98) {
+    if (kind == Write.DELETE) {
       model.remove(key);
       return tree -> tree.delete(key);
     }

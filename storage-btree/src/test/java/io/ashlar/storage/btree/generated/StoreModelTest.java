@@ -15,8 +15,10 @@ import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +40,16 @@ class StoreModelTest {
 
   private SeededRandom random;
 
+  private enum Maintenance {
+    COMPACT,
+    VERIFY,
+    @Weight(2)
+    OPEN_SNAPSHOT,
+    CLOSE_SNAPSHOT,
+    @Weight(20)
+    NONE
+  }
+
   @Seeds(value = 40, quick = 4)
   void agreesWithATreeMap(SeededRandom seeded) {
     random = seeded;
@@ -49,15 +61,15 @@ class StoreModelTest {
       BTreeStore store = BTreeStore.open(Stores.directory(disk), options);
       for (int step = 0; step < 70; step++) {
         model = transact(store, model);
-        switch (random.nextInt(25)) {
-          case 0 -> store.compact();
-          case 1 -> store.verify();
-          case 2, 3 -> snapshots.put(store.snapshot(), model);
-          case 4 ->
+        switch (Choices.sample(random, Maintenance.class)) {
+          case COMPACT -> store.compact();
+          case VERIFY -> store.verify();
+          case OPEN_SNAPSHOT -> snapshots.put(store.snapshot(), model);
+          case CLOSE_SNAPSHOT ->
               snapshots.keySet().stream()
                   .findFirst()
                   .ifPresent(old -> finish(old, snapshots.remove(old)));
-          default -> {}
+          case NONE -> {}
         }
         assertThat(store.stats().cleanBytes() + store.stats().dirtyBytes())
             .isLessThanOrEqualTo(options.memoryBytes());
@@ -99,15 +111,26 @@ class StoreModelTest {
     }
   }
 
+  private enum Write {
+    @Weight(5)
+    PUT_LARGE,
+    @Weight(65)
+    PUT,
+    @Weight(28)
+    DELETE,
+    @Weight(2)
+    DELETE_RANGE
+  }
+
   private void write(Tree<String, String> tree, NavigableMap<String, String> model) {
     String key = key();
-    int kind = random.nextInt(100);
-    if (kind < 70) {
-      byte[] value = new byte[random.nextInt(kind < 5 ? 1_500 : 60)];
+    Write kind = Choices.sample(random, Write.class);
+    if (kind == Write.PUT || kind == Write.PUT_LARGE) {
+      byte[] value = new byte[random.nextInt(kind == Write.PUT_LARGE ? 1_500 : 60)];
       random.nextBytes(value);
       tree.put(key, HEX.formatHex(value));
       model.put(key, HEX.formatHex(value));
-    } else if (kind < 98) {
+    } else if (kind == Write.DELETE) {
       String present = Objects.requireNonNullElse(model.ceilingKey(key), key);
       tree.delete(present);
       model.remove(present);
@@ -139,6 +162,17 @@ class StoreModelTest {
     return model.subMap(low, true, high.compareTo(low) < 0 ? low : high, false);
   }
 
+  private enum Move {
+    SEEK_TO_FIRST,
+    SEEK_TO_LAST,
+    SEEK,
+    SEEK_FOR_PREV,
+    @Weight(5)
+    NEXT,
+    @Weight(5)
+    PREV
+  }
+
   private void read(TreeReader<String, String> tree, NavigableMap<String, String> model) {
     String key = key();
     assertThat(tree.get(key)).isEqualTo(model.get(key));
@@ -149,30 +183,34 @@ class StoreModelTest {
 
     Cursor<String, String> cursor = tree.cursor(from, to);
     String expected = null;
-    for (int move = 0; move < 15; move++) {
+    for (int step = 0; step < 15; step++) {
       key = key();
-      switch (random.nextInt(expected == null ? 4 : 14)) {
-        case 0 -> {
+      Move move;
+      do {
+        move = Choices.sample(random, Move.class);
+      } while (expected == null && (move == Move.NEXT || move == Move.PREV));
+      switch (move) {
+        case SEEK_TO_FIRST -> {
           cursor.seekToFirst();
           expected = range.ceilingKey("");
         }
-        case 1 -> {
+        case SEEK_TO_LAST -> {
           cursor.seekToLast();
           expected = range.floorKey("g");
         }
-        case 2 -> {
+        case SEEK -> {
           cursor.seek(key);
           expected = range.ceilingKey(key);
         }
-        case 3 -> {
+        case SEEK_FOR_PREV -> {
           cursor.seekForPrev(key);
           expected = range.floorKey(key);
         }
-        case 4, 5, 6, 7, 8 -> {
+        case NEXT -> {
           cursor.next();
           expected = range.higherKey(expected);
         }
-        default -> {
+        case PREV -> {
           cursor.prev();
           expected = range.lowerKey(expected);
         }

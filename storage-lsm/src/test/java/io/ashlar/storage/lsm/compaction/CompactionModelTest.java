@@ -11,8 +11,10 @@ import io.ashlar.storage.lsm.version.KeyRange;
 import io.ashlar.storage.lsm.version.SortedRun;
 import io.ashlar.storage.lsm.version.Version;
 import io.ashlar.storage.lsm.version.VersionEdit;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,6 +71,19 @@ class CompactionModelTest {
     readsLikeTheHistoryOfAllWrites(random);
   }
 
+  private enum Step {
+    OPEN_SNAPSHOT,
+    CLOSE_SNAPSHOT,
+    ADVANCE_CLOCK,
+    TURN_CLOCK_BACK,
+    CHANGE_STRATEGY,
+    @Weight(4)
+    FLUSH,
+    COMPACT_STEPWISE,
+    @Weight(30)
+    WRITE
+  }
+
   @Seeds(80)
   void readsLikeTheHistoryOfAllWrites(SeededRandom random) {
     CompactionJob job =
@@ -81,18 +96,18 @@ class CompactionModelTest {
             (reason, bytes) -> {});
     CompactionStrategy strategy = strategy(random);
     for (int step = 0; step < STEPS; step++) {
-      switch (random.nextInt(40)) {
-        case 0 -> snapshots.add(sequence);
-        case 1 -> snapshots.pollFirst();
-        case 2 -> nowMillis += random.nextInt(20);
-        case 3 -> nowMillis -= random.nextInt(20);
-        case 4 -> {
+      switch (Choices.sample(random, Step.class)) {
+        case OPEN_SNAPSHOT -> snapshots.add(sequence);
+        case CLOSE_SNAPSHOT -> snapshots.pollFirst();
+        case ADVANCE_CLOCK -> nowMillis += random.nextInt(20);
+        case TURN_CLOCK_BACK -> nowMillis -= random.nextInt(20);
+        case CHANGE_STRATEGY -> {
           finishAll();
           strategy = strategy(random);
         }
-        case 9 -> compactStepwise(job, random);
-        case 5, 6, 7, 8 -> flush(job);
-        default -> write(random);
+        case COMPACT_STEPWISE -> compactStepwise(job, random);
+        case FLUSH -> flush(job);
+        case WRITE -> write(random);
       }
       if (random.nextInt(20) == 0) {
         finishAll();
@@ -125,12 +140,24 @@ class CompactionModelTest {
     }
   }
 
+  private enum Write {
+    DELETE_RANGE,
+    @Weight(4)
+    DELETE,
+    @Weight(3)
+    MERGE,
+    @Weight(4)
+    PUT_WITH_EXPIRY,
+    @Weight(8)
+    PUT
+  }
+
   private void write(SeededRandom random) {
     sequence++;
     String key = "k%02d".formatted(random.nextInt(KEYS));
     String value = Long.toString(sequence);
-    int choice = random.nextInt(20);
-    if (choice == 0) {
+    Write choice = Choices.sample(random, Write.class);
+    if (choice == Write.DELETE_RANGE) {
       String other = "k%02d".formatted(random.nextInt(KEYS));
       RangeTombstone range = Entry.deleteRange(key, other, sequence);
       memtableDeletions.add(range);
@@ -138,13 +165,13 @@ class CompactionModelTest {
       return;
     }
     Entry entry =
-        choice < 5
-            ? Entry.delete(key, sequence)
-            : choice < 8
-                ? Entry.merge(key, sequence, value)
-                : choice < 12
-                    ? Entry.putUntil(key, sequence, nowMillis + random.nextInt(30), value)
-                    : Entry.put(key, sequence, value);
+        switch (choice) {
+          case DELETE -> Entry.delete(key, sequence);
+          case MERGE -> Entry.merge(key, sequence, value);
+          case PUT_WITH_EXPIRY ->
+              Entry.putUntil(key, sequence, nowMillis + random.nextInt(30), value);
+          default -> Entry.put(key, sequence, value);
+        };
     memtable.add(entry);
     history.computeIfAbsent(key, none -> new ArrayList<>()).add(entry);
   }

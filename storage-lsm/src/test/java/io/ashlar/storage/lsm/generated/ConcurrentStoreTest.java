@@ -20,7 +20,9 @@ import io.ashlar.storage.lsm.WriteStallException;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,13 +225,24 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
     return rows;
   }
 
+  private enum Activity {
+    COMPACT,
+    FLUSH,
+    VERIFY,
+    BACK_UP,
+    @Weight(8)
+    UNLOGGED_WRITE,
+    @Weight(8)
+    READ
+  }
+
   @Override
   protected void maintain(LsmStore store, SeededRandom random) {
-    switch (random.nextInt(20)) {
-      case 0 -> store.compact();
-      case 1 -> store.flush();
-      case 2 -> store.verify();
-      case 3 -> {
+    switch (Choices.sample(random, Activity.class)) {
+      case COMPACT -> store.compact();
+      case FLUSH -> store.flush();
+      case VERIFY -> store.verify();
+      case BACK_UP -> {
         Path copy = directory.resolveSibling("copy" + random.nextLong());
         store.backup(copy);
         try (LsmStore opened =
@@ -244,7 +257,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
           read(opened);
         }
       }
-      case 4, 5, 6, 7, 8, 9, 10, 11 -> {
+      case UNLOGGED_WRITE -> {
         if (hasUnloggedWrites) {
           store.write(
               new WriteBatch().merge(TOTAL, new byte[] {UNLOGGED}),
@@ -253,7 +266,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
         }
         read(store);
       }
-      default -> read(store);
+      case READ -> read(store);
     }
   }
 

@@ -13,8 +13,10 @@ import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -53,6 +55,18 @@ class DeadRunTest {
 
   private record Kept(Snapshot snapshot, StoreModel model) {}
 
+  private enum Step {
+    @Weight(3)
+    DELETE_RUN,
+    PUT_RUN,
+    DELETE_RANGE,
+    MERGE,
+    FLUSH,
+    KEEP_SNAPSHOT,
+    @Weight(4)
+    PUT
+  }
+
   @Seeds(value = 12, ci = 5, quick = 1)
   @Tag("ci")
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
@@ -63,35 +77,35 @@ class DeadRunTest {
         int from = random.nextInt(KEYS);
         int to = from + random.nextInt(900);
         byte[] value = {(byte) step};
-        switch (random.nextInt(12)) {
-          case 0, 1, 2 -> {
+        switch (Choices.sample(random, Step.class)) {
+          case DELETE_RUN -> {
             WriteBatch run = new WriteBatch();
             IntStream.range(from, to).forEach(i -> run.delete(key(i)));
             store.write(run);
             model.deleteRange(key(from), key(to));
           }
-          case 3 -> {
+          case PUT_RUN -> {
             WriteBatch run = new WriteBatch();
             IntStream.range(from, to).forEach(i -> run.put(key(i), value));
             store.write(run);
             IntStream.range(from, to).forEach(i -> model.put(key(i), value, Long.MAX_VALUE));
           }
-          case 4 -> {
+          case DELETE_RANGE -> {
             store.deleteRange(key(from), key(to));
             model.deleteRange(key(from), key(to));
           }
-          case 5 -> {
+          case MERGE -> {
             store.merge(key(from), value);
             model.merge(key(from), value);
           }
-          case 6 -> store.flush();
-          case 7 -> {
+          case FLUSH -> store.flush();
+          case KEEP_SNAPSHOT -> {
             kept.add(new Kept(store.snapshot(), model.copy()));
             if (kept.size() > 3) {
               kept.remove().snapshot().close();
             }
           }
-          default -> {
+          case PUT -> {
             store.put(key(from), value);
             model.put(key(from), value, Long.MAX_VALUE);
           }

@@ -19,9 +19,11 @@ import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.OperationGenerator;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -207,6 +209,14 @@ class LsmStoreModelTest {
 
   /** Several changes, of the same keys too, in one batch; a large one bypasses the memtable. */
   private record Batch(int seed, int size, int length) implements Step {
+    private enum BatchWrite {
+      DELETE,
+      MERGE,
+      DELETE_RANGE,
+      @Weight(2)
+      PUT
+    }
+
     @Override
     public void run(World world) {
       WriteBatch batch = new WriteBatch();
@@ -215,20 +225,20 @@ class LsmStoreModelTest {
         byte[] key = keyOf(random.nextInt(KEYS));
         byte[] other = keyOf(random.nextInt(KEYS));
         byte[] value = valueOf(random.nextInt(), length);
-        switch (random.nextInt(5)) {
-          case 0 -> {
+        switch (Choices.sample(random, BatchWrite.class)) {
+          case DELETE -> {
             batch.delete(key);
             world.model.delete(key);
           }
-          case 1 -> {
+          case MERGE -> {
             batch.merge(key, value);
             world.model.merge(key, value);
           }
-          case 2 -> {
+          case DELETE_RANGE -> {
             batch.deleteRange(key, other);
             world.model.deleteRange(key, other);
           }
-          default -> {
+          case PUT -> {
             batch.put(key, value);
             world.model.put(key, value, Long.MAX_VALUE);
           }

@@ -12,9 +12,11 @@ import io.ashlar.storage.lsm.ReadOptions;
 import io.ashlar.storage.lsm.Snapshot;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.OperationGenerator;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -169,6 +171,15 @@ class RocksDbDifferentialTest {
       }
     }
 
+    private enum Change {
+      @Weight(2)
+      DELETE,
+      DELETE_RANGE,
+      MERGE,
+      @Weight(6)
+      PUT
+    }
+
     void write(RandomGenerator random, int size) throws RocksDBException {
       WriteBatch ours = new WriteBatch();
       try (org.rocksdb.WriteBatch theirs = new org.rocksdb.WriteBatch();
@@ -178,21 +189,21 @@ class RocksDbDifferentialTest {
           byte[] key = key(number);
           byte[] value = new byte[random.nextInt(200)];
           random.nextBytes(value);
-          switch (random.nextInt(10)) {
-            case 0, 1 -> {
+          switch (Choices.sample(random, Change.class)) {
+            case DELETE -> {
               ours.delete(key);
               theirs.delete(key);
             }
-            case 2 -> {
+            case DELETE_RANGE -> {
               byte[] to = key(number + random.nextInt(KEYS - number));
               ours.deleteRange(key, to);
               theirs.deleteRange(key, to);
             }
-            case 3 -> {
+            case MERGE -> {
               ours.merge(key, value);
               theirs.merge(key, value);
             }
-            default -> {
+            case PUT -> {
               ours.put(key, value);
               theirs.put(key, value);
             }

@@ -19,8 +19,10 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -146,17 +148,27 @@ class SharedBudgetTest {
     return thread.getName().startsWith("ashlar-lsm");
   }
 
+  private enum Step {
+    REOPEN,
+    KILL,
+    FLUSH,
+    COMPACT,
+    VERIFY,
+    @Weight(145)
+    WRITE
+  }
+
   /** All writers together write three times what the memtables may hold. No write may fail. */
   private void write(List<Member> own, SeededRandom random) {
     for (long bytes = 0; bytes < budget.bytes() / 2; ) {
       Member member = own.get(random.nextInt(own.size()));
-      switch (random.nextInt(150)) {
-        case 0 -> member.reopen();
-        case 1 -> member.verifyAfterKill();
-        case 2 -> member.store.flush();
-        case 3 -> member.store.compact();
-        case 4 -> member.verify(member.store);
-        default -> bytes += member.write(WriteOptions.ofDefaults().with(member.durability));
+      switch (Choices.sample(random, Step.class)) {
+        case REOPEN -> member.reopen();
+        case KILL -> member.verifyAfterKill();
+        case FLUSH -> member.store.flush();
+        case COMPACT -> member.store.compact();
+        case VERIFY -> member.verify(member.store);
+        case WRITE -> bytes += member.write(WriteOptions.ofDefaults().with(member.durability));
       }
       // Each writer may have been admitted just below the limit, or be opening a killed store.
       assertThat(quota.usedBytes()).isLessThan(budget.bytes() / 2 + WRITERS * budget.bytes() / 8);

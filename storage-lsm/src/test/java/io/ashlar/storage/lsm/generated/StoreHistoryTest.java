@@ -29,7 +29,9 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,23 +249,33 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     }
   }
 
+  private enum BatchWrite {
+    DELETE_RANGE,
+    @Weight(7)
+    DELETE,
+    @Weight(6)
+    MERGE,
+    @Weight(26)
+    PUT
+  }
+
   private void writeBatch(LsmStore store, int size, WriteOptions writing) {
     NavigableMap<String, String> next = new TreeMap<>(state());
     WriteBatch batch = new WriteBatch();
     for (int i = 0; i < size; i++) {
       String key = key();
       String value = value();
-      int kind = random().nextInt(40);
-      if (kind == 0 && isDescending) {
+      BatchWrite kind = Choices.sample(random(), BatchWrite.class);
+      if (kind == BatchWrite.DELETE_RANGE && isDescending) {
         batch.deleteRange(bytes(key + "5"), bytes(key));
         next.subMap(key, false, key + "5", true).clear();
-      } else if (kind == 0) {
+      } else if (kind == BatchWrite.DELETE_RANGE) {
         batch.deleteRange(bytes(key), bytes(key + "5"));
         next.subMap(key, key + "5").clear();
-      } else if (kind < 8) {
+      } else if (kind == BatchWrite.DELETE) {
         batch.delete(bytes(key));
         next.remove(key);
-      } else if (kind < 14) {
+      } else if (kind == BatchWrite.MERGE) {
         batch.merge(bytes(key), bytes(value));
         next.merge(key, value, String::concat);
       } else {
@@ -275,44 +287,54 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     write(next, guarantee(writing.durability()), () -> store.write(batch, writing));
   }
 
+  private enum SingleWrite {
+    DELETE,
+    DELETE_PREFIX,
+    MERGE,
+    UPDATE,
+    PUT_WITH_EXPIRY,
+    PUT_IF_ABSENT,
+    PUT
+  }
+
   private void writeOne(LsmStore store) {
     NavigableMap<String, String> next = new TreeMap<>(state());
     String key = key();
     String value = value();
     Runnable action;
-    switch (random().nextInt(7)) {
-      case 0 -> {
+    switch (Choices.sample(random(), SingleWrite.class)) {
+      case DELETE -> {
         next.remove(key);
         action = () -> store.delete(bytes(key));
       }
-      case 1 -> {
+      case DELETE_PREFIX -> {
         if (isDescending) {
           return; // Prefixes need the bytewise order.
         }
         next.keySet().removeIf(each -> each.startsWith(key));
         action = () -> store.deletePrefix(bytes(key));
       }
-      case 2 -> {
+      case MERGE -> {
         next.merge(key, value, String::concat);
         action = () -> store.merge(bytes(key), bytes(value));
       }
-      case 3 -> {
+      case UPDATE -> {
         next.merge(key, value, String::concat);
         action =
             () -> store.update(bytes(key), old -> bytes(old == null ? value : text(old) + value));
       }
-      case 4 -> {
+      case PUT_WITH_EXPIRY -> {
         next.put(key, value);
         action = () -> store.put(bytes(key), bytes(value), Duration.ofDays(1));
       }
-      case 5 -> {
+      case PUT_IF_ABSENT -> {
         if (next.putIfAbsent(key, value) != null) {
           assertThat(store.putIfAbsent(bytes(key), bytes(value))).isFalse();
           return;
         }
         action = () -> assertThat(store.putIfAbsent(bytes(key), bytes(value))).isTrue();
       }
-      default -> {
+      case PUT -> {
         next.put(key, value);
         action = () -> store.put(bytes(key), bytes(value));
       }

@@ -12,8 +12,10 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.CompressionCodec;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -170,21 +172,29 @@ class TableModelTest {
           .isEqualTo(there ? model.get(first) : null);
     }
 
+    private enum Move {
+      @Weight(2)
+      NEXT,
+      @Weight(2)
+      PREVIOUS,
+      SEEK_IN_PLACE
+    }
+
     /** A few steps there and back, and a seek to where the cursor is by its own key. */
     private void wander(Cursor cursor, int from) {
       int at = from;
       expect(cursor, at);
       for (int step = 0; step < 8 && cursor.isValid(); step++) {
-        switch (random.nextInt(5)) {
-          case 0, 1 -> {
+        switch (Choices.sample(random, Move.class)) {
+          case NEXT -> {
             cursor.next();
             at++;
           }
-          case 2, 3 -> {
+          case PREVIOUS -> {
             cursor.previous();
             at--;
           }
-          default ->
+          case SEEK_IN_PLACE ->
               cursor.seek(cursor.key(), cursor.keyOffset(), cursor.keyLength(), cursor.trailer());
         }
         expect(cursor, at);

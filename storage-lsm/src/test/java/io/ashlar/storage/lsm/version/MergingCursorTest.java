@@ -9,8 +9,10 @@ import io.ashlar.storage.lsm.entry.Entry;
 import io.ashlar.storage.lsm.entry.ListCursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
 import io.ashlar.storage.lsm.entry.Trailer;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -230,21 +232,31 @@ class MergingCursorTest {
     walk(merged, model, random);
   }
 
+  private enum Move {
+    SEEK_TO_FIRST,
+    SEEK_TO_LAST,
+    SEEK,
+    @Weight(5)
+    NEXT,
+    @Weight(4)
+    PREVIOUS
+  }
+
   private static void walk(Cursor cursor, List<Entry> model, SeededRandom random) {
     int index = -1;
     for (int step = 0; step < 200; step++) {
-      int choice = random.nextInt(12);
-      if (choice == 0) {
+      Move choice = Choices.sample(random, Move.class);
+      if (choice == Move.SEEK_TO_FIRST) {
         cursor.seekToFirst();
         index = 0;
-      } else if (choice == 1) {
+      } else if (choice == Move.SEEK_TO_LAST) {
         cursor.seekToLast();
         index = model.size() - 1;
-      } else if (choice == 2 || index < 0 || index >= model.size()) {
+      } else if (choice == Move.SEEK || index < 0 || index >= model.size()) {
         Entry target = new Entry(key(random), Trailer.seek(random.nextInt(700)), "");
         cursor.seek(target.keyBytes(), 0, 6, target.trailer());
         index = (int) model.stream().filter(e -> Entry.IN_ORDER.compare(e, target) < 0).count();
-      } else if (choice < 8) {
+      } else if (choice == Move.NEXT) {
         cursor.next();
         index++;
       } else {

@@ -10,8 +10,10 @@ import io.ashlar.network.Transport;
 import io.ashlar.network.generated.SequenceCheckingHandler;
 import io.ashlar.network.generated.TappedTransport;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,6 +141,20 @@ abstract class PeersContractTest {
     assertThat(ada.status()).singleElement().matches(PeerStatus::isConnected);
   }
 
+  private enum Step {
+    @Weight(2)
+    REMOVE_PEER,
+    @Weight(4)
+    ADD_PEER,
+    RESET,
+    PAUSE_READING,
+    WRITE_GARBAGE,
+    @Weight(2)
+    REOPEN_CHANNEL,
+    @Weight(9)
+    NONE
+  }
+
   @Seeds(value = 3, quick = 1)
   @Tag("generated")
   void peersAreAddedAndRemovedUnderFaults(SeededRandom random) {
@@ -159,17 +175,17 @@ abstract class PeersContractTest {
       String other = names.get((index + 1 + random.nextInt(3)) % 4);
       Peers peers = nodes.get(name);
       channels.get(name).send(other, 4 + random.nextInt(1 << random.nextInt(19)), 4);
-      switch (random.nextInt(20)) {
-        case 0, 1 -> peers.remove(other);
-        case 2, 3, 4, 5 -> peers.add(other, Addresses.parse(address(other)));
-        case 6 -> disturb(peers, Connection::reset);
-        case 7 -> disturb(peers, Connection::pauseReading);
-        case 8 -> disturb(peers, connection -> connection.write(new byte[3], 0, 3));
-        case 9, 10 -> {
+      switch (Choices.sample(random, Step.class)) {
+        case REMOVE_PEER -> peers.remove(other);
+        case ADD_PEER -> peers.add(other, Addresses.parse(address(other)));
+        case RESET -> disturb(peers, Connection::reset);
+        case PAUSE_READING -> disturb(peers, Connection::pauseReading);
+        case WRITE_GARBAGE -> disturb(peers, connection -> connection.write(new byte[3], 0, 3));
+        case REOPEN_CHANNEL -> {
           channels.get(name).channel.close();
           channels.put(name, record(peers));
         }
-        default -> {}
+        case NONE -> {}
       }
       Future<?> pause = peers.executor().schedule(() -> {}, 5, TimeUnit.MILLISECONDS);
       waitUntil(pause::isDone);

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +33,15 @@ class LogFollowerTest extends StandaloneLogFixture {
     SeedRange.select(0, 20).forEach(this::followAgainstAModel);
   }
 
+  private enum Step {
+    ROLL,
+    RELEASE,
+    REOPEN,
+    READ,
+    @Weight(2)
+    APPEND
+  }
+
   private void followAgainstAModel(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Path directory = disk.getPath("/" + seed);
@@ -41,20 +52,20 @@ class LogFollowerTest extends StandaloneLogFixture {
     boolean missed = false;
     LogReader reader = log.read(0);
     for (int step = 0; step < 200; step++) {
-      switch (random.nextInt(6)) {
-        case 0 -> log.roll();
-        case 1 -> {
+      switch (Choices.sample(random, Step.class)) {
+        case ROLL -> log.roll();
+        case RELEASE -> {
           long below = log.segment() - random.nextInt(3);
           log.release(below);
           missed |= !unread.isEmpty() && LogPosition.segment(firstUnread) < below;
         }
-        case 2 -> {
+        case REOPEN -> {
           reader.close();
           log.close();
           log = openIntact(directory, options, 0);
           reader = log.read(reader.position());
         }
-        case 3 -> {
+        case READ -> {
           if (missed) {
             assertThatThrownBy(reader::next).as("seed %s", seed).hasMessageContaining("released");
             reader.close();
@@ -65,7 +76,7 @@ class LogFollowerTest extends StandaloneLogFixture {
           unread.clear();
           missed = false;
         }
-        default -> {
+        case APPEND -> {
           String record = step + "x".repeat(random.nextInt(300));
           long position = append(log, record);
           firstUnread = unread.isEmpty() ? position : firstUnread;

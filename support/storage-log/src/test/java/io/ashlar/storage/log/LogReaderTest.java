@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -61,6 +63,13 @@ class LogReaderTest {
     return found;
   }
 
+  private enum Step {
+    ROLL,
+    READ,
+    @Weight(2)
+    APPEND
+  }
+
   /** Guards against this pitfall: a follower misses records when the log begins a new segment. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -75,10 +84,10 @@ class LogReaderTest {
       try (WriteAheadLog log = open(options);
           LogReader reader = log.read(position)) {
         for (int step = 0; step < 60; step++) {
-          switch (random.nextInt(4)) {
-            case 0 -> log.roll();
-            case 1 -> found.addAll(readAll(reader));
-            default -> log.append(record(appended++));
+          switch (Choices.sample(random, Step.class)) {
+            case ROLL -> log.roll();
+            case READ -> found.addAll(readAll(reader));
+            case APPEND -> log.append(record(appended++));
           }
         }
         found.addAll(readAll(reader));

@@ -4,7 +4,9 @@ import static io.ashlar.testkit.files.CrashingDisk.DRAWS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -122,24 +124,38 @@ class LostNamesTest {
     }
   }
 
+  private enum Step {
+    @Weight(5)
+    CREATE_DIRECTORY,
+    @Weight(2)
+    DELETE_DIRECTORY,
+    @Weight(2)
+    MOVE_DIRECTORY,
+    @Weight(3)
+    FORCE,
+    SYNC,
+    @Weight(7)
+    MOVE_FILE
+  }
+
   private String step(SplittableRandom random) throws IOException {
     String directory = DIRECTORIES[random.nextInt(DIRECTORIES.length)];
     String other = DIRECTORIES[random.nextInt(DIRECTORIES.length)];
-    int choice = random.nextInt(20);
+    Step choice = Choices.sample(random, Step.class);
     try {
-      if (choice < 5) {
+      if (choice == Step.CREATE_DIRECTORY) {
         Files.createDirectory(disk.at(directory));
         return "mkdir " + directory;
-      } else if (choice < 7) {
+      } else if (choice == Step.DELETE_DIRECTORY) {
         Files.delete(disk.at(directory));
         return "rmdir " + directory;
-      } else if (choice < 9) {
+      } else if (choice == Step.MOVE_DIRECTORY) {
         move(directory, other);
         return "mv " + directory + " " + other;
-      } else if (choice < 12) {
+      } else if (choice == Step.FORCE) {
         disk.force(directory);
         return "force " + directory;
-      } else if (choice == 12) {
+      } else if (choice == Step.SYNC) {
         disk.fileSystem.sync();
         return "sync";
       }

@@ -2,6 +2,8 @@ package io.ashlar.testkit.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Both trees agree with a sorted map, and every version ever taken stays as it was. */
 class PersistentTreesTest {
 
+  private enum Step {
+    TRUNCATE,
+    @Weight(2)
+    REMOVE,
+    @Weight(5)
+    PUT
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void radixTreesAreVersionsOfASparseArray(long seed) {
@@ -23,18 +33,18 @@ class PersistentTreesTest {
     TreeMap<Long, String> model = new TreeMap<>();
     for (int step = 0; step < 600; step++) {
       long index = random.nextLong(1L << random.nextInt(1, 40));
-      switch (random.nextInt(8)) {
-        case 0 -> {
+      switch (Choices.sample(random, Step.class)) {
+        case TRUNCATE -> {
           tree = tree.first(index);
           model.tailMap(index).clear();
         }
-        case 1, 2 -> {
+        case REMOVE -> {
           Long present = model.ceilingKey(index);
           long removed = present == null ? index : present;
           tree = tree.with(removed, null);
           model.remove(removed);
         }
-        default -> {
+        case PUT -> {
           tree = tree.with(index, "v" + step);
           model.put(index, "v" + step);
         }

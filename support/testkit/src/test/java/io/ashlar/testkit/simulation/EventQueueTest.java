@@ -2,8 +2,10 @@ package io.ashlar.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +28,15 @@ class EventQueueTest {
     assertThat(queue.firstTime()).isEqualTo(EventQueue.NEVER);
   }
 
+  private enum Step {
+    @Weight(6)
+    ADD,
+    @Weight(2)
+    CANCEL,
+    CANCEL_MANY_SOMETIMES,
+    POLL
+  }
+
   @Seeds(20)
   void agreesWithASortedList(SeededRandom random) {
     EventQueue queue = new EventQueue();
@@ -34,17 +45,17 @@ class EventQueueTest {
         Comparator.comparingLong((Numbered n) -> n.time).thenComparingInt(n -> n.number);
 
     for (int i = 0; i < 3_000; i++) {
-      int dice = random.nextInt(10);
-      if (dice < 6) {
+      Step step = Choices.sample(random, Step.class);
+      if (step == Step.ADD) {
         // Up to half a second, so that both heaps are used.
         Numbered event = new Numbered(random.nextInt(50) * 10_000_000L, i);
         queue.add(event.time, event);
         model.add(event);
-      } else if (dice < 8 && !model.isEmpty()) {
+      } else if (step == Step.CANCEL && !model.isEmpty()) {
         Numbered cancelled = model.remove(random.nextInt(model.size()));
         cancelled.cancelled = true;
         queue.countCancelled();
-      } else if (dice == 8 && random.nextInt(50) == 0) {
+      } else if (step == Step.CANCEL_MANY_SOMETIMES && random.nextInt(50) == 0) {
         queue.cancelIf(event -> ((Numbered) event).number % 7 == 0);
         model.removeIf(event -> event.number % 7 == 0);
       } else if (!model.isEmpty()) {

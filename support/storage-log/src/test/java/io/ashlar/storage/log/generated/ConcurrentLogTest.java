@@ -13,6 +13,7 @@ import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
@@ -163,13 +164,20 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
     }
   }
 
+  private enum Activity {
+    PREPARE,
+    ROLL,
+    WAKE_A_READER,
+    RELEASE
+  }
+
   @Override
   protected void maintain(Counters counters, SeededRandom random) {
-    switch (random.nextInt(4)) {
-      case 0 -> counters.log.prepare();
-      case 1 -> counters.roll();
-      case 2 -> wakeAReader(counters);
-      default -> {
+    switch (Choices.sample(random, Activity.class)) {
+      case PREPARE -> counters.log.prepare();
+      case ROLL -> counters.roll();
+      case WAKE_A_READER -> wakeAReader(counters);
+      case RELEASE -> {
         long position = counters.append(-1);
         counters.log.sync(position);
         read(counters); // The follower must have passed the released records.

@@ -17,7 +17,9 @@ import io.ashlar.storage.log.record.SegmentHeader;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.FaultHistoryContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,13 +107,28 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     return ByteBuffer.wrap(record).putInt(id).putInt(length).array();
   }
 
+  private enum Length {
+    SEVERAL_BLOCKS,
+    @Weight(7)
+    MEDIUM,
+    @Weight(12)
+    SHORT,
+    @Weight(10)
+    FIXED
+  }
+
   /**
    * Some records span several blocks, and many have the same length as a stale one in their place.
    */
   private int anyLength() {
-    int kind = random().nextInt(30);
+    Length kind = Choices.sample(random(), Length.class);
     return 2 * Integer.BYTES
-        + (kind >= 20 ? 50 : random().nextInt(kind == 0 ? 100_000 : kind < 8 ? 1_500 : 100));
+        + switch (kind) {
+          case SEVERAL_BLOCKS -> random().nextInt(100_000);
+          case MEDIUM -> random().nextInt(1_500);
+          case SHORT -> random().nextInt(100);
+          case FIXED -> 50;
+        };
   }
 
   private static int idOf(byte[] bytes, int offset, int length) {
@@ -340,17 +357,26 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
     }
   }
 
+  private enum Maintenance {
+    @Weight(2)
+    ROLL,
+    PREPARE,
+    RELEASE,
+    @Weight(4)
+    NONE
+  }
+
   /** None of this may make the log forget how far it is durable. */
   private void maintain(Opened opened) {
-    switch (random().nextInt(8)) {
-      case 0, 1 -> opened.log.roll();
-      case 2 -> opened.log.prepare();
-      case 3 -> {
+    switch (Choices.sample(random(), Maintenance.class)) {
+      case ROLL -> opened.log.roll();
+      case PREPARE -> opened.log.prepare();
+      case RELEASE -> {
         long below = opened.log.segment() - random().nextInt(2);
         opened.log.release(below);
         opened.positions.values().removeIf(position -> LogPosition.segment(position) < below);
       }
-      default -> {}
+      case NONE -> {}
     }
   }
 

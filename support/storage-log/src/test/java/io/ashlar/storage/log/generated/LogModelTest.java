@@ -14,8 +14,10 @@ import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -70,26 +72,51 @@ class LogModelTest {
     });
   }
 
+  private enum Step {
+    SYNC,
+    @Weight(3)
+    ROLL,
+    PREPARE,
+    @Weight(2)
+    RELEASE,
+    REOPEN,
+    @Weight(2)
+    START_READER,
+    @Weight(4)
+    FOLLOW,
+    @Weight(10)
+    APPEND
+  }
+
   private void step() throws IOException {
-    switch (random.nextInt(24)) {
-      case 0 -> log.sync(log.written());
-      case 1, 2, 3 -> log.roll();
-      case 4 -> log.prepare();
-      case 5, 6 -> release(log.segment() - random.nextInt(-1, 4));
-      case 7 -> reopen();
-      case 8, 9 -> startReader();
-      case 10, 11, 12, 13 -> List.copyOf(followers).forEach(this::follow);
-      default -> append();
+    switch (Choices.sample(random, Step.class)) {
+      case SYNC -> log.sync(log.written());
+      case ROLL -> log.roll();
+      case PREPARE -> log.prepare();
+      case RELEASE -> release(log.segment() - random.nextInt(-1, 4));
+      case REOPEN -> reopen();
+      case START_READER -> startReader();
+      case FOLLOW -> List.copyOf(followers).forEach(this::follow);
+      case APPEND -> append();
     }
+  }
+
+  private enum Length {
+    EMPTY,
+    @Weight(2)
+    TO_END_OF_BLOCK,
+    SEVERAL_BLOCKS,
+    @Weight(8)
+    SHORT
   }
 
   private void append() {
     int length =
-        switch (random.nextInt(12)) {
-          case 0 -> 0;
-          case 1, 2 -> Logs.lengthToEndOfBlock(log, random);
-          case 3 -> random.nextInt(200_000);
-          default -> random.nextInt(300);
+        switch (Choices.sample(random, Length.class)) {
+          case EMPTY -> 0;
+          case TO_END_OF_BLOCK -> Logs.lengthToEndOfBlock(log, random);
+          case SEVERAL_BLOCKS -> random.nextInt(200_000);
+          case SHORT -> random.nextInt(300);
         };
     int offset = random.nextInt(3);
     byte[] bytes = new byte[offset + length + random.nextInt(3)];

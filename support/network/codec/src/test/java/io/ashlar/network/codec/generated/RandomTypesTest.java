@@ -14,7 +14,9 @@ import io.ashlar.network.codec.JsonCodec;
 import io.ashlar.network.codec.generated.RandomType.Kind;
 import io.ashlar.network.codec.generated.RandomType.Member;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -163,6 +165,14 @@ class RandomTypesTest {
     }
   }
 
+  private enum Target {
+    OTHER_TYPES_DESCRIPTION,
+    OWN_DESCRIPTION,
+    OTHER_TYPES_VALUE,
+    @Weight(2)
+    OWN_VALUE
+  }
+
   /**
    * Damages a value or its description. The only exception that this may cause is a CodecException.
    */
@@ -176,11 +186,12 @@ class RandomTypesTest {
     int times = codec.equals(COMPACT) ? 10 * CORRUPTIONS : CORRUPTIONS;
     for (int i = 0; i < times; i++) {
       try {
-        switch (random.nextInt(5)) {
-          case 0 -> other.decoderOf(damaged(description, random)).decode(bytes);
-          case 1 -> format.decoderOf(damaged(description, random)).decode(bytes);
-          case 2 -> other.decoderOf(description).decode(damaged(bytes, random));
-          default -> format.decode(damaged(bytes, random));
+        switch (Choices.sample(random, Target.class)) {
+          case OTHER_TYPES_DESCRIPTION ->
+              other.decoderOf(damaged(description, random)).decode(bytes);
+          case OWN_DESCRIPTION -> format.decoderOf(damaged(description, random)).decode(bytes);
+          case OTHER_TYPES_VALUE -> other.decoderOf(description).decode(damaged(bytes, random));
+          case OWN_VALUE -> format.decode(damaged(bytes, random));
         }
       } catch (CodecException expected) {
         outcomes.add("corrupt");
@@ -190,24 +201,35 @@ class RandomTypesTest {
     }
   }
 
+  private enum Mutation {
+    TRUNCATE,
+    HUGE_LENGTH,
+    RANDOM_VARINT,
+    JSON_CHARACTER,
+    NEARBY_BYTE,
+    SMALL_BYTE,
+    SMALL_BYTE_THEN_TRUNCATE,
+    RANDOM_BYTE
+  }
+
   private static byte[] damaged(byte[] bytes, Random random) {
     int place = random.nextInt(bytes.length);
     ByteOutput out = new ByteOutput(bytes.length);
     out.writeBytes(bytes, 0, place);
-    switch (random.nextInt(8)) {
-      case 0 -> {
+    switch (Choices.sample(random, Mutation.class)) {
+      case TRUNCATE -> {
         return out.toByteArray();
       }
-      case 1 -> out.writeVarint(Integer.MAX_VALUE - random.nextInt(16));
-      case 2 -> out.writeVarint(random.nextLong() >> random.nextInt(40));
-      case 3 -> out.writeByte("0-9eE.[{\"".charAt(random.nextInt(9)));
-      case 4 -> out.writeByte(bytes[place] + random.nextInt(5) - 2);
-      case 5 -> out.writeByte(random.nextInt(3));
-      case 6 -> {
+      case HUGE_LENGTH -> out.writeVarint(Integer.MAX_VALUE - random.nextInt(16));
+      case RANDOM_VARINT -> out.writeVarint(random.nextLong() >> random.nextInt(40));
+      case JSON_CHARACTER -> out.writeByte("0-9eE.[{\"".charAt(random.nextInt(9)));
+      case NEARBY_BYTE -> out.writeByte(bytes[place] + random.nextInt(5) - 2);
+      case SMALL_BYTE -> out.writeByte(random.nextInt(3));
+      case SMALL_BYTE_THEN_TRUNCATE -> {
         out.writeByte(random.nextInt(3));
         return out.toByteArray();
       }
-      default -> out.writeByte(random.nextInt(256));
+      case RANDOM_BYTE -> out.writeByte(random.nextInt(256));
     }
     // Overwriting instead of inserting keeps the enclosing lengths valid.
     int next = Math.min(random.nextBoolean() ? place + 1 : out.size(), bytes.length);
