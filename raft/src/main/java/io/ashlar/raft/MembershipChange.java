@@ -19,6 +19,7 @@ public final class MembershipChange {
    * {@return a change that adds a voter or promotes a learner}
    *
    * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public static MembershipChange add(String member) {
     return addition(Change.Type.ADD_VOTER, member, "");
@@ -28,6 +29,7 @@ public final class MembershipChange {
    * {@return a change that adds a learner, which receives the log and never votes}
    *
    * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public static MembershipChange addLearner(String member) {
     return addition(Change.Type.ADD_LEARNER, member, "");
@@ -38,6 +40,8 @@ public final class MembershipChange {
    *
    * @param name the voter that leaves
    * @param member as {@code name=host:port}
+   * @throws IllegalArgumentException if the name or the member is malformed, or both have the same
+   *     name
    */
   public static MembershipChange replace(String name, String member) {
     return addition(Change.Type.ADD_VOTER, member, Names.require("name", name));
@@ -59,6 +63,7 @@ public final class MembershipChange {
    * {@return a change that removes a member}
    *
    * @param name the member
+   * @throws IllegalArgumentException if the name is not a valid name of a member
    */
   public static MembershipChange remove(String name) {
     return of(Change.Type.REMOVE, name);
@@ -68,6 +73,7 @@ public final class MembershipChange {
    * {@return a change that transfers the leadership}
    *
    * @param name the voter that should become the leader
+   * @throws IllegalArgumentException if the name is not a valid name of a member
    */
   public static MembershipChange transferLeadership(String name) {
     return of(Change.Type.TRANSFER, name);

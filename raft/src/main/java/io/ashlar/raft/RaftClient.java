@@ -54,6 +54,7 @@ public final class RaftClient implements AutoCloseable {
    * The members must {@linkplain RaftNodeBuilder#serveClients serve clients}.
    *
    * @param cluster from {@link Cluster#ofClient}; one member is enough to discover the others
+   * @throws IllegalArgumentException if the cluster describes a member instead of a client
    */
   public static RaftClient connect(Cluster cluster) {
     return builder(cluster).build();
@@ -63,6 +64,7 @@ public final class RaftClient implements AutoCloseable {
    * {@return the builder of a client outside the group}
    *
    * @param cluster as for {@link #connect}
+   * @throws IllegalArgumentException if the cluster describes a member instead of a client
    */
   public static RaftClientBuilder builder(Cluster cluster) {
     return new RaftClientBuilder(Objects.requireNonNull(cluster, "cluster"));
@@ -74,6 +76,7 @@ public final class RaftClient implements AutoCloseable {
    *
    * @param command at least one byte
    * @return the result of {@link StateMachine#apply}
+   * @throws IllegalArgumentException if the command is empty or too long, or the group rejects it
    * @throws SessionExpiredException if the group has forgotten whether it applied the command: the
    *     client was cut off for a minute, or the group was restored
    */
@@ -98,6 +101,7 @@ public final class RaftClient implements AutoCloseable {
    * @param <C> the type of commands
    * @param <R> the type of results
    * @return the result
+   * @throws IllegalArgumentException if the command is empty or too long, or the group rejects it
    */
   public <C, R> R call(CommandTypes<C, R> types, C command) {
     return types.decodeResult(call(types.encodeCommand(command)));
@@ -120,6 +124,8 @@ public final class RaftClient implements AutoCloseable {
    *
    * @param query at least one byte
    * @return the result of {@link StateMachine#query}
+   * @throws IllegalArgumentException if the query is empty or too long, the group rejects it, or
+   *     the state machine has no result for it
    */
   public byte[] query(byte[] query) {
     return caller.await(() -> send(Request.Kind.QUERY, query));
@@ -133,6 +139,8 @@ public final class RaftClient implements AutoCloseable {
    * @param <Q> the type of queries
    * @param <A> the type of responses
    * @return the result of {@link QueryableStateMachine#read}
+   * @throws IllegalArgumentException if the query is empty or too long, the group rejects it, or
+   *     the state machine has no result for it
    */
   public <Q, A> A query(QueryTypes<Q, A> types, Q query) {
     return types.responses.decode(query(types.encodeQuery(query)));
@@ -182,6 +190,8 @@ public final class RaftClient implements AutoCloseable {
    *
    * @param member as {@code name=host:port}; start it with an empty directory, before or after this
    *     call
+   * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}, or
+   *     the leader rejects the change
    * @see #changeAsync
    */
   public void add(String member) {
@@ -205,6 +215,8 @@ public final class RaftClient implements AutoCloseable {
    *
    * @param name the voter that leaves, which may be down
    * @param member as for {@link #add}
+   * @throws IllegalArgumentException if the name or the member is malformed, both have the same
+   *     name, or the leader rejects the change
    */
   public void replace(String name, String member) {
     change(MembershipChange.replace(name, member));
@@ -214,6 +226,7 @@ public final class RaftClient implements AutoCloseable {
    * Makes another voter the leader. Commands wait meanwhile.
    *
    * @param name the voter
+   * @throws IllegalArgumentException if the name is malformed, or the leader rejects the change
    */
   public void transferLeadership(String name) {
     change(MembershipChange.transferLeadership(name));

@@ -38,6 +38,7 @@ public final class RaftClientBuilder {
    *
    * @param timeout from 1 millisecond to 366 days
    * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
    */
   public RaftClientBuilder timeout(Duration timeout) {
     this.timeout = requireTimeout(timeout);

@@ -84,6 +84,7 @@ public final class RaftNodeBuilder {
    *
    * @param bytes at least 1
    * @return this builder
+   * @throws IllegalArgumentException if the size is not positive
    */
   public RaftNodeBuilder maxLogBytes(long bytes) {
     if (bytes < 1) {
@@ -103,6 +104,7 @@ public final class RaftNodeBuilder {
    *
    * @param timeout from 15 milliseconds to a minute, the same for all members
    * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
    */
   public RaftNodeBuilder electionTimeout(Duration timeout) {
     if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
@@ -120,6 +122,7 @@ public final class RaftNodeBuilder {
    *
    * @param timeout from 1 millisecond to 366 days
    * @return this builder
+   * @throws IllegalArgumentException if the timeout is out of range
    */
   public RaftNodeBuilder timeout(Duration timeout) {
     this.timeout = RaftClientBuilder.requireTimeout(timeout);
@@ -155,6 +158,7 @@ public final class RaftNodeBuilder {
    * @param name the same on all members; 1 to 200 characters without spaces, {@code =}, {@code ,}
    *     or {@code #}
    * @return this builder
+   * @throws IllegalArgumentException if the name is malformed
    * @throws IllegalStateException if the member has connections of its own, or if the group is
    *     already named
    */

@@ -31,6 +31,7 @@ public final class Condition {
    *
    * @param key the key
    * @param value null if the key must be absent
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Condition valueIs(String key, byte @Nullable [] value) {
     return new Condition(Kind.VALUE, key, value == null ? null : value.clone(), 0);
@@ -41,6 +42,7 @@ public final class Condition {
    *
    * @param key the key
    * @param revision its {@link KeyValue#revision}, or 0 if it must be absent
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Condition revisionIs(String key, long revision) {
     return new Condition(Kind.REVISION, key, null, revision);
@@ -51,6 +53,7 @@ public final class Condition {
    *
    * @param lock the name of the lock
    * @param token from {@link FencedLock.Hold#token}
+   * @throws IllegalArgumentException if the name has half of a surrogate pair
    */
   public static Condition isHeld(String lock, long token) {
     return new Condition(Kind.TOKEN, lock, null, token);

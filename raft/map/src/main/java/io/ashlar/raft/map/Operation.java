@@ -42,6 +42,7 @@ public final class Operation {
    * {@return a read, whose entry appears in the {@link TransactionResult}}
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation get(String key) {
     return new Operation(Kind.GET, key, NONE, 0);
@@ -52,6 +53,7 @@ public final class Operation {
    *
    * @param key the key
    * @param value the new value
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation put(String key, byte[] value) {
     return new Operation(Kind.PUT, key, value.clone(), 0);
@@ -63,6 +65,7 @@ public final class Operation {
    * @param key the key
    * @param value the new value
    * @param lease the lease
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation put(String key, byte[] value, Lease lease) {
     return new Operation(Kind.PUT, key, value.clone(), lease.id(), lease);
@@ -72,6 +75,7 @@ public final class Operation {
    * {@return a deletion}
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation delete(String key) {
     return new Operation(Kind.DELETE, key, NONE, 0);

@@ -39,6 +39,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * {@return a map outside the group, with a client of its own}
    *
    * @param cluster as for {@link RaftClient#connect}
+   * @throws IllegalArgumentException if the cluster describes a member instead of a client
    */
   static ReplicatedMap connect(Cluster cluster) {
     RaftClient client = RaftClient.connect(cluster);
@@ -50,6 +51,7 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param key the key
    * @return the value, or null if there is none
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    * @throws NoLeaderException if no leader confirms the read in time
    */
   byte @Nullable [] get(String key);
@@ -68,6 +70,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key the key
    * @param value the new value
    * @return whether the key had a value before
+   * @throws IllegalArgumentException if the key or the value is too long, or the key has half of a
+   *     surrogate pair
    */
   boolean put(String key, byte[] value);
 
@@ -85,6 +89,7 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param key the key
    * @return whether the key had a value
+   * @throws IllegalArgumentException if the key is too long, or has half of a surrogate pair
    */
   boolean delete(String key);
 
@@ -102,6 +107,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key the key
    * @param value the bytes to add
    * @return whether the key had a value before
+   * @throws IllegalArgumentException if the key or the value is too long, or the key has half of a
+   *     surrogate pair
    */
   boolean append(String key, byte[] value);
 
@@ -121,6 +128,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param expected the present value, or null if there must be none
    * @param value the new value, or null to remove the key
    * @return whether the value was the expected one and was replaced
+   * @throws IllegalArgumentException if the key or the value is too long, or the key has half of a
+   *     surrogate pair
    */
   boolean compareAndSet(String key, byte @Nullable [] expected, byte @Nullable [] value);
 
@@ -139,6 +148,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * {@return a value with its revisions, or null if there is none}
    *
    * @param key the key
+   * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   @Nullable KeyValue entry(String key);
 
@@ -148,6 +158,7 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param prefix empty for all keys
    * @return the entries, and the revision after which to {@link #watch}
+   * @throws IllegalArgumentException if the prefix has half of a surrogate pair
    * @throws RevisionExpiredException if about 16 MiB of changes happen between its first and its
    *     last page
    */
@@ -165,6 +176,8 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param transaction the comparisons and the branches
    * @return which branch was applied, and what it has read
+   * @throws IllegalArgumentException if the transaction, or one of its keys or values, exceeds its
+   *     limit
    * @throws LeaseExpiredException if that branch uses a lease that has ended
    */
   TransactionResult transact(Transaction transaction);
@@ -182,6 +195,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param key the key
    * @param value the new value
    * @param lease from {@link #lease}
+   * @throws IllegalArgumentException if the key or the value is too long, or the key has half of a
+   *     surrogate pair
    * @throws LeaseExpiredException if the lease has ended
    */
   default void put(String key, byte[] value, Lease lease) {
@@ -193,6 +208,7 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param timeToLive how long its keys survive after the client stops renewing it, from 1 second
    *     to 366 days
+   * @throws IllegalArgumentException if the time to live is out of range
    */
   Lease lease(Duration timeToLive);
 
@@ -201,6 +217,8 @@ public interface ReplicatedMap extends AutoCloseable {
    *
    * @param prefix empty for all keys
    * @param afterRevision the last revision that the caller knows, usually that of a {@link Listing}
+   * @throws IllegalArgumentException if the revision is negative, or the prefix has half of a
+   *     surrogate pair
    */
   Watch watch(String prefix, long afterRevision);
 
@@ -208,6 +226,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * {@return a lock with a lease of ten seconds, which is not taken yet}
    *
    * @param name all clients with the same name share the lock
+   * @throws IllegalArgumentException if the name has half of a surrogate pair
    */
   default FencedLock lock(String name) {
     return lock(name, Duration.ofSeconds(10));
@@ -219,6 +238,8 @@ public interface ReplicatedMap extends AutoCloseable {
    * @param name all clients with the same name share the lock
    * @param timeToLive how long the lock stays held after its holder stops renewing the lease, from
    *     1 second to 366 days
+   * @throws IllegalArgumentException if the time to live is out of range, or the name has half of a
+   *     surrogate pair
    */
   FencedLock lock(String name, Duration timeToLive);
 
