@@ -3,8 +3,10 @@ package io.ashlar.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,16 @@ class RaftLogTest {
     assertThat(log.slice(2, 2)).containsExactly(Cores.entry(2, 3));
   }
 
+  private enum Step {
+    @Weight(90)
+    APPEND,
+    @Weight(6)
+    TRUNCATE,
+    @Weight(3)
+    FORGET,
+    RESTART
+  }
+
   /** Some seeds begin near 2^31, where an index in an int would overflow. */
   @Seeds(20)
   @Tag("generated")
@@ -55,18 +67,18 @@ class RaftLogTest {
 
     for (int step = 0; step < 2_000; step++) {
       long last = terms.lastKey();
-      int action = random.nextInt(100);
-      if (action < 90) {
+      Step action = Choices.sample(random, Step.class);
+      if (action == Step.APPEND) {
         term += random.nextInt(20) == 0 ? 1 : 0;
         log.append(Cores.entry(last + 1, term));
         terms.put(last + 1, term);
-      } else if (action < 96 && last > terms.firstKey()) {
+      } else if (action == Step.TRUNCATE && last > terms.firstKey()) {
         long first = terms.firstKey() + 1 + random.nextLong(last - terms.firstKey());
         first = Math.max(first, last - 30);
         log.truncate(first);
         terms.tailMap(first, true).clear();
         term = Math.max(term, terms.lastEntry().getValue()) + 1;
-      } else if (action < 99) {
+      } else if (action != Step.RESTART) {
         long index = terms.firstKey() + random.nextLong(last - terms.firstKey() + 1);
         log.forget(index);
         terms.headMap(index, false).clear();

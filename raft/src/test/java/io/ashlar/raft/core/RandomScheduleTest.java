@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.raft.core.WatchedCore.Letter;
 import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.SweepPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,21 +127,37 @@ class RandomScheduleTest {
       return first;
     }
 
+    private enum Step {
+      PROPOSE,
+      READ_AT_LEADER,
+      READ,
+      @Weight(5)
+      TICK,
+      @Weight(2)
+      APPLY,
+      DELIVER_LATE,
+      @Weight(2)
+      FINISH_READ,
+      @Weight(7)
+      FINISH_WRITES
+    }
+
     void work(int number) {
-      int action = random.nextInt(haste) > 0 ? 3 : random.nextInt(20);
-      WatchedCore member = members.get(action < 2 ? leader() : number);
+      Step action = random.nextInt(haste) > 0 ? Step.TICK : Choices.sample(random, Step.class);
+      WatchedCore member =
+          members.get(action == Step.PROPOSE || action == Step.READ_AT_LEADER ? leader() : number);
       switch (action) {
-        case 0 -> member.input(core -> core.propose(new byte[] {(byte) history.step}));
-        case 1, 2 -> member.read();
-        case 3, 4, 5, 6, 7 -> member.input(RaftCore::tick);
-        case 8, 9 -> member.apply();
-        case 11, 12 -> member.finishRead();
-        case 10 -> {
+        case PROPOSE -> member.input(core -> core.propose(new byte[] {(byte) history.step}));
+        case READ_AT_LEADER, READ -> member.read();
+        case TICK -> member.input(RaftCore::tick);
+        case APPLY -> member.apply();
+        case FINISH_READ -> member.finishRead();
+        case DELIVER_LATE -> {
           if (!late.isEmpty()) {
             deliver(late.remove(late.size() - 1 - random.nextInt(Math.min(late.size(), 40))));
           }
         }
-        default -> {
+        case FINISH_WRITES -> {
           while (number != stalledDisk && member.finishWrite() && random.nextInt(4) > 0) {
             turnSometimes(member);
           }
@@ -172,29 +190,46 @@ class RandomScheduleTest {
       turnSometimes(member);
     }
 
+    private enum Disturbance {
+      RESTART,
+      ISOLATE,
+      PARTITION,
+      @Weight(2)
+      HEAL,
+      STALL_DISK,
+      @Weight(2)
+      SNAPSHOT,
+      REPORT_UNREACHABLE,
+      TRANSFER_LEADERSHIP,
+      LOSE_LEADER,
+      STALL_LOOP,
+      @Weight(3)
+      CHANGE_MEMBERS
+    }
+
     void disturb(int number) {
       WatchedCore member = members.get(number);
       int other = 1 + (number + 1 + random.nextInt(MACHINES - 1)) % MACHINES;
-      switch (random.nextInt(15)) {
-        case 0 -> {
+      switch (Choices.sample(random, Disturbance.class)) {
+        case RESTART -> {
           history.count("a restart");
           member.restart();
         }
-        case 1 -> partition(1 << number);
-        case 2 -> partition(random.nextInt(1 << MACHINES));
-        case 3, 4 -> partition(0);
-        case 5 -> stalledDisk = random.nextBoolean() ? number : -1;
-        case 6, 7 -> member.snapshot();
-        case 8 -> member.input(core -> core.reportUnreachable(other));
-        case 9 ->
+        case ISOLATE -> partition(1 << number);
+        case PARTITION -> partition(random.nextInt(1 << MACHINES));
+        case HEAL -> partition(0);
+        case STALL_DISK -> stalledDisk = random.nextBoolean() ? number : -1;
+        case SNAPSHOT -> member.snapshot();
+        case REPORT_UNREACHABLE -> member.input(core -> core.reportUnreachable(other));
+        case TRANSFER_LEADERSHIP ->
             member.input(core -> {
               if (core.transferLeadership(random.nextBoolean() ? other : 0)) {
                 history.count("a transfer");
               }
             });
-        case 10 -> loseLeader(number + 1);
-        case 11 -> stalledLoop = members.get(other - 1);
-        default -> member.input(this::change);
+        case LOSE_LEADER -> loseLeader(number + 1);
+        case STALL_LOOP -> stalledLoop = members.get(other - 1);
+        case CHANGE_MEMBERS -> member.input(this::change);
       }
     }
 

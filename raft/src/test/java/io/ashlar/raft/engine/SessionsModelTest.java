@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.SessionCommand;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -66,22 +68,37 @@ class SessionsModelTest {
     assertThat(reached).containsExactly("EXPIRED", "OK", "REJECTED", "RETRY");
   }
 
+  private enum Step {
+    @Weight(2)
+    RELOAD,
+    @Weight(6)
+    ELAPSE,
+    @Weight(6)
+    OVERTAKE,
+    @Weight(4)
+    GIVE_UP,
+    @Weight(22)
+    RESEND,
+    @Weight(60)
+    SEND
+  }
+
   private void act(Client client, SeededRandom random) throws IOException {
-    int action = random.nextInt(100);
-    if (action < 2) {
+    Step action = Choices.sample(random, Step.class);
+    if (action == Step.RELOAD) {
       reload();
-    } else if (action < 8) {
+    } else if (action == Step.ELAPSE) {
       elapse(random.nextInt(8) == 0 ? 20_000 : 250);
-    } else if (action < 14) {
+    } else if (action == Step.OVERTAKE) {
       send(client, client.last + 2, false, LARGE); // overtakes another command
-    } else if (action < 18) {
+    } else if (action == Step.GIVE_UP) {
       client.firstOpen = client.last + 1 + random.nextInt(3); // gives up commands that were lost
       send(client, client.firstOpen, false, LARGE);
-    } else if (action < 40 && client.firstOpen <= client.last) {
+    } else if (action == Step.RESEND && client.firstOpen <= client.last) {
       send(client, random.nextLong(client.firstOpen, client.last + 1), false, LARGE);
     } else {
       client.firstOpen = Math.max(client.firstOpen, client.last + 1 - random.nextInt(4));
-      send(client, client.last + 1, action % 10 == 0, LARGE);
+      send(client, client.last + 1, random.nextInt(10) == 0, LARGE);
     }
   }
 

@@ -8,7 +8,9 @@ import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.SessionExpiredException;
 import io.ashlar.raft.generated.GeneratedGroup.Process;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -91,6 +93,15 @@ final class Callers {
     return all;
   }
 
+  private enum Step {
+    PROPOSE,
+    @Weight(2)
+    CALL,
+    QUERY,
+    @Weight(2)
+    READ
+  }
+
   private void step() {
     List<Process> members = group.running();
     if (isPaused || members.isEmpty()) {
@@ -99,15 +110,16 @@ final class Callers {
     Process member = members.get(random.nextInt(members.size()));
     List<Caller> all = all();
     Caller caller = all.get(random.nextInt(all.size()));
-    switch (random.nextInt(6)) {
-      case 0 -> sometimesWithDeadline(Caller.of(member), () -> propose(member, anyVersion(), 0));
-      case 1, 2 -> {
+    switch (Choices.sample(random, Step.class)) {
+      case PROPOSE ->
+          sometimesWithDeadline(Caller.of(member), () -> propose(member, anyVersion(), 0));
+      case CALL -> {
         for (int left = random.nextInt(1 << random.nextInt(4)); left >= 0; left--) {
           sometimesWithDeadline(caller, () -> call(caller, anyVersion(), 0));
         }
       }
-      case 3 -> sometimesWithDeadline(caller, () -> query(caller));
-      default -> sometimesWithDeadline(Caller.of(member), () -> read(member));
+      case QUERY -> sometimesWithDeadline(caller, () -> query(caller));
+      case READ -> sometimesWithDeadline(Caller.of(member), () -> read(member));
     }
   }
 

@@ -1,7 +1,9 @@
 package io.ashlar.raft.simulation;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -187,6 +189,14 @@ class PersistenceScenariosTest {
     churn(ScenarioCluster.unreliable(5));
   }
 
+  private enum Churn {
+    DISCONNECT,
+    CRASH,
+    CONNECT,
+    @Weight(2)
+    RESTART
+  }
+
   private static void churn(ScenarioCluster lab) {
     SeededRandom random = lab.random();
     for (int i = 0; i < 100; i++) {
@@ -198,11 +208,11 @@ class PersistenceScenariosTest {
         lab.run(Duration.ofMillis(random.nextInt(40)));
       }
       int server = 1 + random.nextInt(5);
-      switch (random.nextInt(5)) {
-        case 0 -> lab.disconnect(server);
-        case 1 -> lab.crash(server);
-        case 2 -> lab.connect(server);
-        default -> lab.restart(server);
+      switch (Choices.sample(random, Churn.class)) {
+        case DISCONNECT -> lab.disconnect(server);
+        case CRASH -> lab.crash(server);
+        case CONNECT -> lab.connect(server);
+        case RESTART -> lab.restart(server);
       }
     }
     for (int server = 1; server <= 5; server++) {

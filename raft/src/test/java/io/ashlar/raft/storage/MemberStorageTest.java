@@ -18,7 +18,9 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -156,6 +158,15 @@ class MemberStorageTest {
     }
   }
 
+  private enum Write {
+    @Weight(2)
+    VOTE,
+    OWN_SNAPSHOT,
+    RECEIVED_SNAPSHOT,
+    @Weight(6)
+    APPEND
+  }
+
   /**
    * Writes the next state: another vote, other entries or a snapshot, each of which is a record.
    */
@@ -163,19 +174,19 @@ class MemberStorageTest {
       MemberStorage storage, int number, StoredState state, SeededRandom random) {
     long base = state.snapshotIndex();
     List<Entry> entries = state.entries();
-    int kind = random.nextInt(10);
-    if (kind < 2) {
+    Write kind = Choices.sample(random, Write.class);
+    if (kind == Write.VOTE) {
       StoredState next =
           new StoredState(state.term() + 1, random.nextInt(3), base, state.snapshotTerm(), entries);
       persist(storage, new Persist(number, next.term(), next.vote(), null, List.of()));
       return next;
-    } else if (kind == 2 && !entries.isEmpty()) {
+    } else if (kind == Write.OWN_SNAPSHOT && !entries.isEmpty()) {
       int covered = random.nextInt(entries.size());
       Entry last = entries.get(covered);
       storage.write(new SnapshotMark(last.index(), last.term()));
       List<Entry> rest = entries.subList(covered + 1, entries.size());
       return new StoredState(state.term(), state.vote(), last.index(), last.term(), rest);
-    } else if (kind == 3) {
+    } else if (kind == Write.RECEIVED_SNAPSHOT) {
       SnapshotMark received = new SnapshotMark(base + entries.size() + 5, state.term());
       persist(storage, new Persist(number, state.term(), state.vote(), received, List.of()));
       return new StoredState(

@@ -12,7 +12,9 @@ import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.FaultKind;
 import io.ashlar.testkit.simulation.LinkConditions;
 import io.ashlar.testkit.simulation.Simulation;
@@ -80,14 +82,23 @@ class MapHistoryTest {
     LinearizabilityChecker.ofDefaults(new KeyValueModel()).assertLinearizable(recorder.history());
   }
 
+  private enum Step {
+    DELETE,
+    PUT,
+    PUT_IF_ABSENT,
+    APPEND,
+    @Weight(4)
+    GET
+  }
+
   private static KeyValueModel.Input draw(SeededRandom random, String value) {
     String key = "key" + random.nextInt(16);
-    return switch (random.nextInt(8)) {
-      case 0 -> new KeyValueModel.Delete(key);
-      case 1 -> new KeyValueModel.Put(key, value);
-      case 2 -> new KeyValueModel.CompareAndSet(key, "", value);
-      case 3 -> new KeyValueModel.Append(key, value);
-      default -> new KeyValueModel.Get(key);
+    return switch (Choices.sample(random, Step.class)) {
+      case DELETE -> new KeyValueModel.Delete(key);
+      case PUT -> new KeyValueModel.Put(key, value);
+      case PUT_IF_ABSENT -> new KeyValueModel.CompareAndSet(key, "", value);
+      case APPEND -> new KeyValueModel.Append(key, value);
+      case GET -> new KeyValueModel.Get(key);
     };
   }
 
