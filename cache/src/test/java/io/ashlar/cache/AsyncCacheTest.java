@@ -176,7 +176,7 @@ class AsyncCacheTest {
     assertThat(cache.get("a", key -> "v")).isEqualTo("v");
   }
 
-  /** The stage of a cancelled request. Red when the other callers are cancelled with it. */
+  /** The stage of a cancelled request. Fails if the other callers are cancelled with it. */
   @Test
   void loadsAgainForTheOthersIfALoadIsCancelled() {
     CompletableFuture<String> cancelled = async.get("k", this::later);
@@ -285,7 +285,7 @@ class AsyncCacheTest {
   }
 
   /**
-   * The load of "a" continues with the old value of "b". Red when it counts as waiting for the new
+   * The load of "a" continues with the old value of "b". Fails if it counts as waiting for the new
    * one: the refresh fails, because it seems to be part of a cycle.
    */
   @Test

@@ -77,7 +77,7 @@ class BulkLoadTest {
         .containsExactly("ccc", "bb", "a");
   }
 
-  /** Red when callers that joined a bulk load share the interrupt of its thread. */
+  /** Fails if callers that joined a bulk load share the interrupt of its thread. */
   @Test
   void anotherCallerLoadsAKeyOfABulkLoadThatIsInterrupted() {
     CountDownLatch began = new CountDownLatch(1);

@@ -99,7 +99,7 @@ class CacheMapTest {
     assertThat(map).isEmpty();
   }
 
-  /** Red when functions of one key overlap: an increment is lost. */
+  /** Fails if functions of one key overlap: an increment is lost. */
   @Test
   void losesNoUpdateOfManyThreads() {
     List<Background<Boolean>> threads = new ArrayList<>();
@@ -177,7 +177,7 @@ class CacheMapTest {
     assertThat(removed).containsExactlyInAnyOrder("a=1 EXPIRED", "b=2 EXPIRED");
   }
 
-  /** Red when {@code collect} takes a position for a bucket: entries show twice, or not at all. */
+  /** Fails if {@code collect} takes a position for a bucket: entries show twice, or not at all. */
   @Test
   void iteratorReturnsEachEntryOnceDuringAResize() {
     LocalCache<Integer, Integer> growing =

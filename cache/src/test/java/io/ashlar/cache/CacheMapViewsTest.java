@@ -108,7 +108,7 @@ class CacheMapViewsTest {
     assertThat(map).containsOnly(Map.entry("other", 7));
   }
 
-  /** Red when {@code removeAll} is inherited: it searches the list for every entry. */
+  /** Fails if {@code removeAll} is inherited: it searches the list for every entry. */
   @Test
   void removeAllComparesEachKeyAFewTimes() {
     int size = 2_000;
@@ -176,7 +176,7 @@ class CacheMapViewsTest {
     return weighted;
   }
 
-  /** Red when an iteration looks for the entries that it has fetched instead of their keys. */
+  /** Fails if an iteration looks for the entries that it has fetched instead of their keys. */
   @Test
   void iterationsReachKeysThatArePutMeanwhile() {
     LocalCache<String, Integer> weighted = weightedCache();
@@ -189,7 +189,7 @@ class CacheMapViewsTest {
   }
 
   /**
-   * The function has seen the old value, so its result is outdated, too. Red when the removal
+   * The function has seen the old value, so its result is outdated, too. Fails if the removal
    * misses a key that gets another entry meanwhile.
    */
   @Test
@@ -205,7 +205,7 @@ class CacheMapViewsTest {
   }
 
   /**
-   * A function may change the value in place, as it may in a ConcurrentHashMap. Red when functions
+   * A function may change the value in place, as it may in a ConcurrentHashMap. Fails if functions
    * of one key run at the same time: an ArrayList loses additions or throws.
    */
   @Test

@@ -38,7 +38,7 @@ class CollidingKeysTest {
     return Arguments.of(name, key);
   }
 
-  /** Red when the table evicts one of the keys that share a hash, as it once did. */
+  /** Fails if the table evicts one of the keys that share a hash, as it once did. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("keys")
   void keepsEveryKey(String name, IntFunction<Object> key) {
@@ -130,7 +130,7 @@ class CollidingKeysTest {
     }
   }
 
-  /** Red when keys without a common order share a tree, whose search then takes wrong turns. */
+  /** Fails if keys without a common order share a tree, whose search then takes wrong turns. */
   @Test
   void findsAndInvalidatesCollidingKeysOfDifferentClasses() {
     List<Object> keys = new ArrayList<>();

@@ -137,7 +137,7 @@ class EvictionListenerTest {
     assertThat(cache.asMap()).containsOnlyKeys(9);
   }
 
-  /** Red when what the listener throws is not caught: the put would fail that succeeded. */
+  /** Fails if what the listener throws is not caught: the put would fail that succeeded. */
   @Test
   void listenerExceptionDoesNotReachTheCaller() {
     BoundedCache<Integer, String> cache =

@@ -94,7 +94,7 @@ class ExpirationTest {
     assertThat(cache.size()).isZero();
   }
 
-  /** Red when all expired entries are removed at once, while other threads wait for the lock. */
+  /** Fails if all expired entries are removed at once, while other threads wait for the lock. */
   @Test
   void sizeRemovesExpiredEntriesInBatches() {
     List<Long> evictions = new ArrayList<>();
@@ -161,7 +161,7 @@ class ExpirationTest {
     assertThat(cache.getIfPresent(1)).isEqualTo("b");
   }
 
-  /** Red when {@code ExpirationPolicy.renew} sets the time without comparing: the put's is lost. */
+  /** Fails if {@code ExpirationPolicy.renew} sets the time without comparing: the put's is lost. */
   @Test
   void accessWithAnOldTimestampDoesNotShortenTheLifetime() {
     ExpirationPolicy<Integer, String> lifetimes =
@@ -203,7 +203,7 @@ class ExpirationTest {
   }
 
   /**
-   * Red when {@code ExpirationPolicy.renew} compares with the time of the last use, not the end of
+   * Fails if {@code ExpirationPolicy.renew} compares with the time of the last use, not the end of
    * lifetime.
    */
   @Test
@@ -244,7 +244,7 @@ class ExpirationTest {
   }
 
   /**
-   * Red when {@code ExpirationPolicy.wouldEndSooner} is always false: the wheel would come too
+   * Fails if {@code ExpirationPolicy.wouldEndSooner} is always false: the wheel would come too
    * late.
    */
   @Test

@@ -79,7 +79,7 @@ class ExpiryTimerTest {
     assertThat(removed).hasSize(5_000).doesNotHaveDuplicates();
   }
 
-  /** Red when {@code woken} pops nothing: the stack grows with every task. */
+  /** Fails if {@code woken} pops nothing: the stack grows with every task. */
   @Test
   void keepsFewTasksScheduledAndNoneWhenNothingExpires() {
     Random random = new Random(7);

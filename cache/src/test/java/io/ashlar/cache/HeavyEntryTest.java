@@ -63,7 +63,7 @@ class HeavyEntryTest {
   }
 
   /**
-   * The window often has space for only a part of a new entry. Red when main then gives up entries
+   * The window often has space for only a part of a new entry. Fails if main then gives up entries
    * without a contest.
    */
   @Test

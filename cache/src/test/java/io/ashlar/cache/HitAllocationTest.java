@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class HitAllocationTest {
   private static final int HITS = 100_000;
 
-  /** Red when {@code find} boxes anything or {@code getIfPresent} creates a lambda per call. */
+  /** Fails if {@code find} boxes anything or {@code getIfPresent} creates a lambda per call. */
   @Test
   void allocatesNothingOnAHit() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -99,7 +99,7 @@ class MaximumTest {
   /**
    * A rule that was resized serves as well as one that began so: popular keys among many, in a
    * cache that was ten times as large, or a tenth. (LFU is not among them: what it knows is the
-   * whole past.) Red when {@code resize} leaves the parts of S3-FIFO as they were.
+   * whole past.) Fails if {@code resize} leaves the parts of S3-FIFO as they were.
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")

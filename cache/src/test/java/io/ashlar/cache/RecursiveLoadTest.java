@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Loads that would wait for themselves. Red (hanging until a limit) when {@code
+ * Loads that would wait for themselves. Fails (hanging until a limit) if {@code
  * WaitsForGraph.addEdge} adds an edge without checking for a cycle.
  */
 @Tag("jdk")

@@ -363,7 +363,7 @@ class RefreshTest {
     }
   }
 
-  /** A JVM whose common pool has no threads. Red when refreshes are submitted to that pool. */
+  /** A JVM whose common pool has no threads. Fails if refreshes are submitted to that pool. */
   @Test
   @Tag("ci")
   void refreshesWithoutThreadsInTheCommonPool() {
@@ -400,7 +400,7 @@ class RefreshTest {
   }
 
   /**
-   * A refresh hangs, and its old value expires. Red when all later callers wait for it: one of them
+   * A refresh hangs, and its old value expires. Fails if all later callers wait for it: one of them
    * has to load the value.
    */
   @Test
@@ -471,7 +471,7 @@ class RefreshTest {
 
   /**
    * An executor may be busy for long, or drop what it has taken; it may even wait for this very
-   * get. Red when a refresh that has not begun counts as a load that can be waited for.
+   * get. Fails if a refresh that has not begun counts as a load that can be waited for.
    */
   @Test
   void callerTakesOverARefreshThatHasNotStarted() {

@@ -241,8 +241,8 @@ class RemovalListenerTest {
   }
 
   /**
-   * A listener that removes more than it is told of, as other threads might while it is slow. Red
-   * when the thread that reports continues until none is left: its put would not return.
+   * A listener that removes more than it is told of, as other threads might while it is slow. Fails
+   * if the thread that reports continues until none is left: its put would not return.
    */
   @Test
   void putReturnsWhileRemovalsKeepComing() {
@@ -331,7 +331,7 @@ class RemovalListenerTest {
   }
 
   /**
-   * Red when an expired value is reported after the thread has registered the next load of its key:
+   * Fails if an expired value is reported after the thread has registered the next load of its key:
    * the listener would wait for a load that begins when it returns.
    */
   @Test

@@ -41,7 +41,7 @@ class RemovedKeysTest {
     return Arguments.of(name, removal);
   }
 
-  /** Red when a queue, a timer or an index keeps the key of an entry that was removed. */
+  /** Fails if a queue, a timer or an index keeps the key of an entry that was removed. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("removals")
   void removedKeyCanBeGarbageCollected(String name, Consumer<RemovedKeysTest> removal) {

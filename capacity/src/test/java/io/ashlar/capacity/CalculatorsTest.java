@@ -74,7 +74,7 @@ class CalculatorsTest {
     assertThat(Fleet.cacheNodes(DataSize.of(365, TERABYTE), Percent.of(20), node)).isEqualTo(286);
   }
 
-  /** Red when `whole` is `Math.ceil`: 0.7 / 0.1 is 6.999999999999999, 0.3 / 0.1 the other way. */
+  /** Fails if `whole` is `Math.ceil`: 0.7 / 0.1 is 6.999999999999999, 0.3 / 0.1 the other way. */
   @Test
   void ignoresFloatingPointErrorWhenRoundingUp() {
     assertThat(Fleet.whole(700.0000000001)).isEqualTo(700);

@@ -48,7 +48,7 @@ class ActiveProberTest {
     return result.whenComplete((well, failure) -> open--);
   }
 
-  /** Red without the jitter: balancers that began together would go on together. */
+  /** Fails without the jitter: balancers that began together would go on together. */
   @Test
   void jittersEachIntervalByTenPercent() {
     simulation.runFor(Duration.ofMinutes(1));

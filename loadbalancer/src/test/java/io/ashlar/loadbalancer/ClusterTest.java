@@ -89,7 +89,7 @@ class ClusterTest {
     assertThat(balancer.snapshot().weight(1)).isEqualTo(16);
   }
 
-  /** All instances are replaced at the same time. Red when a share may become 0. */
+  /** All instances are replaced at the same time. Fails if a share may become 0. */
   @Test
   void skipsSlowStartWhenAllEndpointsAreNew() {
     EndpointFeed feed = new EndpointFeed(endpoints(1));
@@ -145,7 +145,8 @@ class ClusterTest {
 
   /**
    * The network is down, and every call fails. Each view takes time proportional to the number of
-   * endpoints, so it is counted. Red if each ejection publishes its own view: then there are 3,000.
+   * endpoints, so it is counted. Fails if each ejection publishes its own view: then there are
+   * 3,000.
    */
   @Test
   void publishesFewSnapshotsWhenALargeClusterFails() {
@@ -200,7 +201,7 @@ class ClusterTest {
         .contains("12.00 ms");
   }
 
-  /** Red when each member has steps of its own: then callers compute many more snapshots. */
+  /** Fails if each member has steps of its own: then callers compute many more snapshots. */
   @Test
   void membersOfARolloutShareTheStepsOfTheirSlowStart() {
     EndpointFeed feed = new EndpointFeed(endpoints(2));

@@ -152,7 +152,7 @@ class EndpointSourceTest {
     assertThat(told).hasSize(2);
   }
 
-  /** Red when an empty result is passed on: then a name server's fault is an outage. */
+  /** Fails if an empty result is passed on: then a name server's fault is an outage. */
   @Test
   void ignoresAnEmptyDnsResponse() throws UnknownHostException {
     InetAddress first = InetAddress.getByName("10.0.0.1");
@@ -195,7 +195,7 @@ class EndpointSourceTest {
   }
 
   /**
-   * Red when it is subscribed first: each balancer that cannot be built then stays indefinitely.
+   * Fails if it is subscribed first: each balancer that cannot be built then stays indefinitely.
    */
   @Test
   void forgetsAListenerThatRejectsTheFirstList() {

@@ -49,7 +49,7 @@ class LeaseTest {
     assertThat(member.failureRate()).isPositive();
   }
 
-  /** Red when an outcome is reported with the end of the work: a dead endpoint never ends any. */
+  /** Fails if an outcome is reported with the end of the work: a dead endpoint never ends any. */
   @Test
   void reportsATimeoutWhileTheWorkContinues() {
     TimeLimiter limiter = TimeLimiter.builder(Duration.ofMillis(5)).ticker(() -> 0).build();

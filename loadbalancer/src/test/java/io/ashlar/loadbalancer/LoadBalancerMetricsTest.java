@@ -65,7 +65,7 @@ class LoadBalancerMetricsTest {
   }
 
   /**
-   * Most applications create the new object first. Red if closing removes meters by their names.
+   * Most applications create the new object first. Fails if closing removes meters by their names.
    */
   @Test
   void keepsTheMetersOfASuccessorWhenTheOldBalancerIsClosed() {

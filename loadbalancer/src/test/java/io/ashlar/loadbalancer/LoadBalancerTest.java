@@ -88,7 +88,7 @@ class LoadBalancerTest {
     assertThat(balancer.pick(a::equals).endpoint()).isEqualTo(a);
   }
 
-  /** Red when the source's list is kept instead of copied: it then always equals itself. */
+  /** Fails if the source's list is kept instead of copied: it then always equals itself. */
   @Test
   void detectsChangesWhenASourceReusesItsList() {
     List<Endpoint> own = new ArrayList<>(List.of(a));
@@ -119,7 +119,7 @@ class LoadBalancerTest {
     assertThat(lease.endpoint()).as("the one that was called").isEqualTo(a);
   }
 
-  /** A name server that did not respond at first. Red if addresses are compared by equals. */
+  /** A name server that did not respond at first. Fails if addresses are compared by equals. */
   @Test
   void keepsADrainWhenTheHostNameIsResolved() throws UnknownHostException {
     Endpoint unresolved = Endpoint.of("a", "stock.example", 8080);
@@ -226,7 +226,7 @@ class LoadBalancerTest {
         .withMessage("there is no endpoint c");
   }
 
-  /** Red when a call begins without another look: then it comes to a server that may be gone. */
+  /** Fails if a call begins without another look: then it comes to a server that may be gone. */
   @Test
   void givesNoCallToAnEndpointDrainedSinceItWasPicked() {
     AtomicReference<LoadBalancer> self = new AtomicReference<>();
@@ -278,7 +278,7 @@ class LoadBalancerTest {
     assertThatThrownBy(balancer::pick).isInstanceOf(NoEndpointException.class);
   }
 
-  /** Red when the exception is no rejection: then breakers count it, and retries repeat it. */
+  /** Fails if the exception is no rejection: then breakers count it, and retries repeat it. */
   @Test
   void rejectionWithoutEndpointsDoesNotCountAsAServiceFailure() {
     LoadBalancer empty =

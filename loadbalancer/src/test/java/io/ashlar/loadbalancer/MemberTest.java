@@ -38,7 +38,7 @@ class MemberTest {
   }
 
   /**
-   * A server that was slow once. Red when an estimate does not fade: it stays at a second
+   * A server that was slow once. Fails if an estimate does not fade: it stays at a second
    * indefinitely, and no caller sends it a call that could tell otherwise.
    */
   @Test
@@ -57,7 +57,7 @@ class MemberTest {
   }
 
   /**
-   * A job that runs once a month, in a process that stays. Red when a date that has wrapped around
+   * A job that runs once a month, in a process that stays. Fails if a date that has wrapped around
    * is taken for one of now: then the slow response counts for weeks.
    */
   @ParameterizedTest
@@ -72,7 +72,7 @@ class MemberTest {
     assertThat(millis(a)).isEqualTo(10);
   }
 
-  /** Red when it fades to 0: then all calls go to the one that was not called for a while. */
+  /** Fails if it fades to 0: then all calls go to the one that was not called for a while. */
   @Test
   void doesNotBecomeFasterThanTheOthersByBeingIdle() {
     call("a", Outcome.SUCCESS, 10);

@@ -43,7 +43,7 @@ class WorkLeftBehindTest {
         stage -> stage.toCompletableFuture().copy());
   }
 
-  /** Red when the time limiter cancels what the bulkhead watches. */
+  /** Fails if the time limiter cancels what the bulkhead watches. */
   @ParameterizedTest
   @MethodSource("stages")
   void holdsThePermitsOfAsynchronousCallsThatTimedOut(
@@ -101,7 +101,7 @@ class WorkLeftBehindTest {
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> bulkhead.inFlight() == 0);
   }
 
-  /** Red when one caller's time limit cancels the future that another one waits for. */
+  /** Fails if one caller's time limit cancels the future that another one waits for. */
   @Test
   void doesNotCancelASharedFuture() {
     CompletableFuture<String> page = new CompletableFuture<>();
@@ -138,7 +138,7 @@ class WorkLeftBehindTest {
     assertThat(closed).containsExactly(503, 503, 503);
   }
 
-  /** Red when the lease of a probe does not follow the latency of the service. */
+  /** Fails if the lease of a probe does not follow the latency of the service. */
   @Test
   void closesTheCircuitOfAServiceWithLongCalls() {
     VirtualTime time = new VirtualTime();

@@ -265,7 +265,9 @@ class DeadlineTest {
     assertThat(remembered.get()).isBetween(1, 20);
   }
 
-  /** Red if only {@code cancel} ends the call: handlers would go on for callers that have left. */
+  /**
+   * Fails if only {@code cancel} ends the call: handlers would go on for callers that have left.
+   */
   @Test
   void callerThatCompletesTheFutureCancelsTheCallAtTheServer() {
     Worker worker = new Worker();
@@ -325,7 +327,7 @@ class DeadlineTest {
     assertThat(failure.maybeExecuted()).isFalse();
   }
 
-  /** Red if the end of the connections comes first, and is reported instead. */
+  /** Fails if the end of the connections comes first, and is reported instead. */
   @Test
   void clientThatIsClosedByACallbackCancelsItsCalls() {
     Worker worker = new Worker();

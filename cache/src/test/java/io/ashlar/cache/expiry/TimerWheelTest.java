@@ -123,7 +123,7 @@ class TimerWheelTest {
     assertThat(wheel.poll(Long.MAX_VALUE, ALL)).isNotNull();
   }
 
-  /** Red when one removal searches the whole wheel, under the lock of the cache. */
+  /** Fails if one removal searches the whole wheel, under the lock of the cache. */
   @Test
   void oneRemovalVisitsABoundedNumberOfEntries() {
     List<Timer> timers = new ArrayList<>();

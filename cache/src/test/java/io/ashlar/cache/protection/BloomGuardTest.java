@@ -74,8 +74,8 @@ class BloomGuardTest {
   }
 
   /**
-   * The pitfall: a key that is created while the guard is rebuilt must always pass afterwards. Red
-   * when {@code add} adds to the current filter only.
+   * The pitfall: a key that is created while the guard is rebuilt must always pass afterwards.
+   * Fails if {@code add} adds to the current filter only.
    */
   @Seeds(200)
   @Tag("generated")

@@ -236,8 +236,8 @@ class GuardedCacheTest {
   }
 
   /**
-   * Tasks may wait for long if the store is slow. Red when each value adds one every ten seconds,
-   * or when all of them call a store that has just failed.
+   * Tasks may wait for long if the store is slow. Fails if each value adds one every ten seconds,
+   * or if all of them call a store that has just failed.
    */
   @Test
   void submitsOneTaskToABusyExecutor() {
@@ -259,7 +259,7 @@ class GuardedCacheTest {
     assertThat(asked).hasSize(2);
   }
 
-  /** Red when each of them reports it: a store that is down would fill the log. */
+  /** Fails if each of them reports it: a store that is down would fill the log. */
   @Test
   void callersThatShareAFailedLoadDoNotAllReportIt() throws Exception {
     GuardedCache<String, Integer> values =

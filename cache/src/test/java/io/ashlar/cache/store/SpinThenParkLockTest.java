@@ -27,7 +27,7 @@ class SpinThenParkLockTest {
             for (int round = 0; round < rounds; round++) {
               lock.lock();
               try {
-                count++; // red when lock() returns without having taken it
+                count++; // fails if lock() returns without having taken it
               } finally {
                 lock.unlock();
               }

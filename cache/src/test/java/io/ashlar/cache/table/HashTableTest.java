@@ -65,7 +65,7 @@ class HashTableTest {
     assertThat(table.size()).isZero();
   }
 
-  /** Red when {@code remove} clears the link of the entry it removes. */
+  /** Fails if {@code remove} clears the link of the entry it removes. */
   @Test
   void removedEntryStillLinksToItsSuccessors() {
     Entry<Key, Integer> oldest = add("oldest", 0x500);
@@ -105,7 +105,7 @@ class HashTableTest {
   }
 
   /**
-   * Red when {@code find} believes a traversal that found nothing while the table grew: the
+   * Fails if {@code find} believes a traversal that found nothing while the table grew: the
    * announcement is not looked at, or made after the first link has changed.
    */
   @Test
@@ -145,7 +145,7 @@ class HashTableTest {
   }
 
   /**
-   * Red when {@code find} believes a traversal that began before the newcomer was there and came by
+   * Fails if {@code find} believes a traversal that began before the newcomer was there and came by
    * after its predecessor had gone.
    */
   @Test
@@ -179,7 +179,7 @@ class HashTableTest {
     assertThat(replacing.find("key", 0x500)).isSameAs(after);
   }
 
-  /** Red when {@code ClockNode.use} counts without a limit: the count runs into the hash. */
+  /** Fails if {@code ClockNode.use} counts without a limit: the count runs into the hash. */
   @Test
   void concurrentAccessCountingDoesNotCorruptTheHash() {
     List<Entry<Key, Integer>> entries = new ArrayList<>();
@@ -237,7 +237,7 @@ class HashTableTest {
   }
 
   /**
-   * Many keys pass through a small cache, and few of their hashes ever return. Red when the table
+   * Many keys pass through a small cache, and few of their hashes ever return. Fails if the table
    * keeps a map for each hash that once had too many keys.
    */
   @Test

@@ -51,7 +51,7 @@ class FrequencySketchTest {
     assertThat(tooHigh).isLessThan(1_000);
   }
 
-  /** Red when {@code increment} does not stop at 15: the count runs into its neighbour. */
+  /** Fails if {@code increment} does not stop at 15: the count runs into its neighbour. */
   @Test
   void stopsAtFifteen() {
     sketch.ensureCapacity(1_000);

@@ -79,7 +79,7 @@ class TinyLfuClocksTest {
     assertThat(clocks.evict(1)).isNull();
   }
 
-  /** Red when {@code removed} never sweeps: the queues would hold every entry ever removed. */
+  /** Fails if {@code removed} never sweeps: the queues would hold every entry ever removed. */
   @Test
   void retainsFewRemovedNodes() {
     TinyLfuClocks<Node> clocks = new TinyLfuClocks<>(1_000_000, 1);
@@ -117,7 +117,7 @@ class TinyLfuClocksTest {
   }
 
   /**
-   * All entries were used since the last eviction. Red when the hand passes all of them, under the
+   * All entries were used since the last eviction. Fails if the hand passes all of them, under the
    * cache's lock, to find one that was not.
    */
   @Test

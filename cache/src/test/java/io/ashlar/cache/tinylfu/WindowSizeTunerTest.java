@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class WindowSizeTunerTest {
 
   /**
-   * A table's bucket is the upper bits of the hash. Red when {@code samples} asks for those: the
+   * A table's bucket is the upper bits of the hash. Fails if {@code samples} asks for those: the
    * sample is then all there is in some buckets.
    */
   @Test

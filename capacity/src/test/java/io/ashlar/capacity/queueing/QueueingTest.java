@@ -55,7 +55,7 @@ class QueueingTest {
     assertThat(count).isEqualTo(340);
   }
 
-  /** Red when the formula divides factorials: 171! exceeds a double. */
+  /** Fails if the formula divides factorials: 171! exceeds a double. */
   @Test
   void needsNoFactorialsForAMillionServers() {
     // Load c: B is close to sqrt(2 / (pi c)), by Jagerman's expansion.

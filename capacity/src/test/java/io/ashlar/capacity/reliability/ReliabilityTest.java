@@ -39,7 +39,7 @@ class ReliabilityTest {
         .isCloseTo(58.3, within(0.1));
   }
 
-  /** Red when `shared` is ignored: ten machines of one zone then have twenty nines. */
+  /** Fails if `shared` is ignored: ten machines of one zone then have twenty nines. */
   @Test
   void sharedDependenciesCapAvailability() {
     Availability zone = Availability.ofPercent(99.9);

@@ -88,7 +88,7 @@ class ScalabilityTest {
     assertThat(right).isBetween(75, 90);
   }
 
-  /** Red when the bounds are removed: throughput then grows faster than load. */
+  /** Fails if the bounds are removed: throughput then grows faster than load. */
   @Test
   void keepsCoefficientsAtZeroWhereNoiseWouldMakeThemNegative() {
     // Superlinear: each unit of load adds more than the one before.
@@ -199,7 +199,7 @@ class ScalabilityTest {
     assertThat(fit.peakLoad()).hasValue(1);
   }
 
-  /** Red when the intervals come from resampled residuals: about 60 % with five loads. */
+  /** Fails if the intervals come from resampled residuals: about 60 % with five loads. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -30,7 +30,7 @@ class PhiAccrualDetectorTest {
     assertThat(detector.phi(last + (long) (1.618 * SECOND))).isCloseTo(3, within(0.9));
   }
 
-  /** Red when the tail is computed before its logarithm: then it is 0, and phi infinite. */
+  /** Fails if the tail is computed before its logarithm: then it is 0, and phi infinite. */
   @Test
   void growsWithoutBoundButStaysFinite() {
     long last = beat(new SplittableRandom(1), 100, 0.1);

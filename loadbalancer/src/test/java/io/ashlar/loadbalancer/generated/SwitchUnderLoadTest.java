@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Policies and endpoints change while calls go on. Red when a new snapshot makes new members: then
+ * Policies and endpoints change while calls go on. Fails if a new snapshot makes new members: then
  * calls in flight are forgotten.
  */
 @Tag("generated")

@@ -51,8 +51,8 @@ class HashRingTest {
 
   /**
    * Compares the ring with its definition: members own a key in the order of their distances,
-   * divided by their weights. Red if points or hashes are compared as signed numbers, if the search
-   * does not wrap around, or if it ends too early.
+   * divided by their weights. Fails if points or hashes are compared as signed numbers, if the
+   * search does not wrap around, or if it ends too early.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -124,8 +124,8 @@ class HashRingTest {
   }
 
   /**
-   * Half of the members have twice the weight. Red if the number of points depends on all weights:
-   * then half of the keys move.
+   * Half of the members have twice the weight. Fails if the number of points depends on all
+   * weights: then half of the keys move.
    */
   @Test
   void movesOnlyTheKeysOfALeavingMemberWithWeights() {

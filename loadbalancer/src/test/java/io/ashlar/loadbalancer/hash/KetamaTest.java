@@ -38,7 +38,7 @@ class KetamaTest {
     assertEqual(weights, 100_000);
   }
 
-  /** Red when the number of points is computed in double precision. */
+  /** Fails if the number of points is computed in double precision. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void matchesSpymemcachedWithWeights(long seed) {

@@ -53,7 +53,7 @@ class Murmur3Test {
   }
 
   /**
-   * What SMHasher checks an implementation by. Red when a byte of the tail keeps its sign: without
+   * What SMHasher checks an implementation by. Fails if a byte of the tail keeps its sign: without
    * {@code & 0xff}.
    */
   @Test

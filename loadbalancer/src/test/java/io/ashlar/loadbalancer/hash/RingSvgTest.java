@@ -32,7 +32,7 @@ class RingSvgTest {
     assertThat(svg).contains("prefers-color-scheme: dark").doesNotContain("NaN", "href", "url(");
   }
 
-  /** Red when an arc may be a whole circle: then nothing would be drawn. */
+  /** Fails if an arc may be a whole circle: then nothing would be drawn. */
   @Test
   void drawsTheRingOfASingleOwner() {
     String svg = RingSvg.render("One", HashRing.of(members(1), 1));

@@ -57,7 +57,7 @@ class ProbeTest {
   }
 
   /**
-   * The name localhost also has the address 127.0.0.1, where a server listens. Red if a probe
+   * The name localhost also has the address 127.0.0.1, where a server listens. Fails if a probe
    * connects to the name: then the dead endpoint stays healthy.
    */
   @Test
@@ -80,7 +80,7 @@ class ProbeTest {
     }
   }
 
-  /** Virtual hosts need the name. Red if it is parsed as a URI, which rejects underscores. */
+  /** Virtual hosts need the name. Fails if it is parsed as a URI, which rejects underscores. */
   @Test
   void sendsTheHostNameOfTheEndpoint() throws Exception {
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -105,7 +105,7 @@ class ProbeTest {
     assertThat(hosts).containsExactly("order_service:" + port, "127.0.0.1:" + port);
   }
 
-  /** The status is the result. Red if the connection stays open for the body. */
+  /** The status is the result. Fails if the connection stays open for the body. */
   @Test
   void disconnectsWithoutReadingAnEndlessBody() throws Exception {
     assertThat(isHealthyAfter("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")).isTrue();

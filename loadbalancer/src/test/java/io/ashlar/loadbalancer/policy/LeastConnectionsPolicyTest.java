@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeastConnectionsPolicyTest {
-  /** Red without the members' clocks: then a gets everything at 1, and two thirds at 3. */
+  /** Fails without the members' clocks: then a gets everything at 1, and two thirds at 3. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 7, 20})
   void honorsWeightsAtLowConcurrency(int atATime) {

@@ -32,7 +32,7 @@ class LoadMeterTest {
     assertThat(meter.report().latencyNanos()).isBetween(27 * MILLI, 33 * MILLI);
   }
 
-  /** Red when what was measured never fades: an endpoint that was slow would starve. */
+  /** Fails if what was measured never fades: an endpoint that was slow would starve. */
   @Test
   void staleLatencyDecaysAndTheNextSampleReplacesIt() {
     serve(20, 100);

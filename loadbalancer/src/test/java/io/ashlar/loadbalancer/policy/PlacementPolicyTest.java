@@ -76,7 +76,7 @@ class PlacementPolicyTest {
     assertThat(moved / (double) KEYS).isCloseTo(share, within(0.03));
   }
 
-  /** Red when the number of points depends on the least weight: then nearly all keys move. */
+  /** Fails if the number of points depends on the least weight: then nearly all keys move. */
   @ParameterizedTest
   @ValueSource(strings = {"ring", "bounded-ring", "rendezvous"})
   void movesFewKeysForACanary(String policy) {
@@ -173,7 +173,7 @@ class PlacementPolicyTest {
         .isEqualTo("e7");
   }
 
-  /** Red when calls without a key have one in common: all second attempts go to one endpoint. */
+  /** Fails if calls without a key have one in common: all second attempts go to one endpoint. */
   @Test
   void spreadsRetriesWithoutAKey() {
     LoadBalancer balancer = balancer("ring", new EndpointFeed(endpoints(10)));
@@ -187,7 +187,7 @@ class PlacementPolicyTest {
   }
 
   /**
-   * Red when the shares of an endpoint that is out stay free: then all others look full, and keys
+   * Fails if the shares of an endpoint that is out stay free: then all others look full, and keys
    * go anywhere.
    */
   @Test
@@ -211,7 +211,7 @@ class PlacementPolicyTest {
   }
 
   /**
-   * {@code KetamaTest} shows that the ring agrees with another client. Red if the balancer hashes
+   * {@code KetamaTest} shows that the ring agrees with another client. Fails if the balancer hashes
    * keys with its own function.
    */
   @Test

@@ -87,7 +87,7 @@ class PolicyOptionsTest {
   }
 
   /**
-   * Two of five endpoints are accepted. Red if the next one in the list replaces a rejected one:
+   * Two of five endpoints are accepted. Fails if the next one in the list replaces a rejected one:
    * then the first accepted one gets 80 % of the calls.
    */
   @ParameterizedTest
@@ -111,7 +111,7 @@ class PolicyOptionsTest {
     assertThat(counts.get("d") / 4_000.0).isCloseTo(0.5, within(0.05));
   }
 
-  /** A retry avoids the endpoint that has failed. Red if its neighbour gets all of its calls. */
+  /** A retry avoids the endpoint that has failed. Fails if its neighbour gets all of its calls. */
   @Test
   void sharesTheCallsOfARejectedEndpointAmongAllOthers() {
     Map<String, Integer> counts = counts("round-robin", 5, endpoint -> !endpoint.id().equals("b"));

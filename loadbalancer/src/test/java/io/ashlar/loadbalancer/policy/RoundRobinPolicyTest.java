@@ -84,7 +84,7 @@ class RoundRobinPolicyTest {
   }
 
   /**
-   * A weight that changes before each pick, by nothing that matters. Red when a cycle begins again
+   * A weight that changes before each pick, by nothing that matters. Fails if a cycle begins again
    * with each snapshot: then a gets everything.
    */
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TwoChoicesPolicyTest {
   /**
-   * One of two is busy. Red when the second draw may be the first member again: then a pair is a, a
+   * One of two is busy. Fails if the second draw may be the first member again: then a pair is a, a
    * in a quarter of all cases.
    */
   @ParameterizedTest
@@ -71,7 +71,7 @@ class TwoChoicesPolicyTest {
   }
 
   /**
-   * An endpoint that fails immediately never has a call in flight. Red when costs are not divided
+   * An endpoint that fails immediately never has a call in flight. Fails if costs are not divided
    * by the share of calls that succeed: then it gets as many calls as the others, or all of them.
    */
   @ParameterizedTest

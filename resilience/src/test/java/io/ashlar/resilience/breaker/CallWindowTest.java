@@ -47,7 +47,7 @@ class CallWindowTest {
     assertThat(window.counts(begin + 10 * SECOND)).isEqualTo(new CallWindow.Counts(4, 0, 4));
   }
 
-  /** Red when {@code number} follows the clock back: the new outcome lands in an old slice. */
+  /** Fails if {@code number} follows the clock back: the new outcome lands in an old slice. */
   @Test
   void usesTheLatestSliceWhenTheClockMovesBackward() {
     TimeWindow window = new TimeWindow(10 * SECOND, 10, 1, 1, 0);

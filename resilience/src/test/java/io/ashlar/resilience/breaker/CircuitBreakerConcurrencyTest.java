@@ -57,7 +57,7 @@ class CircuitBreakerConcurrencyTest {
   }
 
   /**
-   * Red when the phase is written instead of compared: each thread begins a half-open phase of its
+   * Fails if the phase is written instead of compared: each thread begins a half-open phase of its
    * own.
    */
   @Test

@@ -82,7 +82,7 @@ class CircuitBreakerTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.CLOSED);
   }
 
-  /** Red when a report is accepted by its slot alone: the dead caller's success would close it. */
+  /** Fails if a report is accepted by its slot alone: the dead caller's success would close it. */
   @Test
   void ignoresTheOutcomeOfAnExpiredLease() {
     CircuitBreaker breaker = builder().probes(3).failureRate(0.6).build();
@@ -213,7 +213,7 @@ class CircuitBreakerTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
   }
 
-  /** 7 of 70 is 10 %, whatever 0.1 is in binary. Red when shares are compared as floats. */
+  /** 7 of 70 is 10 %, whatever 0.1 is in binary. Fails if shares are compared as floats. */
   @Test
   void comparesAtTheThresholdExactly() {
     for (int total = 1; total <= 1_000; total++) {

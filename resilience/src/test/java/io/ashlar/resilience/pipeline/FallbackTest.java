@@ -64,7 +64,7 @@ class FallbackTest {
         .hasCauseInstanceOf(IOException.class);
   }
 
-  /** Red when a fallback keeps the last result: it may belong to another user. */
+  /** Fails if a fallback keeps the last result: it may belong to another user. */
   @Test
   void neverReusesAnotherCallsResult() {
     Fallback<String> fallback = Fallback.<String>builder().toValue("unknown").build();

@@ -59,7 +59,7 @@ class HedgeTailTest {
   }
 
   /**
-   * Red when the delay is learnt from the winning attempts' own times: it is too low, and the
+   * Fails if the delay is learnt from the winning attempts' own times: it is too low, and the
    * budget is spent on calls that are not slow.
    */
   @Tag("behaviour")

@@ -142,7 +142,7 @@ class RetryStageTest {
     assertThatThrownBy(future::join).isInstanceOf(CancellationException.class);
   }
 
-  /** Red when a cancellation leaves the timer: another attempt is made for no caller. */
+  /** Fails if a cancellation leaves the timer: another attempt is made for no caller. */
   @Test
   void cancelsTheWait() {
     timer.setRemoveOnCancelPolicy(true);

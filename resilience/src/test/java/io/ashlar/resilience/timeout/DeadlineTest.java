@@ -72,7 +72,7 @@ class DeadlineTest {
     assertThat(Deadline.current()).isNull();
   }
 
-  /** Red when it is compared by value: nanoseconds wrap around. */
+  /** Fails if it is compared by value: nanoseconds wrap around. */
   @Test
   void survivesTheWrapOfNanoseconds() {
     clock.set(Long.MAX_VALUE - 5);

@@ -181,7 +181,7 @@ class TimeLimiterTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
-  /** Red in most runs when one limiter takes the interrupt of the other for that of the caller. */
+  /** Fails in most runs if one limiter takes the interrupt of the other for that of the caller. */
   @Test
   @Tag("ci")
   void leavesNoInterruptBehindWhenNestedLimitsExpireTogether() {
@@ -195,7 +195,7 @@ class TimeLimiterTest {
     }
   }
 
-  /** Red in most runs when the inner limiter clears the interrupt of the outer one. */
+  /** Fails in most runs if the inner limiter clears the interrupt of the outer one. */
   @Test
   void outerInterruptSurvivesAnInnerTimeLimit() {
     TimeLimiter outer = TimeLimiter.builder(Duration.ofMillis(1)).inCallerThread().build();
@@ -272,7 +272,7 @@ class TimeLimiterTest {
         .hasCause(failure);
   }
 
-  /** Red when the time-out completes the stage it was given: the user sees an exception of ours. */
+  /** Fails if the time-out completes the stage it was given: the user sees an exception of ours. */
   @Test
   void completesOnlyItsOwnFuture() {
     TimeLimiter limiter = TimeLimiter.of(SHORT);
@@ -385,7 +385,7 @@ class TimeLimiterTest {
     assertThat(limiter.exceeded()).isEqualTo(1);
   }
 
-  /** The executor never begins the call. Red when that is counted as a slow service. */
+  /** The executor never begins the call. Fails if that is counted as a slow service. */
   @Test
   void rejectsACallThatHasNotBegunInTime() {
     TimeLimiter limiter = TimeLimiter.builder(SHORT).executor(task -> {}).build();
@@ -415,7 +415,7 @@ class TimeLimiterTest {
   }
 
   /**
-   * What hangs on one time-out waits for another one. Red when it runs in the thread that tells the
+   * What hangs on one time-out waits for another one. Fails if it runs in the thread that tells the
    * time: the other is reported when this one has given up.
    */
   @Test

@@ -40,7 +40,7 @@ class StorePitfallsTest {
     store.close();
   }
 
-  /** Red if MergingCursor records only up to its last key. */
+  /** Fails if MergingCursor records only up to its last key. */
   @Test
   void phantomAtTheOpenEndOfARangeConflicts() {
     Stores.put(store, 0, 3, "old");
@@ -65,7 +65,7 @@ class StorePitfallsTest {
     assertThat(tx.commit()).isEqualTo(3);
   }
 
-  /** Red if TransactionState.get records only keys that it has found. */
+  /** Fails if TransactionState.get records only keys that it has found. */
   @ParameterizedTest
   @EnumSource(names = {"REPEATABLE_READ", "SERIALIZABLE"})
   void updateThroughAMissingKeyIsNotLost(Isolation isolation) {
@@ -112,7 +112,7 @@ class StorePitfallsTest {
     assertThat(seen).containsExactly(95, 96, 98, 99, 200);
   }
 
-  /** Red if Checkpoints releases the durable version before it has written the next one. */
+  /** Fails if Checkpoints releases the durable version before it has written the next one. */
   @Test
   void pageOfTheOlderMetaPageIsNotReused() {
     Stores.put(store, 0, 100, "first");
@@ -127,7 +127,7 @@ class StorePitfallsTest {
     assertThat(recovered).containsOnly(expected);
   }
 
-  /** Red without the first fsync of PageFile.commit, or if the log is released before it. */
+  /** Fails without the first fsync of PageFile.commit, or if the log is released before it. */
   @Test
   void metaPagesFollowTheirDataAndTheLogIsReleasedLast() {
     Stores.put(store, 0, 100, "value");

@@ -106,7 +106,7 @@ class DiskReserveTest {
     return accepted;
   }
 
-  /** Red without a reserve: not even the deletion is accepted. */
+  /** Fails without a reserve: not even the deletion is accepted. */
   @Test
   void aStoreOnAFullDiskCanBeEmptiedAndFilledAgain() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options().build())) {

@@ -141,7 +141,7 @@ class FullDiskTest {
             .build());
   }
 
-  /** Red without {@code log.reserve}: the log then has a part of the write, and takes no more. */
+  /** Fails without {@code log.reserve}: the log then has a part of the write, and takes no more. */
   @Test
   void aWriteThatDoesNotFitInTheLogDoesNotFailTheStore() {
     try (LsmStore store = openForLongValues()) {

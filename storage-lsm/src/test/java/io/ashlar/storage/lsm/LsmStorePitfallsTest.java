@@ -255,7 +255,7 @@ class LsmStorePitfallsTest {
 
   /**
    * Basho's leveldb, issue 33: a compaction met a corrupted table and began again without end. So
-   * does this test when corrupted tables are not busy; it is red when nothing is merged above them.
+   * does this test when corrupted tables are not busy; it fails if nothing is merged above them.
    */
   @Test
   void aCorruptedTableIsNotCompactedAgainAndAgain() throws IOException {

@@ -288,7 +288,7 @@ class ConcurrentChangesTest {
     assertThat(seen).startsWith("created", "expired", "created");
   }
 
-  /** A read stores its value again to extend the lifetime. Red when that undoes the clear. */
+  /** A read stores its value again to extend the lifetime. Fails if that undoes the clear. */
   @Test
   void accessDoesNotBringBackAClearedValue() throws InterruptedException {
     ExpiryPolicy policy =
@@ -353,7 +353,7 @@ class ConcurrentChangesTest {
     assertThat(store).isEmpty();
   }
 
-  /** A counter expires while a processor runs. Red when its count starts a new lifetime. */
+  /** A counter expires while a processor runs. Fails if its count starts a new lifetime. */
   @Test
   void updateExpiresWithTheEntryThatItWasDerivedFrom() {
     Cache<String, Object> cache =

@@ -66,7 +66,7 @@ class LoadingTest {
   }
 
   /**
-   * Each of 64 orders needs its customer, and all of them load concurrently. Red when keys share
+   * Each of 64 orders needs its customer, and all of them load concurrently. Fails if keys share
    * locks that are held during a load: some loads wait for each other forever.
    */
   @Test

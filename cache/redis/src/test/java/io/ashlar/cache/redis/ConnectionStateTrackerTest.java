@@ -70,7 +70,7 @@ class ConnectionStateTrackerTest {
     assertThat(heard).containsExactly("invalidated", "invalidated", "invalidated all");
   }
 
-  /** A store is closed before its cache. Red when the cache keeps serving untracked copies. */
+  /** A store is closed before its cache. Fails if the cache keeps serving untracked copies. */
   @Test
   void closedStoreReportsThatChangesGoUnnoticed() {
     states.listen("store", new byte[0], new Ears());

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Plays the protocol of two levels in every order.
  *
- * <p>Seen red: with {@code if (tokens.remove(key, token))} in {@link NearCache#keep} made always
- * true; without {@code forget(key)} after an own write; without the flush in {@link
+ * <p>Fails if {@code if (tokens.remove(key, token))} in {@link NearCache#keep} is made always true,
+ * without {@code forget(key)} after an own write, or without the flush in {@link
  * NearCache#restored}.
  */
 class RaceScheduleTest {

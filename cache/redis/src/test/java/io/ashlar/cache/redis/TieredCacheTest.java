@@ -185,7 +185,7 @@ class TieredCacheTest {
   }
 
   /**
-   * A new version of a program finds values of the old one. Red when such a value stays: each
+   * A new version of a program finds values of the old one. Fails if such a value stays: each
    * request would call the loader, until the value expires.
    */
   @Test

@@ -209,7 +209,7 @@ class ModelLanguageTest {
         .withMessage("test.yaml:2:6: the formulas form a cycle: a -> b -> c -> a");
   }
 
-  /** Red when aliases of collections are allowed: this is 10^9 values. */
+  /** Fails if aliases of collections are allowed: this is 10^9 values. */
   @Test
   void rejectsAnAliasBomb() {
     StringBuilder bomb = new StringBuilder("a0: &a0 [x, x]\n");

@@ -60,7 +60,7 @@ class AdminServerTest {
     }
   }
 
-  /** Red if another site can change the policy in the browser of an administrator. */
+  /** Fails if another site can change the policy in the browser of an administrator. */
   @Test
   void policyChangesRequireASameOriginRequest() throws IOException {
     try (Origin origin = Origin.of(OK);
@@ -120,7 +120,7 @@ class AdminServerTest {
     }
   }
 
-  /** Red if a client can write lines of its own. */
+  /** Fails if a client can write lines of its own. */
   @Test
   void logsEachRequestAsJson(@TempDir Path folder) throws IOException {
     Path log = folder.resolve("access.log");

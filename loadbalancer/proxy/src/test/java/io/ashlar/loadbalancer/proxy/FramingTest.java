@@ -135,7 +135,7 @@ class FramingTest {
     }
   }
 
-  /** The same bytes one by one. Red if a scan starts too late or forgets a line. */
+  /** The same bytes one by one. Fails if a scan starts too late or forgets a line. */
   @Test
   void resultDoesNotDependOnPacketBoundaries() throws IOException {
     String request =

@@ -199,7 +199,7 @@ class LimitsTest {
     }
   }
 
-  /** The clients read nothing at first. Red if the proxy reads more than it can pass on. */
+  /** The clients read nothing at first. Fails if the proxy reads more than it can pass on. */
   @Test
   void largeBodiesNeedLittleMemory() throws Exception {
     AtomicLong written = new AtomicLong();
@@ -326,7 +326,7 @@ class LimitsTest {
     return Proxies.with("timeout: 1s\n", "    policy: round-robin\n", origins);
   }
 
-  /** Clients that never complete a request. Red if they occupy what others need. */
+  /** Clients that never complete a request. Fails if they occupy what others need. */
   @Test
   void slowClientsDoNotDisturbOthers() throws Exception {
     List<Client> slow = new ArrayList<>();

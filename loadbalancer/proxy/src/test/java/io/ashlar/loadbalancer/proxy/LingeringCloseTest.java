@@ -55,7 +55,7 @@ class LingeringCloseTest {
     await().until(() -> readings.get() > before + 2);
   }
 
-  /** Red if the lingering time begins before the client has the response. */
+  /** Fails if the lingering time begins before the client has the response. */
   @Test
   void slowClientsGetTheWholeLastResponse() throws IOException {
     client.send("GET / HTTP/1.0\r\n\r\n").head();

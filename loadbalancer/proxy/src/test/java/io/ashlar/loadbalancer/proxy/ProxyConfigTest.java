@@ -52,7 +52,7 @@ class ProxyConfigTest {
         .isEqualTo("'}, {$1 ${PORT}");
   }
 
-  /** Red if YAML's types change a value: 1.10 became 1.1. */
+  /** Fails if YAML's types change a value: 1.10 became 1.1. */
   @ParameterizedTest
   @CsvSource({"1.10, 1.10", "12e45678, 12e45678", "null, null", "'', ''", "${A}, b"})
   void keepsUnquotedValuesAsWritten(String written, String expected) {

@@ -52,7 +52,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if servers learn that a client uses HTTP although it uses HTTPS. */
+  /** Fails if servers learn that a client uses HTTP although it uses HTTPS. */
   @Test
   void trustsAConfiguredProxyInFront() throws IOException {
     String request =
@@ -278,7 +278,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** A body that is larger than all buffers on the way. Red if a pause is never ended. */
+  /** A body that is larger than all buffers on the way. Fails if a pause is never ended. */
   @Test
   void streamsLargeBodiesToASlowClient() throws IOException {
     String body = "0123456789abcdef".repeat(1 << 18); // 4 MiB
@@ -335,7 +335,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if a POST, which is not repeated, gets a connection that the server is closing. */
+  /** Fails if a POST, which is not repeated, gets a connection that the server is closing. */
   @Test
   @Tag("ci")
   void sendsNoPostOnAConnectionThatTheServerMayClose() throws IOException {
@@ -354,8 +354,8 @@ class ReverseProxyTest {
   }
 
   /**
-   * A server rejects a large body and closes the connection without reading it. Red if the error of
-   * the next write ends the exchange before the response is read.
+   * A server rejects a large body and closes the connection without reading it. Fails if the error
+   * of the next write ends the exchange before the response is read.
    */
   @ParameterizedTest
   @CsvSource({"auto, true", "auto, false", "nio, true", "nio, false"})
@@ -464,7 +464,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** Red if unsolicited bytes become the response of the next client. */
+  /** Fails if unsolicited bytes become the response of the next client. */
   @Test
   void neverUsesAConnectionWithUnrequestedBytes() throws IOException {
     try (Origin origin = Origin.of(OK + "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nevil");

@@ -135,7 +135,7 @@ class RedisLimiterTest {
 
   /**
    * What a replica finds whose clock is an hour behind that of the server it takes over from: times
-   * that lie an hour ahead. Red without the {@code math.min} of {@code token-bucket.lua}, or when
+   * that lie an hour ahead. Fails without the {@code math.min} of {@code token-bucket.lua}, or when
    * {@code sliding-window.lua} adds nothing to the time.
    */
   @Test
@@ -198,7 +198,7 @@ class RedisLimiterTest {
     assertThat(after.decidedLocally()).isZero();
   }
 
-  /** Red when both kinds use the same keys: one script fails on the values of the other. */
+  /** Fails if both kinds use the same keys: one script fails on the values of the other. */
   @Test
   void keepsBothLimitsWhileADeploymentChangesTheKind() {
     RedisLimiter old = bucket("kind", 3).build();

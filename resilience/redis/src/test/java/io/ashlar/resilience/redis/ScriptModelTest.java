@@ -107,7 +107,7 @@ class ScriptModelTest {
   }
 
   /**
-   * Each jump back is that of a fail-over; the time between calls goes on all the same. Red when
+   * Each jump back is that of a fail-over; the time between calls goes on all the same. Fails if
    * {@code sliding-window.lua} adds nothing to the server's time.
    */
   @Seeds(4)

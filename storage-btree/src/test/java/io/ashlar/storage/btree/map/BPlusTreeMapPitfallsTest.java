@@ -26,9 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The classic mistakes of B+trees, each with the test that finds it: every one has been seen red
- * under a break of one line, such as a separator not renewed after a borrow, or a merged leaf not
- * unlinked.
+ * The classic mistakes of B+trees, each with the test that finds it: every one has been seen to
+ * fail under a break of one line, such as a separator not renewed after a borrow, or a merged leaf
+ * not unlinked.
  */
 class BPlusTreeMapPitfallsTest {
 

@@ -119,7 +119,7 @@ class CompactionJobTest {
   }
 
   /**
-   * LevelDB's issue 178 in small: red when tombstones are dropped above files that are not merged.
+   * LevelDB's issue 178 in small: fails if tombstones are dropped above files that are not merged.
    */
   @Test
   void tombstonesStayAboveOlderDataOfAPartialCompaction() {

@@ -72,7 +72,7 @@ class Lz4EncoderTest {
     assertThat(unpack(pack(source, 0, source.length), source.length)).isEqualTo(source);
   }
 
-  /** Places are numbered again after 2 GiB. Red without the clearing of the table there. */
+  /** Places are numbered again after 2 GiB. Fails without the clearing of the table there. */
   @Test
   void neverMatchesDataFromAnEarlierBlock() {
     byte[] large = "abcdefgh".repeat(1 << 17).getBytes(UTF_8);

@@ -66,7 +66,7 @@ class ChunkSpaceTest {
     assertThatIllegalStateException().isThrownBy(() -> small.reserveChunk(1));
   }
 
-  /** Red when {@code addAfter} adds a chunk without looking whether another thread has. */
+  /** Fails if {@code addAfter} adds a chunk without looking whether another thread has. */
   @Test
   void concurrentAllocationsNeverOverlap() throws InterruptedException, ExecutionException {
     int threads = 4;

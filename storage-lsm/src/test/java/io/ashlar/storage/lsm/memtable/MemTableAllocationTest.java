@@ -23,7 +23,7 @@ class MemTableAllocationTest {
   private final ByteBuffer entry = ByteBuffer.allocate(116);
   private final FoundEntry found = new FoundEntry();
 
-  /** Red when {@code add} makes a new path each time, or retired chunks do not come back. */
+  /** Fails if {@code add} makes a new path each time, or retired chunks do not come back. */
   @Test
   void addsToRecycledChunksWithoutGarbage() {
     // A store's first memtable begins with small chunks, which are not recycled.

@@ -40,7 +40,7 @@ class MemTableStressTest {
   }
 
   /**
-   * Writers add ascending, descending and random keys between each other's. Red when {@code add}
+   * Writers add ascending, descending and random keys between each other's. Fails if {@code add}
    * links a tower without comparing again after a failed compare-and-set.
    */
   @Seeds(2)

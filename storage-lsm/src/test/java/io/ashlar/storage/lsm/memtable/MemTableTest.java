@@ -106,7 +106,7 @@ class MemTableTest {
     assertThat(at(cursor)).isEqualTo("b@3=3");
   }
 
-  /** A pitfall. Red when {@code EntryBytes} keeps the source in place of a copy. */
+  /** A pitfall. Fails if {@code EntryBytes} keeps the source in place of a copy. */
   @Test
   void aCallerMutatingTheKeyArrayAfterPutChangesNothing() {
     byte[] reused = {'k', 'v'};
@@ -135,7 +135,7 @@ class MemTableTest {
   }
 
   /**
-   * A pitfall: memtable chunk recycled under an iterator, snapshot or scoped reader. Red when
+   * A pitfall: memtable chunk recycled under an iterator, snapshot or scoped reader. Fails if
    * {@code ReaderCount} runs its action without looking at the sum.
    */
   @Test
@@ -190,7 +190,7 @@ class MemTableTest {
     assertThat(pool.idleBytes()).isEqualTo(3 * ChunkPool.CHUNK_BYTES);
   }
 
-  /** Red when {@code bytes()} leaves the filter out. */
+  /** Fails if {@code bytes()} leaves the filter out. */
   @Test
   void countsItsFilterAsMemory() {
     assertThat(table.allocatedBytes()).as("before the first entry").isLessThan(256);

@@ -52,7 +52,7 @@ class ReaderCountTest {
   }
 
   /**
-   * A pitfall: one contended refcount on the read path. Red when {@code Stripes.current} is the
+   * A pitfall: one contended refcount on the read path. Fails if {@code Stripes.current} is the
    * same for all, or stripes lie side by side.
    */
   @Test

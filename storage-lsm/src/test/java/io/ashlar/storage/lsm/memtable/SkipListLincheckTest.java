@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Every outcome of concurrent additions, lookups and steps must be that of some sequential order of
- * them. Red when {@code SkipList.add} sets the link of a tower after it has published the tower, or
+ * them. Fails if {@code SkipList.add} sets the link of a tower after it has published the tower, or
  * does not look again after a failed compare-and-set. Bytes are left out of the model: Lincheck
  * does not know views of byte arrays, and they are written before anybody can see them.
  */

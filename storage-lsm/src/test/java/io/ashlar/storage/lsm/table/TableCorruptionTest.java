@@ -121,7 +121,7 @@ class TableCorruptionTest {
   }
 
   /**
-   * A block that lies where another belongs is intact in itself. Red when {@code BlockChecksum}
+   * A block that lies where another belongs is intact in itself. Fails if {@code BlockChecksum}
    * leaves out the position.
    */
   @Test
@@ -159,7 +159,7 @@ class TableCorruptionTest {
   }
 
   /**
-   * Pitfall: a file's number that is used again after a crash. Red when {@code TableReader.open}
+   * Pitfall: a file's number that is used again after a crash. Fails if {@code TableReader.open}
    * does not compare the ids.
    */
   @Test

@@ -52,7 +52,7 @@ class TableTest {
     }
   }
 
-  /** Red when {@code TableReader.get} does not go on to the next block. */
+  /** Fails if {@code TableReader.get} does not go on to the next block. */
   @Test
   void findsAnOldVersionInABlockBehindTheNewOnes() {
     Path path = directory.resolve("table");
@@ -95,7 +95,7 @@ class TableTest {
   }
 
   /**
-   * Pitfall: signed comparison of bytes. Red when {@code Block.findBehind} compares signed bytes.
+   * Pitfall: signed comparison of bytes. Fails if {@code Block.findBehind} compares signed bytes.
    */
   @Test
   void ordersBytesAsUnsigned() {
@@ -117,7 +117,7 @@ class TableTest {
 
   /**
    * Pitfall: a Bloom filter over the internal key, which includes the sequence number, misses
-   * always. Red when {@code TableWriter} hashes more than the user's key.
+   * always. Fails if {@code TableWriter} hashes more than the user's key.
    */
   @Test
   void filterIgnoresSequenceNumbers() {

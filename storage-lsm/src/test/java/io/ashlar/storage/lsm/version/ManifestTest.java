@@ -114,7 +114,7 @@ class ManifestTest {
   }
 
   /**
-   * Power is lost at every operation. Red without the fsync of the directory before an edit is
+   * Power is lost at every operation. Fails without the fsync of the directory before an edit is
    * appended, without the fsync of the manifest, and without that of the directory after CURRENT
    * was replaced.
    */

@@ -185,7 +185,7 @@ class GroupCommitTest {
     assertThat(yields).hasValue(YieldingWait.MAX_YIELDS);
   }
 
-  /** Red if {@code lead} wakes the others only after an fsync that succeeded. */
+  /** Fails if {@code lead} wakes the others only after an fsync that succeeded. */
   @Test
   void aFailingGroupLeaderFailsAllWaitersAndNoneHangs() throws InterruptedException {
     CountDownLatch release = new CountDownLatch(1);
@@ -261,7 +261,7 @@ class GroupCommitTest {
   }
 
   /**
-   * Red, by its time limit, if a waiter queues up after it has tried the lock, and parks
+   * Fails, by its time limit, if a waiter queues up after it has tried the lock, and parks
    * immediately.
    */
   @ParameterizedTest(name = "yielding: {0}")

@@ -170,7 +170,7 @@ class WriteAheadLogTest {
   // Segments used again
 
   /**
-   * Red if {@code isLinkedElsewhere} says no: the new records are then written into the backup,
+   * Fails if {@code isLinkedElsewhere} says no: the new records are then written into the backup,
    * too.
    */
   @Test
@@ -192,7 +192,7 @@ class WriteAheadLogTest {
   }
 
   /**
-   * Memory is unmapped by the garbage collector only. Red if {@code Spare} forgets its windows:
+   * Memory is unmapped by the garbage collector only. Fails if {@code Spare} forgets its windows:
    * then there are as many as there were segments.
    */
   @Test
@@ -223,8 +223,8 @@ class WriteAheadLogTest {
   }
 
   /**
-   * Red if the first window has the full size: after each log a megabyte would stay mapped, and so
-   * on the disk, until a garbage collection.
+   * Fails if the first window has the full size: after each log a megabyte would stay mapped, and
+   * so on the disk, until a garbage collection.
    */
   @Test
   @EnabledOnOs(OS.LINUX)
@@ -257,7 +257,7 @@ class WriteAheadLogTest {
     Files.delete(directory);
   }
 
-  /** Red if closing leaves the zeros after the last record, or the spares. */
+  /** Fails if closing leaves the zeros after the last record, or the spares. */
   @Test
   void closedLogTakesNoMoreSpaceThanItsRecords(@TempDir Path real) throws IOException {
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false)) {
@@ -279,7 +279,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red if a segment used again maps its file from where its earlier incarnation has stopped. */
+  /** Fails if a segment used again maps its file from where its earlier incarnation has stopped. */
   @Test
   void recycledSegmentReusesItsMappedMemory(@TempDir Path real) {
     LogOptions mapped = logOptions(true, 1 << 16, 2);
@@ -304,7 +304,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red without the call of {@code terminator}: the end is then not explicit, and looks torn. */
+  /** Fails without the call of {@code terminator}: the end is then not explicit, and looks torn. */
   @Test
   void recycledTailIsNotReplayedAndTheEndIsExplicit() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
@@ -403,8 +403,8 @@ class WriteAheadLogTest {
   // Holes
 
   /**
-   * Segment 1 loses what was not fsynced, segment 2 keeps all: nothing of it may come back. Red if
-   * {@code follows} does not compare where the one before has ended.
+   * Segment 1 loses what was not fsynced, segment 2 keeps all: nothing of it may come back. Fails
+   * if {@code follows} does not compare where the one before has ended.
    */
   @Test
   void walHoleBetweenSegmentsEndsTheLog() throws IOException {
@@ -422,7 +422,7 @@ class WriteAheadLogTest {
     assertThat(Logs.look(path)).containsExactly("kept");
   }
 
-  /** Red if {@code force} fsyncs only the newest segment. */
+  /** Fails if {@code force} fsyncs only the newest segment. */
   @Test
   void syncingTheNewestSegmentAlsoSyncsEarlierSegments() {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
@@ -436,7 +436,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red if {@code putInOrder} leaves the torn segment as it is, and the new one says so. */
+  /** Fails if {@code putInOrder} leaves the torn segment as it is, and the new one says so. */
   @Test
   void appendingAfterATornTailLosesNothing() throws IOException {
     try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
@@ -459,8 +459,8 @@ class WriteAheadLogTest {
 
   /**
    * Nothing is reserved to be filled later: whatever has been acknowledged can be read by others
-   * immediately, without a gap before it. Red if {@code append} does not copy the record before it
-   * returns.
+   * immediately, without a gap before it. Fails if {@code append} does not copy the record before
+   * it returns.
    */
   @Test
   void mappedAppendIsNeverAcknowledgedBehindAnUnfilledReservation(@TempDir Path real) {
@@ -513,8 +513,8 @@ class WriteAheadLogTest {
   }
 
   /**
-   * The whole record reaches the disk, although its append fails. Red when {@code roll} leaves it
-   * there, or when no fsync follows: recovery would take the new segment for one with a gap before.
+   * The whole record reaches the disk, although its append fails. Fails if {@code roll} leaves it
+   * there, or if no fsync follows: recovery would take the new segment for one with a gap before.
    */
   @Test
   void rollAfterAnAppendThatFailedLosesNothing() {
@@ -532,7 +532,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Red when {@code latestEnd} is too early: a record would then find no space half-way. */
+  /** Fails if {@code latestEnd} is too early: a record would then find no space half-way. */
   @Test
   void appendDoesNotGrowTheFileAfterReserve() throws IOException {
     LogOptions exact = logOptions(false, 512, 0);
@@ -566,7 +566,8 @@ class WriteAheadLogTest {
   }
 
   /**
-   * Red if {@code lead} forgets the failure: the next fsync would succeed, and acknowledge a loss.
+   * Fails if {@code lead} forgets the failure: the next fsync would succeed, and acknowledge a
+   * loss.
    */
   @Test
   void fsyncErrorIsNeverRetriedAndEndsTheLog() {
@@ -604,7 +605,7 @@ class WriteAheadLogTest {
     assertThatThrownBy(() -> log.release(1)).isInstanceOf(IllegalStateException.class);
   }
 
-  /** Red if {@code close} leaves no note: the last record is then taken for a torn tail. */
+  /** Fails if {@code close} leaves no note: the last record is then taken for a torn tail. */
   @Test
   void corruptionOfTheLastDurableRecordIsNoticedAfterACleanClose() throws IOException {
     long end;

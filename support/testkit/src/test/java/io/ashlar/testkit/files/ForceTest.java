@@ -67,8 +67,8 @@ class ForceTest {
   }
 
   /**
-   * What became known as "fsyncgate". Red when Disk.failForce keeps the unsynced changes of a file,
-   * and when Disk.force(OfFile) stores what is seen although it has diverged.
+   * What became known as "fsyncgate". Fails if Disk.failForce keeps the unsynced changes of a file,
+   * and if Disk.force(OfFile) stores what is seen although it has diverged.
    */
   @Test
   void aFailedForceLosesOnlyWhatItShouldHaveSynced() throws IOException {
@@ -94,7 +94,7 @@ class ForceTest {
     assertThat(disk.afterLosingUnsynced("/file")).isEqualTo("acaa\0\0\0c");
   }
 
-  /** Red when Disk.failForce drops the cut with the bytes. */
+  /** Fails if Disk.failForce drops the cut with the bytes. */
   @Test
   void truncationBeforeAFailedForceIsPersistedByTheNextForce() throws IOException {
     disk.givenDurable("/file", 100, 'a');

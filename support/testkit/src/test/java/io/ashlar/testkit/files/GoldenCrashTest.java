@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same seed gives the same images on every JDK and at every start of a JVM. Red when PowerLoss
+ * The same seed gives the same images on every JDK and at every start of a JVM. Fails if PowerLoss
  * takes the changes in the order of their identity hash codes, as a hash set would give them, and
  * not in the order they were made.
  */

@@ -53,7 +53,7 @@ class PowerLossTest {
         .contains("2048a", "100a", "100a12b", "100a12b40001536a");
   }
 
-  /** Red when Content.resize does not clear the tail of the last page. */
+  /** Fails if Content.resize does not clear the tail of the last page. */
   @Test
   void aTruncatedAndExtendedFileShowsZerosNotOldBytes() throws IOException {
     disk.givenDurable("/file", 600, 'a');
@@ -68,7 +68,7 @@ class PowerLossTest {
     assertThat(runs(Files.readAllBytes(after.getPath("/file")))).isEqualTo("100a200010b");
   }
 
-  /** Red when Disk.rename records a removal and an addition instead of one change. */
+  /** Fails if Disk.rename records a removal and an addition instead of one change. */
   @Test
   void aRenameOverAFileIsSeenWholeOrNotAtAll() throws IOException {
     disk.givenDurable("/current", 1, 'o');

@@ -50,7 +50,7 @@ class HistoryRecorderTest {
         .hasMessageContaining("process 0: a -> 1");
   }
 
-  /** Red when a call that throws is recorded as failed: it may have taken effect before. */
+  /** Fails if a call that throws is recorded as failed: it may have taken effect before. */
   @Test
   void aCallThatThrowsIsOfUnknownOutcome() {
     assertThatThrownBy(() ->

@@ -284,7 +284,7 @@ class LinearizabilityCheckerTest {
     assertThat(verdict.toString()).contains("partition small");
   }
 
-  /** Red when the set of configurations is not consulted: 10! orders. */
+  /** Fails if the set of configurations is not consulted: 10! orders. */
   @Test
   void prunesOrdersThatReachTheSameConfiguration() {
     var writes = new ArrayList<HistoryRecorder.Call<Input<Integer>, Reply<Integer>>>();
@@ -300,7 +300,7 @@ class LinearizabilityCheckerTest {
     assertThat(verdict.steps()).isLessThan(200_000);
   }
 
-  /** Red when chains of unknown operations are not covered by shorter ones: 2^40 subsets. */
+  /** Fails if chains of unknown operations are not covered by shorter ones: 2^40 subsets. */
   @Test
   void prunesEquivalentSubsetsOfUnknownOperations() {
     for (int i = 1; i <= 40; i++) {
@@ -316,7 +316,7 @@ class LinearizabilityCheckerTest {
     assertThat(verdict.steps()).isLessThan(50_000);
   }
 
-  /** Red when the first search allows chains of any length: there are 20! of them, all in vain. */
+  /** Fails if the first search allows chains of any length: there are 20! of them, all in vain. */
   @Test
   void backtracksToShortChainsBeforeTryingLongChains() {
     var map = new HistoryRecorder<KeyValueModel.Input, Reply<String>>();
@@ -389,7 +389,7 @@ class LinearizabilityCheckerTest {
         .hasMessageContaining("not linearizable");
   }
 
-  /** Red when the limit is turned into nanoseconds by Duration.toNanos(), which cannot hold it. */
+  /** Fails if the limit is turned into nanoseconds by Duration.toNanos(), which cannot hold it. */
   @Test
   void aTimeLimitMayBeInfinite() {
     for (int i = 0; i < 3_000; i++) {

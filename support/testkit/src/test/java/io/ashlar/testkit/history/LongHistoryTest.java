@@ -27,7 +27,7 @@ class LongHistoryTest {
   }
 
   /**
-   * A search that recursed, or kept a bit for each operation, would need much memory here. Red when
+   * A search that recursed, or kept a bit for each operation, would need much memory here. Fails if
    * Search.listLeftOut goes on behind the last operation that took effect.
    */
   @Test
@@ -80,7 +80,7 @@ class LongHistoryTest {
 
   /**
    * Each append makes a value as long as all appends before: these would be 1.1 GB, for which half
-   * a gigabyte of heap is too little. Red when Search does not add up the bytes of its states.
+   * a gigabyte of heap is too little. Fails if Search does not add up the bytes of its states.
    */
   @Test
   void aHistoryWhoseStatesOutgrowTheMemoryEndsUnknown() {

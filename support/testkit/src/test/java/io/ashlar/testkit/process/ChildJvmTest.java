@@ -42,7 +42,7 @@ class ChildJvmTest {
     }
   }
 
-  /** Red when kill() is Process.destroy(), a SIGTERM. */
+  /** Fails if kill() is Process.destroy(), a SIGTERM. */
   @Test
   void killsSoThatNoShutdownHookRuns() {
     Path trace = directory.resolve("trace");
@@ -56,7 +56,7 @@ class ChildJvmTest {
     assertThat(trace).doesNotExist();
   }
 
-  /** Red when kill() is Process.destroyForcibly(), which forgets what is still in the pipe. */
+  /** Fails if kill() is Process.destroyForcibly(), which forgets what is still in the pipe. */
   @Test
   void losesNoLineThatWasPrintedBeforeTheKill() throws IOException {
     for (int i = 0; i < 5; i++) {
@@ -108,7 +108,7 @@ class ChildJvmTest {
     }
   }
 
-  /** Red (the wait times out) when no thread reads the child's standard error. */
+  /** Fails (the wait times out) if no thread reads the child's standard error. */
   @Test
   void aChildDoesNotBlockOnStandardError() {
     try (ChildJvm child = quick().start()) {
@@ -133,7 +133,7 @@ class ChildJvmTest {
   }
 
   /**
-   * The parent is killed while the grandchild still starts, mostly, or when it runs. Red when
+   * The parent is killed while the grandchild still starts, mostly, or when it runs. Fails if
    * ChildMain does not watch its parent, or (now and then) takes whatever parent it finds for the
    * one that started it.
    */
@@ -186,7 +186,7 @@ class ChildJvmTest {
     }
   }
 
-  /** Red (it never ends) when send() writes on the calling thread. */
+  /** Fails (it never ends) if send() writes on the calling thread. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aChildThatDoesNotReadWhatItIsSentIsKilledWhenTheTimeIsUp() {

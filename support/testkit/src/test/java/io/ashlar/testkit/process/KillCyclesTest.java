@@ -68,7 +68,7 @@ class KillCyclesTest {
         .hasMessageContaining("writes acknowledged");
   }
 
-  /** Red when KillCycles does not ask how the child ended: nothing would ever be killed. */
+  /** Fails if KillCycles does not ask how the child ended: nothing would ever be killed. */
   @Test
   void failsIfTheWriterExitsBeforeItIsKilled() {
     KillCycles cycles =

@@ -16,7 +16,7 @@ class KeyDistributionTest {
   private static final int DRAWS = 100_000;
 
   /**
-   * Chi-square against the exact probabilities. Red when the squeeze accepts all candidates; never
+   * Chi-square against the exact probabilities. Fails if the squeeze accepts all candidates; never
    * ends when {@code expm1Ratio} divides by {@code t} without the case near 0 (s = 1 gives NaN).
    */
   @ParameterizedTest

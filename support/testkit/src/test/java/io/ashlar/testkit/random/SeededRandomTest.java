@@ -138,7 +138,7 @@ class SeededRandomTest {
   @Test
   void usesRejectionSamplingToAvoidBias() {
     // Eight words of every eight would give the three results of a period 3, 3 and 2 times.
-    // Red without the rejection loop in Draws.below.
+    // Fails without the rejection loop in Draws.below.
     SeededRandom random = SeededRandom.of(6);
     long bound = 3L << 61;
     int low = 0;

@@ -49,8 +49,8 @@ class SeedsTest {
   }
 
   /**
-   * The quotes keep a shell from taking what follows the dollar sign for a variable. Red when
-   * SeedText.format prints decimal digits after "0x", and when the line has no quotes.
+   * The quotes keep a shell from taking what follows the dollar sign for a variable. Fails if
+   * SeedText.format prints decimal digits after "0x", and if the line has no quotes.
    */
   @Test
   void theSeedThatAFailurePrintsReplaysIt() throws Exception {

@@ -146,7 +146,7 @@ class DeterminismRulesTest {
     }
   }
 
-  /** Red when ZipfKeys.height calls Math.exp. */
+  /** Fails if ZipfKeys.height calls Math.exp. */
   @Test
   void noFunctionThatMayDifferBetweenJvms() {
     noClasses()

@@ -156,7 +156,7 @@ class DyingNodeTest {
   }
 
   /**
-   * Red when restart begins the next incarnation immediately, in which the dead code would go on
+   * Fails if restart begins the next incarnation immediately, in which the dead code would go on
    * acting.
    */
   @Test

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
-  /** Red when {@code before} compares the times only: a heap is not stable. */
+  /** Fails if {@code before} compares the times only: a heap is not stable. */
   @Test
   void eventsOfOneInstantKeepTheOrderTheyWereAddedIn() {
     EventQueue queue = new EventQueue();

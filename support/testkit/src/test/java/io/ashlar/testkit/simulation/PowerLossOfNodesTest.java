@@ -157,7 +157,7 @@ class PowerLossOfNodesTest {
 
   /**
    * The node dies within each single operation of its log, and its code runs on to the
-   * acknowledgement. Red when a dead node's messages are sent.
+   * acknowledgement. Fails if a dead node's messages are sent.
    */
   @Test
   void acknowledgedNumbersSurviveTheLossOfPowerInTheMidstOfEachOperation() throws IOException {

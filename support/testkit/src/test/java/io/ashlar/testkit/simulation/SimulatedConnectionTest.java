@@ -93,7 +93,7 @@ class SimulatedConnectionTest {
     assertThat(sink.pieces).isGreaterThan(20);
   }
 
-  /** What lets a failing schedule shrink. Red when connections are counted from the beginning. */
+  /** What lets a failing schedule shrink. Fails if connections are counted from the beginning. */
   @Test
   void connectionRandomnessIsIndependentOfEarlierConnections() {
     assertThat(arrivals(true)).isEqualTo(arrivals(false)).isNotEmpty();

@@ -142,7 +142,7 @@ class SimulatedExecutorTest {
     assertThat(log).hasSize(1);
   }
 
-  /** Red when SimulatedTask does not report assertion errors: the future would swallow them. */
+  /** Fails if SimulatedTask does not report assertion errors: the future would swallow them. */
   @Test
   void anAssertionInATaskFailsTheRunThoughAFutureHoldsIt() {
     executor.schedule(() -> assertThat(1).isEqualTo(2), 1, TimeUnit.SECONDS);

@@ -279,7 +279,7 @@ class SimulatedNetworkTest {
         .hasMessageContaining("shortest=PT0.003S");
   }
 
-  /** Red when a law is a lambda, whose text is an address: poison in a note of the trace. */
+  /** Fails if a law is a lambda, whose text is an address: poison in a note of the trace. */
   @Test
   void conditionsHaveTheSameTextInEveryRun() {
     Duration second = Duration.ofSeconds(1);

@@ -81,7 +81,7 @@ class SimulatedNodeTest {
     assertThat(sampled).doesNotHaveDuplicates().hasSize(2);
   }
 
-  /** What lets a failing schedule shrink. Red when a life's chance is keyed by its number. */
+  /** What lets a failing schedule shrink. Fails if a life's chance is keyed by its number. */
   @Test
   void randomStreamIsIndependentOfEarlierIncarnations() {
     assertThat(lifeFromSecondThree(1)).isEqualTo(lifeFromSecondThree(2));

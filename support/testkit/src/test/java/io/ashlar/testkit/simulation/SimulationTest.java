@@ -66,7 +66,7 @@ class SimulationTest {
     assertThat(simulation.elapsed()).isEqualTo(Duration.ofMillis(1));
   }
 
-  /** Red when Trace.add hashes the time together with an identity hash. */
+  /** Fails if Trace.add hashes the time together with an identity hash. */
   @Seeds(5)
   void theSameSeedTwiceGivesTheSameTrace(long seed) {
     SimulationResult first = SimulationCheck.of(SimulationTest::busyCluster).run(seed);
@@ -78,7 +78,7 @@ class SimulationTest {
   }
 
   /**
-   * The same value on JDK 17 and 25, and in every JVM start. Red when nextExponential differs by
+   * The same value on JDK 17 and 25, and in every JVM start. Fails if nextExponential differs by
    * one part in a billion, as another JVM's {@code Math.log} might.
    */
   @Test
@@ -152,7 +152,7 @@ class SimulationTest {
     assertThatThrownBy(() -> simulation.addNode("a", n -> {})).hasMessageContaining("exists");
   }
 
-  /** Red when one of them leaves its text to Object: an address differs between runs. */
+  /** Fails if one of them leaves its text to Object: an address differs between runs. */
   @Test
   void toStringIsDeterministic() {
     Simulation simulation = Simulation.of(255);

@@ -41,7 +41,7 @@ class VirtualTimeLeakTest {
         .isInstanceOf(VirtualTimeLeakException.class);
   }
 
-  /** Red when requireOwner throws without recording: the real timer's thread swallows it. */
+  /** Fails if requireOwner throws without recording: the real timer's thread swallows it. */
   @Test
   @Timeout(20)
   void aRealTimerFailsTheRunThoughItsThreadSwallowsTheException() {

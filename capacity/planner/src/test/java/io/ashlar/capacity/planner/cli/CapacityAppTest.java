@@ -28,7 +28,7 @@ class CapacityAppTest {
     assertThat(out.toString().lines()).allMatch(line -> line.length() <= 80).hasSizeGreaterThan(5);
   }
 
-  /** Red when the width of a column may be 0, which no format accepts. */
+  /** Fails if the width of a column may be 0, which no format accepts. */
   @Test
   void printsAModelWithoutUnits() throws IOException {
     Path file = Files.writeString(folder.resolve("plain.yaml"), "results: {a: 1}");
@@ -81,7 +81,7 @@ class CapacityAppTest {
         .isDirectoryContaining("glob:**/costs-of-the-first-month.svg");
   }
 
-  /** Red when the JDK's exception is printed: it names the file alone, as if it were missing. */
+  /** Fails if the JDK's exception is printed: it names the file alone, as if it were missing. */
   @Test
   void explainsWhyAFileCannotBeWritten() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "");

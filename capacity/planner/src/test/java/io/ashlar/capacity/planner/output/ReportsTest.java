@@ -52,7 +52,7 @@ class ReportsTest {
     assertThat(model.toJson()).contains("m.yaml:1: no result uses a");
   }
 
-  /** Red when a text is written as it is: a model could then run a script in the reader's page. */
+  /** Fails if a text is written as it is: a model could then run a script in the reader's page. */
   @Test
   void escapesTextsOfTheModel() throws Exception {
     CapacityModel hostile =

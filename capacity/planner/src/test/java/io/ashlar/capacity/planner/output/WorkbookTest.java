@@ -36,7 +36,7 @@ class WorkbookTest {
         .doesNotContain("<!--");
   }
 
-  /** Red when numbers are formatted in the default locale: Excel then reports a corrupt file. */
+  /** Fails if numbers are formatted in the default locale: Excel then reports a corrupt file. */
   @Test
   void writesFormulasInEnglishWhateverTheLocale() throws IOException {
     Locale before = Locale.getDefault();
@@ -109,7 +109,7 @@ class WorkbookTest {
         .contains("<f>size*1.7*1000/1024</f>");
   }
 
-  /** Red when a product that ends in a parenthesis is taken for one call: pool/load*(wait/1000). */
+  /** Fails if a product that ends in a parenthesis is taken for one call: pool/load*(wait/1000). */
   @Test
   void divisionByAFunctionKeepsItsParentheses() throws IOException {
     CapacityModel model =

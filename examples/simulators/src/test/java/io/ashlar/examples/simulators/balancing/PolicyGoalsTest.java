@@ -54,7 +54,9 @@ class PolicyGoalsTest {
         .isLessThan(2.5 * PolicySimulation.oracle(scenario, SEEDS).latency(0.99).toNanos());
   }
 
-  /** Red if the latency of a slow server never fades: it would get no calls after its recovery. */
+  /**
+   * Fails if the latency of a slow server never fades: it would get no calls after its recovery.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"peak-ewma", "least-response-time", "prequal"})
   void recoveredServerGetsItsShareWithinFiveSeconds(String policy) {

@@ -51,7 +51,7 @@ class ClairvoyantTest {
     }
   }
 
-  /** Red when the entry just loaded may itself be the victim. */
+  /** Fails if the entry just loaded may itself be the victim. */
   @Test
   void alwaysHoldsWhatItJustLoaded() {
     assertThat(hits(new long[] {1, 2, 1, 3, 1}, 1)).isZero();

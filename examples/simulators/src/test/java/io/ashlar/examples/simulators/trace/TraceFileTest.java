@@ -94,7 +94,7 @@ class TraceFileTest {
     assertThat(thrown).hasMessageStartingWith(file + ":" + line + ": \"" + text + "\", expected ");
   }
 
-  /** Red without MAX_BLOCKS: twenty bytes would be two thousand million requests. */
+  /** Fails without MAX_BLOCKS: twenty bytes would be two thousand million requests. */
   @Test
   void boundsTheBlocksOfALine() throws IOException {
     Path most = Files.writeString(folder.resolve("most.arc"), "5 1000000 0 0\n");

@@ -85,7 +85,9 @@ class IdleConnectionsTest {
     assertThat(pool.take(post)).isNull();
   }
 
-  /** Red if POST requests leave more and more idle connections behind, which occupy the server. */
+  /**
+   * Fails if POST requests leave more and more idle connections behind, which occupy the server.
+   */
   @Test
   void closesAsManyConnectionsAsItHasOpenedBesideIdleOnes() {
     Http1ServerConnection oldest = add(first);
@@ -101,7 +103,7 @@ class IdleConnectionsTest {
   }
 
   /**
-   * A request every 20 ms to a server that keeps its connections. Red if each POST gets a new one
+   * A request every 20 ms to a server that keeps its connections. Fails if each POST gets a new one
    * until the server closes the only idle one, which some servers never do.
    */
   @Test

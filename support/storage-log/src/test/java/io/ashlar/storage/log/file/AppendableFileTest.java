@@ -65,7 +65,8 @@ class AppendableFileTest {
   }
 
   /**
-   * Red if {@code attempt} forgets the failure: the second fsync succeeds, and the bytes are lost.
+   * Fails if {@code attempt} forgets the failure: the second fsync succeeds, and the bytes are
+   * lost.
    */
   @Test
   void fsyncErrorIsNeverRetried() {

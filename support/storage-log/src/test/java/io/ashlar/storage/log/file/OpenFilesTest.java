@@ -26,7 +26,7 @@ class OpenFilesTest {
     return target[0];
   }
 
-  /** Red if no file is closed: then none is opened again. */
+  /** Fails if no file is closed: then none is opened again. */
   @Test
   void closesTheFileThatWasOpenedFirstUntilItIsRead() throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();

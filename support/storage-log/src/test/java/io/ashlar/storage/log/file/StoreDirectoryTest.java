@@ -125,7 +125,7 @@ class StoreDirectoryTest {
   }
 
   /**
-   * What a rejected opener must not do: open the lock's file and close it again. Red if it does,
+   * What a rejected opener must not do: open the lock's file and close it again. Fails if it does,
    * with neither {@code HELD} to reject it before nor {@code KEPT} to keep the channel.
    */
   @Test
@@ -141,7 +141,7 @@ class StoreDirectoryTest {
 
   /**
    * The same where our own list of locked directories does not help, as the other opener came by
-   * another class loader. Red if {@code lock} closes the channel that it was rejected for.
+   * another class loader. Fails if {@code lock} closes the channel that it was rejected for.
    */
   @Test
   void lockOfAStoreByAnotherClassLoaderIsNotDropped() throws IOException {
@@ -189,7 +189,7 @@ class StoreDirectoryTest {
     StoreDirectory.lock(disk.getPath("/"), StoreKind.LOG, false).close();
   }
 
-  /** Red if {@code HELD} keeps paths, which lead to their file system. */
+  /** Fails if {@code HELD} keeps paths, which lead to their file system. */
   @Test
   void storeThatIsNeverClosedKeepsNoFileSystemAlive() {
     WeakReference<FileSystem> abandoned = lockAndForget();

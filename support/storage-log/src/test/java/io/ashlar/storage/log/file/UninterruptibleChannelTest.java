@@ -61,7 +61,7 @@ class UninterruptibleChannelTest {
     }
   }
 
-  /** Red without the loop in {@code transfer}. */
+  /** Fails without the loop in {@code transfer}. */
   @Test
   void completesPartialReadsAndWrites() throws IOException {
     byte[] written = random(300_000);
@@ -76,7 +76,7 @@ class UninterruptibleChannelTest {
     }
   }
 
-  /** Red if {@code steadily} does not open the file again, or forgets the interrupt. */
+  /** Fails if {@code steadily} does not open the file again, or forgets the interrupt. */
   @ParameterizedTest
   @EnumSource(names = {"READ", "WRITE", "TRUNCATE", "FORCE"})
   void everyOperationSurvivesAnInterruptAndPreservesTheFlag(OperationKind kind) throws IOException {
@@ -214,7 +214,8 @@ class UninterruptibleChannelTest {
 
   /**
    * The JDK keeps a buffer outside of the heap for each thread that does I/O with an array, as
-   * large as its largest transfer. Red if {@code transfer} gives all bytes to the channel at once.
+   * large as its largest transfer. Fails if {@code transfer} gives all bytes to the channel at
+   * once.
    */
   @Test
   void threadLocalDirectBuffersStaySmallWithManyThreads() {
