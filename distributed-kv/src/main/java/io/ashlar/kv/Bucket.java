@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,6 +223,15 @@ public interface Bucket<K, V> {
    */
   default Entries<K, V> entries() {
     return Page.all(this::scan);
+  }
+
+  /**
+   * Calls an action for each entry, as {@link #entries} reads them.
+   *
+   * @param action receives the key and the value
+   */
+  default void forEach(BiConsumer<? super K, ? super V> action) {
+    entries().forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /**

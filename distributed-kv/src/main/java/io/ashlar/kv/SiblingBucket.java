@@ -3,6 +3,7 @@ package io.ashlar.kv;
 import io.ashlar.storage.log.Entries;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -176,6 +177,15 @@ public interface SiblingBucket<K, V> {
    */
   default Entries<K, Versions<V>> entries() {
     return Page.all(this::scan);
+  }
+
+  /**
+   * Calls an action for each entry, as {@link #entries} reads them.
+   *
+   * @param action receives the key and the value
+   */
+  default void forEach(BiConsumer<? super K, ? super Versions<V>> action) {
+    entries().forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /**

@@ -64,6 +64,9 @@ class DefaultMethodsTest {
 
     fake.putAll(Map.of("a", "1", "b", "2"));
     assertThat(fake.size()).isEqualTo(2);
+    Map<String, String> copy = new HashMap<>();
+    fake.forEach(copy::put);
+    assertThat(copy).isEqualTo(map);
     fake.clear();
     assertThat(map).isEmpty();
   }
@@ -114,6 +117,7 @@ class DefaultMethodsTest {
     fake.deleteAsync("k", fake.getAsync("k").join().context()).join();
 
     assertThat(fake.merge("k", List::toString)).isEqualTo("[]");
+    fake.forEach((key, versions) -> assertThat(versions.values()).containsExactly("[]"));
     assertThat(fake.containsKey("k")).isTrue();
     fake.clear();
     assertThat(fake.containsKey("k")).isFalse();

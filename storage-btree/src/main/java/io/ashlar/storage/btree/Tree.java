@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.StorageCodec;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,30 @@ public final class Tree<K, V> extends TreeReader<K, V> {
     }
     put(key, value);
     return true;
+  }
+
+  /**
+   * Replaces the value of a key if it is the expected one. This is atomic at every isolation level,
+   * because the key is read {@linkplain #getForUpdate for update}.
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none. Two values
+   *     match if they are equal, or if the codec encodes them to the same bytes
+   * @param value the new value
+   * @return whether the value was replaced
+   */
+  public boolean compareAndSet(K key, V expected, V value) {
+    requireNonNull(expected, "expected");
+    requireNonNull(value, "value");
+    V found = getForUpdate(key);
+    boolean matches =
+        found != null
+            && (found.equals(expected)
+                || Arrays.equals(encode(values, found), encode(values, expected)));
+    if (matches) {
+      put(key, value);
+    }
+    return matches;
   }
 
   /**

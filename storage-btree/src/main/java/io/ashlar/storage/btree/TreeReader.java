@@ -12,6 +12,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,15 @@ public sealed class TreeReader<K, V> permits Tree {
    */
   public final Cursor<K, V> cursor(@Nullable K from, @Nullable K to) {
     return new Cursor<>(this, range(from, to));
+  }
+
+  /**
+   * Calls an action for each entry, in ascending order.
+   *
+   * @param action receives the key and the value
+   */
+  public final void forEach(BiConsumer<? super K, ? super V> action) {
+    entries().forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */

@@ -11,6 +11,7 @@ import io.ashlar.storage.lsm.version.KeyRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -345,6 +346,12 @@ public final class LsmStore implements LsmView, AutoCloseable {
     WriteBatch batch = new WriteBatch().put(key, value);
     return get(key) == null
         && engine.writeSide().write(batch, writeOptions, () -> get(key) == null);
+  }
+
+  /** Atomically sets the value of a key if it has exactly the expected bytes. */
+  boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
+    WriteBatch batch = new WriteBatch().put(key, value);
+    return engine.writeSide().write(batch, writeOptions, () -> Arrays.equals(get(key), expected));
   }
 
   /**

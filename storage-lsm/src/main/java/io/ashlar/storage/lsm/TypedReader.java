@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,15 @@ public final class TypedReader<K, V> {
    */
   public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
     return new TypedCursor<>(snapshot, space, space.prefixRange(leading));
+  }
+
+  /**
+   * Calls an action for each entry, in ascending order.
+   *
+   * @param action receives the key and the value
+   */
+  public void forEach(BiConsumer<? super K, ? super V> action) {
+    entries().forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */

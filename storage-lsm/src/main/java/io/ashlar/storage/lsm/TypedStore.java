@@ -4,6 +4,7 @@ import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -217,6 +218,34 @@ public final class TypedStore<K, V> {
    */
   public boolean putIfAbsent(K key, V value) {
     return store.putIfAbsent(space.rawKey(key), space.rawValue(value));
+  }
+
+  /**
+   * Atomically replaces the value of a key if it is the expected one. Like {@code put}, this
+   * replaces the expiry too, so the new value never expires.
+   *
+   * @param key the key
+   * @param expected the value that the key must have; use {@link #putIfAbsent} for none. Two values
+   *     match if they are equal, or if the codec encodes them to the same bytes
+   * @param value the new value
+   * @return whether the value was replaced
+   * @throws IllegalArgumentException if the encoded key or value is too long
+   */
+  public boolean compareAndSet(K key, V expected, V value) {
+    byte[] rawKey = space.rawKey(key);
+    byte[] rawExpected = space.rawValue(expected);
+    byte[] rawValue = space.rawValue(value);
+    for (byte[] stored; (stored = store.get(rawKey)) != null; ) {
+      // The stored bytes can differ from those of a matching value, if an older type wrote them.
+      V found = space.value(stored.clone());
+      if (!found.equals(expected) && !Arrays.equals(space.rawValue(found), rawExpected)) {
+        return false;
+      }
+      if (store.compareAndSet(rawKey, stored, rawValue)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -15,7 +15,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,11 +44,15 @@ class StoreVocabularyContractTest {
 
     V update(K key, Function<? super V, ? extends V> function);
 
+    boolean compareAndSet(K key, V expected, V value);
+
     void delete(K key);
 
     void clear();
 
     Entries<K, V> entries();
+
+    void forEach(BiConsumer<? super K, ? super V> action);
   }
 
   @TempDir Path directory;
@@ -91,7 +97,10 @@ class StoreVocabularyContractTest {
     assertThat(map.containsKey(1)).isFalse();
     assertThat(map.getOrDefault(1, "none")).isEqualTo("none");
 
-    assertThat(map.putIfAbsent(1, "a")).isTrue();
+    assertThat(map.compareAndSet(1, "", "x")).isFalse();
+    assertThat(map.putIfAbsent(1, "x")).isTrue();
+    assertThat(map.compareAndSet(1, "y", "z")).isFalse();
+    assertThat(map.compareAndSet(1, "x", "a")).isTrue();
     assertThat(map.putIfAbsent(1, "b")).isFalse();
     assertThat(map.containsKey(1)).isTrue();
     assertThat(map.update(1, old -> old + "c")).isEqualTo("ac");
@@ -128,7 +137,9 @@ class StoreVocabularyContractTest {
         map.delete(entry.getKey());
       }
     }
-    assertThat(entries).hasSize(MANY - MANY / 30);
+    Map<Integer, String> rest = new HashMap<>();
+    map.forEach(rest::put);
+    assertThat(rest).hasSize(MANY - MANY / 30).containsEntry(1, "v1");
 
     map.clear();
     assertThat(entries).isEmpty();

@@ -69,6 +69,7 @@ class SerializabilityTest {
     PUT,
     PUT_LARGE,
     PUT_IF_ABSENT,
+    COMPARE_AND_SET,
     UPDATE,
     @Weight(2)
     DELETE,
@@ -183,6 +184,12 @@ class SerializabilityTest {
           wrote |= wasAbsent;
           steps.add(
               model -> assertThat(model.putIfAbsent(key, value) == null).isEqualTo(wasAbsent));
+        }
+        case COMPARE_AND_SET -> {
+          String guess = "v".repeat(10) + random.nextInt(3);
+          boolean matched = tree.compareAndSet(key, guess, value);
+          wrote |= matched;
+          steps.add(model -> assertThat(model.replace(key, guess, value)).isEqualTo(matched));
         }
         case UPDATE -> {
           UnaryOperator<String> change =

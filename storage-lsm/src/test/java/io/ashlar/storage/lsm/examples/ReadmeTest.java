@@ -36,7 +36,9 @@ class ReadmeTest {
                 seen.update(
                     new SightingKey("Hyde", "lark"),
                     old -> new Sightings(old == null ? 1 : old.count() + 1));
-                seen.forEach((key, sightings) -> System.out.println(key + ": " + sightings));
+                for (var entry : seen.entries()) {
+                  System.out.println(entry.getKey() + ": " + entry.getValue());
+                }
               }
             }
           }

@@ -338,6 +338,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
         next.put(key, value);
         action = () -> store.put(bytes(key), bytes(value));
       }
+      default -> throw new AssertionError("an unknown write");
     }
     write(next, guarantee(durability), action);
   }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,8 @@ class TypedViewModelTest {
     PUT_IF_ABSENT,
     @Weight(6)
     UPDATE,
+    @Weight(4)
+    COMPARE_AND_SET,
     @Weight(6)
     MERGE,
     @Weight(4)
@@ -210,6 +213,11 @@ class TypedViewModelTest {
       case PUT_IF_ABSENT ->
           assertThat(view.putIfAbsent(key, value))
               .isEqualTo(expected.putIfAbsent(key, value) == null);
+      case COMPARE_AND_SET -> {
+        String guess = random.nextBoolean() ? expected.getOrDefault(key, "") : "wrong";
+        assertThat(view.compareAndSet(key, guess, value))
+            .isEqualTo(expected.replace(key, guess, value));
+      }
       case UPDATE ->
           assertThat(view.update(key, old -> old == null ? value : null))
               .isEqualTo(expected.compute(key, (same, old) -> old == null ? value : null));
@@ -260,6 +268,9 @@ class TypedViewModelTest {
     assertThat(reader.entriesWithPrefix(key.group)).containsExactlyElementsOf(group.entrySet());
     assertThat(reader.entries().iterator().hasNext()) // An abandoned loop.
         .isEqualTo(!expected.isEmpty());
+    Map<Key, String> all = new HashMap<>();
+    reader.forEach(all::put);
+    assertThat(all).isEqualTo(new HashMap<>(expected));
     verify(reader.cursor(from, to), range);
     verify(reader.cursorWithPrefix(key.group), group);
   }
@@ -307,6 +318,25 @@ class TypedViewModelTest {
 
   private String any(List<String> choices) {
     return choices.get(random.nextInt(choices.size()));
+  }
+
+  @Test
+  void concurrentCompareAndSetLosesNoIncrementOfValuesWithoutEquals() {
+    try (LsmStore store = open("store")) {
+      TypedStore<String, byte[]> counters = store.typed("a", strings(), StorageCodec.bytes());
+      counters.put("k", new byte[1]);
+
+      IntStream.range(0, 100)
+          .parallel()
+          .forEach(i -> {
+            byte[] seen;
+            do {
+              seen = counters.get("k");
+            } while (!counters.compareAndSet("k", seen, new byte[] {(byte) (seen[0] + 1)}));
+          });
+
+      assertThat(counters.get("k")).containsExactly(100);
+    }
   }
 
   @Test
