@@ -3,6 +3,7 @@ package io.ashlar.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.cache.policy.PolicyFactory;
 import org.junit.jupiter.api.Test;
 
 class CacheBuilderTest {
@@ -85,5 +86,20 @@ class CacheBuilderTest {
 
     assertThat(first.toString()).contains("size=1, maximumSize=5");
     assertThat(second.toString()).contains("size=0, maximumSize=6");
+  }
+
+  @Test
+  void toStringNamesThePolicyAndTheWeights() {
+    LocalCache<String, String> cache =
+        Cache.builder()
+            .policy(PolicyFactory.ARC)
+            .maximumWeight(1_000)
+            .weigher((String key, String value) -> value.length())
+            .build();
+
+    cache.put("key", "value");
+
+    assertThat(cache)
+        .hasToString("Cache[name=cache, policy=ARC, size=1, weightedSize=5, maximumWeight=1000]");
   }
 }

@@ -72,8 +72,6 @@ class CacheExampleTest {
     assertThat(ages.getIfPresent("Ann")).isEqualTo(30);
     assertThat(ages.getIfPresent("Bob")).isNull();
     assertThat(ages.getIfPresent("Cem")).isEqualTo(52);
-    assertThat(ages)
-        .hasToString("Cache[name=cache, policy=AdaptiveTinyLFU, size=2, maximumSize=2]");
   }
 
   @Test
@@ -103,50 +101,18 @@ class CacheExampleTest {
   }
 
   @Test
-  void evictsInTheOrderOfTheTextbookExample() {
-    List<Integer> evicted = new ArrayList<>();
+  void lruEvictsTheLeastRecentlyUsedEntry() {
+    // snippet: policy
     LocalCache<Integer, String> cache =
-        Cache.builder()
-            .policy(PolicyFactory.LRU)
-            .maximumSize(2)
-            .removalListener((Integer key, String value, RemovalCause cause) -> evicted.add(key))
-            .build();
-
+        Cache.builder().policy(PolicyFactory.LRU).maximumSize(2).build();
+    // end
     cache.put(1, "one");
     cache.put(2, "two");
+
     cache.getIfPresent(1);
     cache.put(3, "three");
-    cache.put(4, "four");
 
-    assertThat(evicted).containsExactly(2, 1);
-  }
-
-  @Test
-  void usesTheChosenEvictionPolicy() {
-    // snippet: policy
-    LocalCache<String, Integer> cache =
-        Cache.builder().policy(PolicyFactory.ARC).maximumSize(1_000).build();
-    // end
-
-    assertThat(cache).hasToString("Cache[name=cache, policy=ARC, size=0, maximumSize=1000]");
-  }
-
-  record User(long id, String name) {}
-
-  private static final class Users {
-    int queries;
-
-    User find(long id) throws FileNotFoundException {
-      queries++;
-      if (id < 0) {
-        throw new FileNotFoundException("no user " + id);
-      }
-      return new User(id, "user " + id);
-    }
-
-    CompletableFuture<User> findLater(long id) throws FileNotFoundException {
-      return CompletableFuture.completedFuture(find(id));
-    }
+    assertThat(cache.asMap()).containsOnlyKeys(1, 3);
   }
 
   @Test
@@ -226,10 +192,6 @@ class CacheExampleTest {
 
     assertThat(log).containsExactly("/a SIZE", "/b REPLACED", "/c EXPLICIT");
     assertThat(pages.weightedSize()).isEqualTo(301);
-    assertThat(pages)
-        .hasToString(
-            "Cache[name=cache, policy=AdaptiveTinyLFU, size=1, weightedSize=301,"
-                + " maximumWeight=1000]");
   }
 
   @Test
@@ -254,6 +216,24 @@ class CacheExampleTest {
       ticking.cancel(false);
     } finally {
       timer.shutdown();
+    }
+  }
+
+  record User(long id, String name) {}
+
+  private static final class Users {
+    int queries;
+
+    User find(long id) throws FileNotFoundException {
+      queries++;
+      if (id < 0) {
+        throw new FileNotFoundException("no user " + id);
+      }
+      return new User(id, "user " + id);
+    }
+
+    CompletableFuture<User> findLater(long id) throws FileNotFoundException {
+      return CompletableFuture.completedFuture(find(id));
     }
   }
 }

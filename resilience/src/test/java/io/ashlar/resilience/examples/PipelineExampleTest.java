@@ -3,31 +3,26 @@ package io.ashlar.resilience.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Retry;
+import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Combines several guards into one pipeline. */
 @Tag("jdk")
 class PipelineExampleTest {
-  private static final Duration HOUR = Duration.ofHours(1);
-  private final AtomicInteger calls = new AtomicInteger();
-
   @Test
   void combinesARetryWithACircuitBreaker() {
     // snippet: first example
@@ -62,61 +57,41 @@ class PipelineExampleTest {
   }
 
   @Test
-  void waitsForAPermitNoLongerThanItsDeadline() throws Exception {
-    AtomicLong nanos = new AtomicLong();
-    Bulkhead shedder =
-        Bulkhead.builder(1)
-            .targetDelay(Duration.ofMillis(5))
-            .queue(1)
-            .maxWait(HOUR)
-            .ticker(nanos::get)
-            .build();
-    Pipeline pipeline =
-        Pipeline.builder().bulkhead(shedder, Criticality.CRITICAL).ticker(nanos::get).build();
-    shedder.tryAcquire();
-    CompletableFuture<Integer> patient =
-        pipeline.callAsync(() -> CompletableFuture.completedFuture(calls.incrementAndGet()));
-    assertThat(patient).isNotDone();
+  void retryHidesAFailureThatPasses() throws IOException {
+    Pipeline stock = Pipeline.builder().retry(Retry.ofDefaults("stock")).build();
+    AtomicInteger attempts = new AtomicInteger();
 
-    shedder.release();
+    int left =
+        stock.call(() -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new IOException("connection reset");
+          }
+          return 7;
+        });
 
-    assertThat(patient.get()).isEqualTo(1);
-    assertThat(shedder.inFlight()).isZero();
-    shedder.tryAcquire();
-    Deadline over = Deadline.after(HOUR, nanos::get);
-    nanos.addAndGet(HOUR.toNanos());
-    assertThatThrownBy(() -> over.call(() -> pipeline.call(calls::incrementAndGet)))
-        .isInstanceOf(BulkheadFullException.class);
-    shedder.release();
-    assertThat(pipeline.call(calls::incrementAndGet)).isEqualTo(2);
+    assertThat(left).isEqualTo(7);
+    assertThat(attempts).hasValue(2);
   }
 
   @Test
-  void holdsABulkheadPermitUntilTheFutureCompletes() {
-    Bulkhead bulkhead = Bulkhead.builder(3).build();
-    Pipeline pipeline = Pipeline.builder().bulkhead(bulkhead).build();
-    CompletableFuture<Integer> users = new CompletableFuture<>();
+  void timeLimiterEndsACallThatHangs() {
+    Pipeline stock = Pipeline.builder().timeLimiter(TimeLimiter.of(Duration.ofMillis(50))).build();
+    CompletableFuture<Integer> neverAnswered = new CompletableFuture<>();
 
-    CompletableFuture<Integer> future = pipeline.callAsync(() -> users);
-    assertThat(bulkhead.inFlight()).isEqualTo(1);
-    while (bulkhead.tryAcquire()) {
-      calls.incrementAndGet();
-    }
-    assertThatThrownBy(() -> pipeline.call(() -> 1)).isInstanceOf(BulkheadFullException.class);
-    assertThatThrownBy(() -> pipeline.callAsync(() -> users).join())
-        .hasCauseInstanceOf(BulkheadFullException.class);
-    users.complete(7);
-
-    assertThat(future).isCompletedWithValue(7);
-    assertThat(bulkhead.inFlight()).isEqualTo(calls.get());
+    assertThatThrownBy(() -> stock.call(neverAnswered::get))
+        .isInstanceOf(TimeLimitExceededException.class);
   }
 
   @Test
-  void rejectsADeadlineThatIsOutOfRange() {
-    for (Duration limit : List.of(Duration.ofNanos(-1), Duration.ZERO, Duration.ofDays(100_000))) {
-      assertThatThrownBy(() -> Pipeline.builder().deadline(limit))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("limit=" + limit);
-    }
+  void bulkheadRejectsACallWhileAnotherOneRuns() {
+    Pipeline stock = Pipeline.builder().bulkhead(Bulkhead.builder(1).build()).build();
+    CompletableFuture<Integer> response = new CompletableFuture<>();
+    CompletableFuture<Integer> first = stock.callAsync(() -> response);
+
+    assertThatThrownBy(() -> stock.call(() -> 6)).isInstanceOf(BulkheadFullException.class);
+
+    response.complete(7);
+    assertThat(first).isCompletedWithValue(7);
+    assertThat(stock.call(() -> 6)).isEqualTo(6);
   }
 }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -249,5 +251,89 @@ class LoadingTest {
         provider.getCacheManager().createCache("\"a\"*?", configuration.setStatisticsEnabled(true));
 
     assertThat(cache.getName()).isEqualTo("\"a\"*?");
+  }
+
+  /** If only exceptions were propagated, a caller would wait for this load indefinitely. */
+  @Test
+  void propagatesALoadErrorToWaiters() {
+    CacheLoader<Integer, Integer> loader =
+        new CacheLoader<>() {
+          @Override
+          public Integer load(Integer key) {
+            throw new AssertionError("broken");
+          }
+
+          @Override
+          public Map<Integer, Integer> loadAll(Iterable<? extends Integer> keys) {
+            throw new AssertionError("broken");
+          }
+        };
+    Cache<Integer, Integer> cache =
+        provider
+            .getCacheManager()
+            .createCache(
+                "broken",
+                new MutableConfiguration<Integer, Integer>().setCacheLoaderFactory(() -> loader));
+    CompletionListenerFuture loaded = new CompletionListenerFuture();
+
+    cache.loadAll(Set.of(1), true, loaded);
+
+    assertThatThrownBy(loaded::get).hasRootCauseMessage("broken");
+  }
+
+  /** The loaded value is older than a concurrent put or removal, so the cache must discard it. */
+  @Test
+  void changeDuringALoadOverridesTheLoadedValue() throws Exception {
+    Map<String, Consumer<Cache<String, Integer>>> changes =
+        Map.of(
+            "put",
+            cache -> cache.put("key", 2),
+            "put and removed",
+            cache -> {
+              cache.put("key", 2);
+              cache.remove("key");
+            },
+            "cleared",
+            Cache::clear);
+    for (String change : changes.keySet()) {
+      for (boolean replace : new boolean[] {true, false}) {
+        AtomicReference<Cache<String, Integer>> changed = new AtomicReference<>();
+        Cache<String, Integer> cache =
+            loading(
+                change + replace,
+                keys -> {
+                  changes.get(change).accept(changed.get());
+                  return Map.of("key", 1, "other", 1);
+                });
+        changed.set(cache);
+        CompletionListenerFuture loaded = new CompletionListenerFuture();
+
+        cache.loadAll(Set.of("key", "other"), replace, loaded);
+        loaded.get();
+
+        assertThat(cache.get("key")).as(change).isEqualTo(change.equals("put") ? 2 : null);
+        assertThat(cache.get("other")).as(change).isEqualTo(change.equals("cleared") ? null : 1);
+      }
+    }
+  }
+
+  private Cache<String, Integer> loading(
+      String name, Function<Iterable<? extends String>, Map<String, Integer>> store) {
+    CacheLoader<String, Integer> loader =
+        new CacheLoader<>() {
+          @Override
+          public Integer load(String key) {
+            throw new AssertionError("not asked for one");
+          }
+
+          @Override
+          public Map<String, Integer> loadAll(Iterable<? extends String> keys) {
+            return store.apply(keys);
+          }
+        };
+    return provider
+        .getCacheManager()
+        .createCache(
+            name, new MutableConfiguration<String, Integer>().setCacheLoaderFactory(() -> loader));
   }
 }
