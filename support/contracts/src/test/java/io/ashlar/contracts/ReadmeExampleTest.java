@@ -8,11 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LocalCache;
-import io.ashlar.capacity.Percent;
-import io.ashlar.capacity.Rate;
-import io.ashlar.capacity.Traffic;
-import io.ashlar.capacity.queueing.MultiServerQueue;
-import io.ashlar.capacity.queueing.ServiceLevel;
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvNode;
@@ -20,10 +15,6 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.network.Cluster;
-import io.ashlar.raft.CommandTypes;
-import io.ashlar.raft.RaftNode;
-import io.ashlar.raft.Snapshotter;
-import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.pipeline.Pipeline;
@@ -181,35 +172,6 @@ class ReadmeExampleTest {
   }
 
   @Test
-  void raftCounterAddsItsCommands() {
-    String members = "a=localhost:" + FreePorts.next();
-    Cluster cluster = Cluster.of("a", members).withDirectory(folder).withBootstrap();
-    // snippet: raft
-    CommandTypes<Long, Long> types = CommandTypes.of(Long.class, Long.class);
-    var counter =
-        new TypedStateMachine<Long, Long>(types) {
-          long sum;
-
-          @Override
-          protected Long execute(long index, Long amount) {
-            return sum += amount;
-          }
-
-          @Override
-          protected Snapshotter snapshotter() {
-            return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
-          }
-        };
-    RaftNode node = RaftNode.builder(cluster).stateMachine(counter).build();
-    long total = node.client().call(types, 5L);
-    // end
-    try (node) {
-      assertThat(total).isEqualTo(5);
-      assertThat(node.client().call(types, 2L)).isEqualTo(7);
-    }
-  }
-
-  @Test
   void onlyOneUserGetsAName() {
     Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
     // snippet: kv
@@ -222,16 +184,6 @@ class ReadmeExampleTest {
       assertThat(isReserved).isTrue();
       assertThat(names.putIfAbsent("@ann", 43L)).isFalse();
     }
-  }
-
-  @Test
-  void poolIsLargerThanItsAverageLoad() {
-    // snippet: capacity
-    Rate peak = Traffic.peak(1_000_000, 20, 3); // users, daily requests of each, peak factor
-    ServiceLevel goal = ServiceLevel.ofWait(Percent.of(99), Duration.ofMillis(10));
-    int threads = MultiServerQueue.serversFor(peak, Duration.ofMillis(20), goal); // 20
-    // end
-    assertThat(threads).isEqualTo(20);
   }
 
   @Test

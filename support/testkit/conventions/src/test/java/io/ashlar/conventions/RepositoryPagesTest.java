@@ -64,7 +64,7 @@ class RepositoryPagesTest {
   @Test
   @Tag("lint")
   void apiCheckCoversEveryExportedPackageOfAStableLibrary() {
-    assertThat(librariesWhoseReadmeSays("is [stable]"))
+    assertThat(stableLibraries())
         .isNotEmpty()
         .allSatisfy(library -> {
           String packages =
@@ -82,9 +82,11 @@ class RepositoryPagesTest {
     return Files.exists(file.resolve("pom.xml")) ? file : moduleOf(file.getParent());
   }
 
-  private static Stream<Path> librariesWhoseReadmeSays(String label) {
+  /** A library with a module descriptor is stable unless its README marks it as a preview. */
+  private static Stream<Path> stableLibraries() {
     return filesIn(ROOT.toFile(), "README.md")
-        .filter(readme -> textOf(readme).contains(label))
-        .map(Path::getParent);
+        .filter(readme -> !textOf(readme).contains("is a [preview]"))
+        .map(Path::getParent)
+        .filter(folder -> Files.exists(folder.resolve(DESCRIPTOR)));
   }
 }
