@@ -42,7 +42,8 @@ final class AshlarMember implements CounterMember {
       store = new LsmStateMachine(folder.resolve("store"));
       node = RaftNode.builder(cluster).stateMachine(store).maxLogBytes(Long.MAX_VALUE).build();
       long seconds = Workload.SNAPSHOT_SECONDS;
-      long first = seconds / 2 + index * seconds / (2 * ports.size()); // staggered, as SOFAJRaft's
+      // The members take turns, as those of SOFAJRaft do.
+      long first = seconds / 2 + index * seconds / (2L * ports.size());
       Future<?> unused =
           snapshots.scheduleAtFixedRate(this::snapshot, first, seconds, TimeUnit.SECONDS);
     }
