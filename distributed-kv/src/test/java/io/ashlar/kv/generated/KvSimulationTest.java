@@ -72,8 +72,8 @@ class KvSimulationTest {
 
   @Test
   void guaranteesHoldUnderFaultsAndMoves() {
-    // Outside the soak tier, this runs one seed, which must reach every situation by itself.
-    SweepPlan plan = SweepPlan.ofProperties(FIRST, Tier.select(1, 1, 10_000));
+    // A single seed need not produce siblings, and any change of the schedule can decide that.
+    SweepPlan plan = SweepPlan.ofProperties(FIRST, Tier.select(4, 4, 10_000));
     Map<String, Integer> reached = sweep(SimulatedCluster.check(), plan);
 
     System.out.println(coverageMatrix(reached));
