@@ -2,7 +2,7 @@ package io.ashlar.benchmarks.raft;
 
 import java.util.Arrays;
 
-/** What the commands of a group do. Each command also counts itself, so that none goes missing. */
+/** The effect of a group's commands. Each command also counts itself, so that none goes missing. */
 enum Workload {
   /** Commands of 256 bytes, which have no further effect. */
   COUNTER,

@@ -48,7 +48,7 @@ public record Entry(long index, long term, Type type, byte[] command) {
   /** The size of an entry without a command, for every limit in bytes. */
   public static final int OVERHEAD_BYTES = 24;
 
-  /** What the object headers and references of an entry add to its {@link #bytes}. */
+  /** The size of an entry's object headers and references, in addition to its {@link #bytes}. */
   public static final int HEAP_OVERHEAD_BYTES = 48;
 
   /**

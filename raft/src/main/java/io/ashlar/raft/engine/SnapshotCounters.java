@@ -2,7 +2,7 @@ package io.ashlar.raft.engine;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the meters report about snapshots. Written by the event loop, and read by any thread. */
+/** The counts behind the snapshot meters. Written by the event loop, and read by any thread. */
 public final class SnapshotCounters {
   final LongAdder made = new LongAdder();
   final LongAdder failed = new LongAdder();

@@ -4,7 +4,7 @@ import io.ashlar.resilience.ResilienceEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that a call has failed, and that no further attempt follows.
+ * Reports that a call has failed, and will not be retried.
  *
  * <p>Later releases may add components, so use the accessors rather than a constructor or a record
  * pattern.

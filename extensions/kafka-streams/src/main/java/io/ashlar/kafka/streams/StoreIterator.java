@@ -23,7 +23,7 @@ final class StoreIterator<K> implements KeyValueIterator<K, byte[]> {
     LsmIterator open(ReadOptions bounds);
   }
 
-  /** What an iterator reads. */
+  /** The source of an iterator's entries. */
   interface Scan<K> {
     /** Returns a supplier of the next entry, which supplies null at the end. */
     Supplier<@Nullable KeyValue<K, byte[]>> begin(Ranges ranges);
