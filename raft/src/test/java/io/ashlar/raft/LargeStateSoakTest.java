@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
-import io.ashlar.raft.examples.StoreMachine;
-import io.ashlar.raft.examples.StoreMachine.Append;
+import io.ashlar.raft.examples.ReplicatedStoreExampleTest.StoreMachine;
+import io.ashlar.raft.examples.ReplicatedStoreExampleTest.StoreMachine.Append;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.FreePorts;
