@@ -96,15 +96,18 @@ class BTreeStoreExampleTest {
   }
 
   @Test
-  void backupIsAStoreOfItsOwn() {
-    try (BTreeStore store = BTreeStore.open(directory.resolve("live"))) {
+  void backupRestoresAnEarlierState(@TempDir Path backup) {
+    try (BTreeStore store = BTreeStore.open(directory)) {
       store.useTransaction(tx -> tx.tree("stock", strings(), ints()).put("apple", 3));
-      store.backup(directory.resolve("backup"));
+      store.backup(backup);
       store.useTransaction(tx -> tx.tree("stock").clear());
     }
 
-    try (BTreeStore restored = BTreeStore.open(directory.resolve("backup"))) {
-      assertThat(restored.verify().entries()).isEqualTo(1);
+    BTreeStore.restore(backup, directory); // The store must be closed.
+
+    try (BTreeStore store = BTreeStore.open(directory);
+        Snapshot snapshot = store.snapshot()) {
+      assertThat(snapshot.tree("stock", strings(), ints()).get("apple")).isEqualTo(3);
     }
   }
 }

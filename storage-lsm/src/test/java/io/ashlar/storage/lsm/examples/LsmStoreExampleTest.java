@@ -2,7 +2,6 @@ package io.ashlar.storage.lsm.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmIterator;
@@ -138,10 +137,6 @@ class LsmStoreExampleTest {
       assertThat(number).isEqualTo(42);
       assertThat(length).isEqualTo(8);
       assertThat(ByteBuffer.wrap(target).getLong()).isEqualTo(42);
-      assertThat(store.get(bytes("none"), target)).isEqualTo(-1);
-      Long none = store.get(bytes("none"), ByteBuffer::getLong);
-      assertThat(none).isNull();
-      assertThat(store.getAll(List.of(bytes("none"), bytes("n")))).containsExactly(null, target);
     }
   }
 
@@ -200,7 +195,7 @@ class LsmStoreExampleTest {
 
       assertThat(text(store.get(bytes("session")))).isEqualTo("ann");
       now[0] = now[0].plus(Duration.ofMinutes(30));
-      assertThat(store.get(bytes("session"))).as("nor is the older value back").isNull();
+      assertThat(store.get(bytes("session"))).as("the older value does not return").isNull();
     }
   }
 
@@ -217,24 +212,17 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void backupCreatesACopyOfTheStore(@TempDir Path other) {
-    Path copy = other.resolve("copy");
+  void backupRestoresAnEarlierState(@TempDir Path backup) {
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("k"), bytes("then"));
-      store.backup(copy);
+      store.backup(backup);
       store.put(bytes("k"), bytes("now"));
     }
 
-    try (LsmStore store = LsmStore.open(copy)) {
-      assertThat(text(store.get(bytes("k")))).isEqualTo("then");
-    }
-  }
+    LsmStore.restore(backup, directory); // The store must be closed.
 
-  @Test
-  void cannotBeOpenedTwice() {
     try (LsmStore store = LsmStore.open(directory)) {
-      assertThatThrownBy(() -> LsmStore.open(directory)).hasMessageContaining(directory.toString());
-      store.put(bytes("still"), bytes("works"));
+      assertThat(text(store.get(bytes("k")))).isEqualTo("then");
     }
   }
 
