@@ -14,6 +14,7 @@ import io.ashlar.kv.node.Server;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import java.time.Duration;
@@ -275,20 +276,27 @@ final class DurabilityEpisodes {
     Server server = stage.nodes.server(victim);
     if (stage.simulation.runUntil(
         () -> server.stats.repairedCells.sum() > 0, Duration.ofSeconds(4))) {
-      switch (stage.random.nextInt(3)) {
-        case 0 ->
+      switch (Choices.sample(stage.random, Interruption.class)) {
+        case RESET_CONNECTIONS ->
             stage
                 .nodes
                 .members()
                 .forEach(name -> stage.simulation.network().resetConnections(victim, name));
-        case 1 -> stage.restart(victim, CrashKind.POWER_LOSS);
-        default -> {}
+        case POWER_LOSS -> stage.restart(victim, CrashKind.POWER_LOSS);
+        case NONE -> {}
       }
       stage.run(3_000);
     }
     stage.simulation.network().heal();
     stage.reconnect();
     stage.scan(CLIENT);
+  }
+
+  /** What happens to a node in the middle of its repair. */
+  private enum Interruption {
+    RESET_CONNECTIONS,
+    POWER_LOSS,
+    NONE
   }
 
   /** Processes are closed during calls, and the machines of the nodes are then switched off. */

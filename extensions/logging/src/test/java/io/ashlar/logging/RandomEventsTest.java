@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ class RandomEventsTest {
           "PINCode");
   private static final List<String> PLAIN_KEYS =
       List.of("user", "shipping", "fencingToken", "a\"b\n", "订单");
+  private static final int MAX_DEPTH = 4;
   private static final List<String> PIECES =
       List.of(
           "a",
@@ -115,20 +118,30 @@ class RandomEventsTest {
     return new Value(logged, expected);
   }
 
+  private enum Shape {
+    @Weight(3)
+    SCALAR,
+    MAP,
+    LIST,
+    ARRAY
+  }
+
   private Value value(RandomGenerator random, int depth) {
-    int kind = random.nextInt(depth < 4 ? 6 : 3);
-    if (kind < 3) {
-      Object scalar = List.of(text(random), random.nextInt(), random.nextBoolean()).get(kind);
+    Shape shape = depth < MAX_DEPTH ? Choices.sample(random, Shape.class) : Shape.SCALAR;
+    if (shape == Shape.SCALAR) {
+      List<Object> scalars = List.of(text(random), random.nextInt(), random.nextBoolean());
+      Object scalar = scalars.get(random.nextInt(scalars.size()));
       return new Value(scalar, scalar);
-    } else if (kind == 3) {
+    } else if (shape == Shape.MAP) {
       return map(random, depth);
     }
     List<Value> elements =
         Stream.generate(() -> value(random, depth + 1)).limit(random.nextInt(3)).toList();
     List<Object> logged = elements.stream().map(Value::logged).toList();
-    sampled.add(kind == 4 ? "list" : "array");
+    sampled.add(shape == Shape.LIST ? "list" : "array");
     return new Value(
-        kind == 4 ? logged : logged.toArray(), elements.stream().map(Value::expected).toList());
+        shape == Shape.LIST ? logged : logged.toArray(),
+        elements.stream().map(Value::expected).toList());
   }
 
   private static String text(RandomGenerator random) {

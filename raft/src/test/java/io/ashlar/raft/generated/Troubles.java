@@ -9,7 +9,9 @@ import io.ashlar.raft.generated.GeneratedGroup.Host;
 import io.ashlar.raft.generated.GeneratedGroup.Process;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Disturbance;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -171,16 +173,23 @@ final class Troubles {
     group.run(random.nextInt((int) (timeouts * electionMillis)));
   }
 
+  private enum Cut {
+    OUTGOING,
+    INCOMING,
+    @Weight(2)
+    BOTH_WAYS
+  }
+
   /** Cuts members off from the others, in one direction or in both. Clients still reach them. */
   void isolate(boolean mayBeOneWay, Process... members) {
     List<String> side = List.of(members).stream().map(member -> member.host.name).toList();
     List<String> others = new ArrayList<>(GeneratedGroup.NAMES);
     others.removeAll(side);
     cuts.add(
-        switch (mayBeOneWay ? random.nextInt(4) : 2) {
-          case 0 -> simulation.network().partitionOneWay(side, others);
-          case 1 -> simulation.network().partitionOneWay(others, side);
-          default -> simulation.network().partition(side, others);
+        switch (mayBeOneWay ? Choices.sample(random, Cut.class) : Cut.BOTH_WAYS) {
+          case OUTGOING -> simulation.network().partitionOneWay(side, others);
+          case INCOMING -> simulation.network().partitionOneWay(others, side);
+          case BOTH_WAYS -> simulation.network().partition(side, others);
         });
   }
 

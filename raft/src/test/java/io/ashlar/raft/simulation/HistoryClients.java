@@ -11,6 +11,8 @@ import io.ashlar.testkit.history.HistoryRecorder;
 import io.ashlar.testkit.history.KeyValueModel;
 import io.ashlar.testkit.history.LinearizabilityChecker;
 import io.ashlar.testkit.history.Reply;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import io.ashlar.testkit.simulation.Simulation;
 import java.util.List;
@@ -51,16 +53,28 @@ final class HistoryClients {
             .build());
   }
 
+  private enum Call {
+    DELETE,
+    @Weight(2)
+    PUT,
+    @Weight(2)
+    COMPARE_AND_SET,
+    @Weight(2)
+    APPEND,
+    @Weight(3)
+    GET
+  }
+
   private void next(SimulatedNode node, KeyValueStore.Client map, int process, String seen) {
     String key = KEYS.get(node.random().nextInt(KEYS.size()));
     String value = process + "." + completed + ";";
     KeyValueModel.Input input =
-        switch (node.random().nextInt(10)) {
-          case 0 -> new KeyValueModel.Delete(key);
-          case 1, 2 -> new KeyValueModel.Put(key, value);
-          case 3, 4 -> new KeyValueModel.CompareAndSet(key, seen, value);
-          case 5, 6 -> new KeyValueModel.Append(key, value);
-          default -> new KeyValueModel.Get(key);
+        switch (Choices.sample(node.random(), Call.class)) {
+          case DELETE -> new KeyValueModel.Delete(key);
+          case PUT -> new KeyValueModel.Put(key, value);
+          case COMPARE_AND_SET -> new KeyValueModel.CompareAndSet(key, seen, value);
+          case APPEND -> new KeyValueModel.Append(key, value);
+          case GET -> new KeyValueModel.Get(key);
         };
     var call = recorder.invoke(process, input);
     String[] read = {seen};

@@ -6,6 +6,7 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.core.Member;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
@@ -56,10 +57,19 @@ final class Maintenance {
     this.spare = cluster.size();
   }
 
+  private enum Mishap {
+    TWIN_AND_SLOW_DISK,
+    CORRUPT_SNAPSHOT,
+    PARTLY_DELETED_DIRECTORY,
+    ROLLBACK,
+    SWAP,
+    SLOW_DISK
+  }
+
   /** Plans a lost disk, a snapshot, a membership change, and one further mishap. */
   void start() {
-    int mishap = random.nextInt(6);
-    if (mishap == 0) {
+    Mishap mishap = Choices.sample(random, Mishap.class);
+    if (mishap == Mishap.TWIN_AND_SLOW_DISK) {
       planTwin();
     }
     List<Runnable> plans =
@@ -68,11 +78,12 @@ final class Maintenance {
                 this::planChange, () -> planCorruption("a disk was lost", SnapshotStore::delete)));
     plans.add(
         switch (mishap) {
-          case 1 -> () -> planCorruption("a snapshot was corrupted", this::flipBit);
-          case 2 -> () -> planCorruption("a directory was partly deleted", this::deletePart);
-          case 3 -> this::planRollback;
-          case 4 -> this::planSwap;
-          default -> this::planSlowDisk;
+          case CORRUPT_SNAPSHOT -> () -> planCorruption("a snapshot was corrupted", this::flipBit);
+          case PARTLY_DELETED_DIRECTORY ->
+              () -> planCorruption("a directory was partly deleted", this::deletePart);
+          case ROLLBACK -> this::planRollback;
+          case SWAP -> this::planSwap;
+          case TWIN_AND_SLOW_DISK, SLOW_DISK -> this::planSlowDisk;
         });
     plans.add(() -> steps.add(this::snapshot));
     if (random.nextInt(3) == 0) {

@@ -5,6 +5,7 @@ import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.engine.HeapBudget;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.FaultKind;
@@ -328,17 +329,18 @@ public final class RaftSimulation {
     while (minority.size() < (cluster.voters().size() - 1) / 2) {
       minority.add(majority.remove(random.nextInt(majority.size())));
     }
-    int failure = random.nextInt(5);
-    boolean isCutOff = failure < 3;
+    Outage failure = Choices.sample(random, Outage.class);
+    boolean isCutOff = failure != Outage.HANGING_DISK && failure != Outage.POWER_LOSS;
     switch (failure) {
-      case 0 -> simulation.network().partition(minority, majority);
-      case 1 -> simulation.network().partitionOneWay(majority, minority);
-      case 2 -> simulation.network().partitionOneWay(minority, majority);
-      case 3 -> minority.forEach(cluster::hangDisk);
-      default -> minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
+      case PARTITION -> simulation.network().partition(minority, majority);
+      case CANNOT_RECEIVE -> simulation.network().partitionOneWay(majority, minority);
+      case CANNOT_SEND -> simulation.network().partitionOneWay(minority, majority);
+      case HANGING_DISK -> minority.forEach(cluster::hangDisk);
+      case POWER_LOSS ->
+          minority.forEach(name -> simulation.node(name).crash(CrashKind.POWER_LOSS));
     }
     Duration limit = RECOVERY;
-    if (failure == 4 && random.nextBoolean()) {
+    if (failure == Outage.POWER_LOSS && random.nextBoolean()) {
       limit = RECOVERY.plus(SLOW_WRITE.multipliedBy(writesAhead(cluster, majority)));
       majority.forEach(
           name -> cluster.member(cluster.numberOf(name)).setDiskDelay(SLOW_WRITE.toMillis()));
@@ -357,6 +359,15 @@ public final class RaftSimulation {
             () -> minority.stream().noneMatch(cluster::claimsLeadership), RECOVERY)) {
       throw new AssertionError("a leader among " + minority + " has not stepped down");
     }
+  }
+
+  /** How a minority of the members fails. */
+  private enum Outage {
+    PARTITION,
+    CANNOT_RECEIVE,
+    CANNOT_SEND,
+    HANGING_DISK,
+    POWER_LOSS
   }
 
   /**

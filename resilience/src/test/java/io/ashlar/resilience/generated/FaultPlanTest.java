@@ -420,16 +420,19 @@ class FaultPlanTest {
 
   private RateLimiter rateLimiter(Spy spy) {
     Rate rate = Rate.perSecond(3);
-    int choice = random.nextInt(3);
-    Limit limit =
-        List.of(Limit.slidingLog(rate), Limit.leakyBucket(rate, 2), Limit.tokenBucket(rate, 2))
-            .get(choice);
+    record Bound(Limit limit, int maxCalls) {}
+    List<Bound> bounds =
+        List.of(
+            new Bound(Limit.slidingLog(rate), 3),
+            new Bound(Limit.leakyBucket(rate, 2), 4),
+            new Bound(Limit.tokenBucket(rate, 2), 5));
+    Bound bound = bounds.get(random.nextInt(bounds.size()));
     invariants.add(() ->
         check(
             spy.starts.stream().filter(start -> now() - start < LIMIT.toNanos()).count()
-                <= 3 + choice,
+                <= bound.maxCalls(),
             "a rate limiter keeps its bound"));
-    return RateLimiter.builder(limit)
+    return RateLimiter.builder(bound.limit())
         .maxWait(blocks ? Duration.ZERO : LIMIT)
         .ticker(simulation.ticker())
         .scheduler(simulation.executor())

@@ -100,6 +100,15 @@ final class SimulatedCalls {
   private static final List<StatusCode> RETRYABLE_CODES =
       List.of(StatusCode.UNAVAILABLE, StatusCode.RESOURCE_EXHAUSTED, StatusCode.UNAUTHENTICATED);
 
+  /**
+   * A handler samples one of so many outcomes. The first ones throw the retryable codes, two have
+   * names below, and all others respond.
+   */
+  private static final int OUTCOMES = 40;
+
+  private static final int FUTURE_FAILS = 10;
+  private static final int HANDLER_HANGS = 11;
+
   /** The id of calls that get no response. */
   private static final int HANGING = -1;
 
@@ -329,16 +338,16 @@ final class SimulatedCalls {
       if (calling && backend != null && node.random().nextInt(10) == 0) {
         return callBackend().thenApply(nested -> receipt);
       }
-      int outcome = calling ? node.random().nextInt(40) : -1;
+      int outcome = calling ? node.random().nextInt(OUTCOMES) : -1;
       if (outcome < RETRYABLE_CODES.size() && outcome >= 0) {
         simulation.reached("handler failed");
         throw new RpcException(
             RETRYABLE_CODES.get(outcome), "the handler has begun, and then failed");
       }
-      if (outcome == 11) {
-        return result; // It hangs.
+      if (outcome == HANDLER_HANGS) {
+        return result;
       }
-      if (outcome == 10) {
+      if (outcome == FUTURE_FAILS) {
         result.completeExceptionally(new RpcException(StatusCode.UNAVAILABLE, "failed later"));
       }
       int wait =

@@ -3,6 +3,8 @@ package io.ashlar.coordination.engine;
 import io.ashlar.coordination.CoordinationException;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.UnknownUpdateOutcomeException;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -57,6 +59,28 @@ public final class IdFleet implements LongUnaryOperator {
     faults.merge(fault, 1, Integer::sum);
   }
 
+  private enum Delivery {
+    REQUEST_LOST,
+    RESPONSE_LOST,
+    @Weight(18)
+    COMPLETE
+  }
+
+  /** What happens to a process before its turn. */
+  private enum Event {
+    KILL,
+    @Weight(2)
+    RESTART,
+    PAUSE,
+    @Weight(2)
+    CLOCK_STEP,
+    CLOCK_STEP_WITHIN_A_CALL,
+    @Weight(40)
+    BACKGROUND_RENEWAL,
+    @Weight(9_953)
+    NONE
+  }
+
   /** Compare-and-set as the contracts prove it of each backend, but with lost messages. */
   private final class LossyRegisters implements Registers {
     @Override
@@ -66,13 +90,13 @@ public final class IdFleet implements LongUnaryOperator {
 
     @Override
     public boolean compareAndSet(String key, long expected, byte[] value) {
-      int luck = random.nextInt(20);
+      Delivery delivery = Choices.sample(random, Delivery.class);
       boolean matches = (entries.containsKey(key) ? entries.get(key).revision() : 0) == expected;
-      if (matches && luck != 0) {
+      if (matches && delivery != Delivery.REQUEST_LOST) {
         entries.put(key, new Versioned(key, value, ++revision));
       }
-      if (luck < 2) {
-        note(luck == 0 ? "lost requests" : "lost responses");
+      if (delivery != Delivery.COMPLETE) {
+        note(delivery == Delivery.REQUEST_LOST ? "lost requests" : "lost responses");
         throw new UnknownUpdateOutcomeException("no response", null);
       }
       return matches;
@@ -128,30 +152,40 @@ public final class IdFleet implements LongUnaryOperator {
     }
 
     private void disturb() {
-      int luck = millis < idleUntil ? -1 : random.nextInt(10_000);
-      if (luck == 0) {
-        note("kills");
-        start();
-      } else if (luck == 1 || luck == 2) {
-        note("restarts");
-        Snowflake old = generator;
-        start();
-        old.close();
-      } else if (luck == 3) {
-        note("pauses");
-        idleUntil = millis + random.nextInt(3_000);
-      } else if (luck == 4 || luck == 5) {
-        note("clock steps");
-        offset = random.nextInt(-1_500, 1_500);
-      } else if (luck == 6) {
-        note("clock steps within a call");
-        readingsUntilStep = 3;
-        Snowflake old = generator;
-        start();
-        old.close();
-      } else if (luck > 6 && luck < 47) {
-        generator.renew(); // the background task
+      if (millis < idleUntil) {
+        return;
       }
+      switch (Choices.sample(random, Event.class)) {
+        case KILL -> {
+          note("kills");
+          start();
+        }
+        case RESTART -> {
+          note("restarts");
+          restart();
+        }
+        case PAUSE -> {
+          note("pauses");
+          idleUntil = millis + random.nextInt(3_000);
+        }
+        case CLOCK_STEP -> {
+          note("clock steps");
+          offset = random.nextInt(-1_500, 1_500);
+        }
+        case CLOCK_STEP_WITHIN_A_CALL -> {
+          note("clock steps within a call");
+          readingsUntilStep = 3;
+          restart();
+        }
+        case BACKGROUND_RENEWAL -> generator.renew();
+        case NONE -> {}
+      }
+    }
+
+    private void restart() {
+      Snowflake old = generator;
+      start();
+      old.close();
     }
   }
 }

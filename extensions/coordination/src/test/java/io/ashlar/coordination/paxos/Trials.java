@@ -2,7 +2,9 @@ package io.ashlar.coordination.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Latency;
 import io.ashlar.testkit.simulation.LinkConditions;
@@ -80,10 +82,10 @@ public final class Trials {
 
       for (long step = 1; step <= 600; step++) {
         int victim = random.nextInt(Node.COUNT);
-        int luck = random.nextInt(20);
-        if (luck < 3) {
+        Fault fault = Choices.sample(random, Fault.class);
+        if (fault == Fault.RESTART) {
           restart(simulation, victim);
-        } else if (luck < 6) {
+        } else if (fault == Fault.CUT_LINK) {
           simulation.network().heal();
           // The two ends of the cut link compete for the third node.
           simulation
@@ -109,5 +111,14 @@ public final class Trials {
           .containsOnly(List.copyOf(audit.chosen.values()));
       assertThat(nodes.get(0).log()).hasSizeGreaterThan(100).endsWith(0L);
     }
+  }
+
+  private enum Fault {
+    @Weight(3)
+    RESTART,
+    @Weight(3)
+    CUT_LINK,
+    @Weight(14)
+    NONE
   }
 }

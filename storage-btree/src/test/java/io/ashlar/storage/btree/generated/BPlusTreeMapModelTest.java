@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.storage.btree.map.BPlusTreeMap;
 import io.ashlar.storage.btree.map.BPlusTreeMapBuilder;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -71,7 +73,7 @@ class BPlusTreeMapModelTest {
       try {
         load();
         for (; step < OPERATIONS; step++) {
-          operate(random.nextInt(100), key(), key());
+          operate(Choices.sample(random, Operation.class), key(), key());
           map.verify();
           assertThat(map.size()).isEqualTo(model.size());
         }
@@ -97,37 +99,43 @@ class BPlusTreeMapModelTest {
       }
     }
 
-    private void operate(int dice, String key, String other) {
-      if (dice < 45) {
-        assertThat(map.put(key, dice)).isEqualTo(model.put(key, dice));
-      } else if (dice < 75) {
-        assertThat(map.remove(key)).isEqualTo(model.remove(key));
-      } else if (dice < 80) {
-        assertThat(map.get(key)).isEqualTo(model.get(key));
-        assertThat(map.rank(key)).isEqualTo(model.headMap(key).size());
-      } else if (dice < 85) {
-        assertThat(map.lowerEntry(key)).isEqualTo(model.lowerEntry(key));
-        assertThat(map.floorEntry(key)).isEqualTo(model.floorEntry(key));
-        assertThat(map.ceilingEntry(key)).isEqualTo(model.ceilingEntry(key));
-        assertThat(map.higherEntry(key)).isEqualTo(model.higherEntry(key));
-      } else if (dice < 87) {
-        assertThat(map.pollFirstEntry()).isEqualTo(model.pollFirstEntry());
-        assertThat(map.pollLastEntry()).isEqualTo(model.pollLastEntry());
-      } else if (model.comparator() == null
-          ? key.compareTo(other) <= 0
-          : key.compareTo(other) >= 0) {
-        operateOnRange(dice, key, other);
+    private void operate(Operation operation, String key, String other) {
+      switch (operation) {
+        case PUT -> {
+          int value = random.nextInt(100);
+          assertThat(map.put(key, value)).isEqualTo(model.put(key, value));
+        }
+        case REMOVE -> assertThat(map.remove(key)).isEqualTo(model.remove(key));
+        case GET_AND_RANK -> {
+          assertThat(map.get(key)).isEqualTo(model.get(key));
+          assertThat(map.rank(key)).isEqualTo(model.headMap(key).size());
+        }
+        case FIND_NEIGHBORS -> {
+          assertThat(map.lowerEntry(key)).isEqualTo(model.lowerEntry(key));
+          assertThat(map.floorEntry(key)).isEqualTo(model.floorEntry(key));
+          assertThat(map.ceilingEntry(key)).isEqualTo(model.ceilingEntry(key));
+          assertThat(map.higherEntry(key)).isEqualTo(model.higherEntry(key));
+        }
+        case POLL_BOTH_ENDS -> {
+          assertThat(map.pollFirstEntry()).isEqualTo(model.pollFirstEntry());
+          assertThat(map.pollLastEntry()).isEqualTo(model.pollLastEntry());
+        }
+        case DELETE_RANGE, THIN_RANGE, SCAN_RANGE_BACKWARD -> {
+          if (model.comparator() == null ? key.compareTo(other) <= 0 : key.compareTo(other) >= 0) {
+            operateOnRange(operation, key, other);
+          }
+        }
       }
     }
 
-    private void operateOnRange(int dice, String from, String to) {
+    private void operateOnRange(Operation operation, String from, String to) {
       NavigableMap<String, Integer> expected = model.subMap(from, true, to, false);
       int count = expected.size();
       assertThat(map.countRange(from, to)).isEqualTo(count);
-      if (dice < 90) {
+      if (operation == Operation.DELETE_RANGE) {
         expected.clear();
         assertThat(map.deleteRange(from, to)).isEqualTo(count);
-      } else if (dice < 95) {
+      } else if (operation == Operation.THIN_RANGE) {
         thin(expected.entrySet().iterator());
         thin(map.subMap(from, true, to, false).entrySet().iterator());
       } else {
@@ -148,5 +156,24 @@ class BPlusTreeMapModelTest {
         }
       }
     }
+  }
+
+  private enum Operation {
+    @Weight(45)
+    PUT,
+    @Weight(30)
+    REMOVE,
+    @Weight(5)
+    GET_AND_RANK,
+    @Weight(5)
+    FIND_NEIGHBORS,
+    @Weight(2)
+    POLL_BOTH_ENDS,
+    @Weight(3)
+    DELETE_RANGE,
+    @Weight(5)
+    THIN_RANGE,
+    @Weight(5)
+    SCAN_RANGE_BACKWARD
   }
 }

@@ -280,18 +280,29 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     return new TreeMap<>(Stores.content(store));
   }
 
+  private enum SecondOpinion {
+    REPAIRED_COPY,
+    @Weight(30)
+    NONE,
+    @Weight(9)
+    READ_ONLY_STORE
+  }
+
   /** A read-only store and a repaired copy must agree with the recovered store. */
   @Override
   protected NavigableMap<Integer, String> inspect(Path directory) {
     List<NavigableMap<Integer, String>> others = new ArrayList<>();
-    int way = Files.exists(directory.resolve("log/OLDEST")) ? random().nextInt(40) : -1;
-    if (way == 0) {
+    SecondOpinion opinion =
+        Files.exists(directory.resolve("log/OLDEST"))
+            ? Choices.sample(random(), SecondOpinion.class)
+            : SecondOpinion.NONE;
+    if (opinion == SecondOpinion.REPAIRED_COPY) {
       Path copy = CrashFileSystem.create().getPath("/repaired");
       BTreeStore.repair(directory, copy);
       try (BTreeStore store = open(copy)) {
         others.add(read(store));
       }
-    } else if (way > 30) {
+    } else if (opinion == SecondOpinion.READ_ONLY_STORE) {
       CrashFileSystem disk = (CrashFileSystem) directory.getFileSystem();
       try (BTreeStore store = BTreeStore.open(directory, options.readOnly(true).build())) {
         others.add(read(store));
@@ -302,7 +313,6 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
       NavigableMap<Integer, String> content = read(store);
       assertThat(others).allMatch(content::equals);
       if (random().nextInt(10) == 0) {
-
         assertThatThrownBy(() -> BTreeStore.open(directory, options.readOnly(true).build()))
             .hasMessageContaining("is open in");
       }

@@ -38,6 +38,17 @@ class ByteFlipTest {
   private static final List<byte[]> KEYS =
       IntStream.range(0, 60).mapToObj(i -> new byte[] {(byte) (i * 7)}).toList();
 
+  private static final List<Use> READS =
+      List.of(Use.SCAN_FORWARD, Use.SCAN_BACKWARD, Use.GET, Use.GET_ALL);
+
+  private enum Use {
+    SCAN_FORWARD,
+    SCAN_BACKWARD,
+    GET,
+    GET_ALL,
+    COMPACT
+  }
+
   @Seeds(1)
   void neverReturnsAWrongResult(SeededRandom random) throws IOException {
     CrashFileSystem disk = CrashFileSystem.create();
@@ -83,12 +94,15 @@ class ByteFlipTest {
           .as("verify fails")
           .isTrue();
       for (int left = 4; left > 0; left--) {
-        int way = random.nextInt(isReadOnly ? 4 : 5);
+        List<Use> uses = isReadOnly ? READS : List.of(Use.values());
+        Use use = uses.get(random.nextInt(uses.size()));
         ReadOptions reading = ReadOptions.ofDefaults().fillCache(random.nextBoolean());
-        switch (way) {
-          case 0, 1 -> fails(() -> assertThat(scan(store, reading, way == 0)).isEqualTo(expected));
-          case 2 -> KEYS.forEach(key -> fails(() -> verify(key, store.get(key), expected)));
-          case 3 ->
+        switch (use) {
+          case SCAN_FORWARD, SCAN_BACKWARD ->
+              fails(() ->
+                  assertThat(scan(store, reading, use == Use.SCAN_FORWARD)).isEqualTo(expected));
+          case GET -> KEYS.forEach(key -> fails(() -> verify(key, store.get(key), expected)));
+          case GET_ALL ->
               IntStream.range(0, KEYS.size() / 4)
                   .forEach(i ->
                       fails(() -> {
@@ -97,7 +111,7 @@ class ByteFlipTest {
                         IntStream.range(0, 4)
                             .forEach(j -> verify(keys.get(j), values.get(j), expected));
                       }));
-          default -> fails(store::compact);
+          case COMPACT -> fails(store::compact);
         }
       }
       return isNoticed;

@@ -113,6 +113,20 @@ class LsmStoreModelTest {
     }
   }
 
+  private static final List<Move> SEEKS =
+      List.of(Move.SEEK_TO_FIRST, Move.SEEK_TO_LAST, Move.SEEK, Move.SEEK_FOR_PREV);
+
+  private enum Move {
+    @Weight(5)
+    NEXT,
+    @Weight(3)
+    PREV,
+    SEEK_TO_FIRST,
+    SEEK_TO_LAST,
+    SEEK,
+    SEEK_FOR_PREV
+  }
+
   private static final KeyComparator BYTEWISE = KeyComparator.bytewise();
   private static final CompressionCodec LZ4 = Compression.lz4();
 
@@ -585,29 +599,32 @@ class LsmStoreModelTest {
         Map.Entry<byte[], byte[]> at = null;
         for (int i = 0; i < moves; i++) {
           byte[] target = keyOf(random.nextInt(KEYS));
-          int move = at == null ? 4 + random.nextInt(4) : random.nextInt(12);
+          Move move =
+              at == null
+                  ? SEEKS.get(random.nextInt(SEEKS.size()))
+                  : Choices.sample(random, Move.class);
           switch (move) {
-            case 4 -> {
+            case SEEK_TO_FIRST -> {
               iterator.seekToFirst();
               at = map.firstEntry();
             }
-            case 5 -> {
+            case SEEK_TO_LAST -> {
               iterator.seekToLast();
               at = map.lastEntry();
             }
-            case 6 -> {
+            case SEEK -> {
               iterator.seek(target);
               at = map.ceilingEntry(target);
             }
-            case 7 -> {
+            case SEEK_FOR_PREV -> {
               iterator.seekForPrev(target);
               at = map.floorEntry(target);
             }
-            case 0, 1, 2, 3, 8 -> {
+            case NEXT -> {
               iterator.next();
               at = map.higherEntry(at.getKey());
             }
-            default -> {
+            case PREV -> {
               iterator.prev();
               at = map.lowerEntry(at.getKey());
             }

@@ -3,6 +3,8 @@ package io.ashlar.contracts.traffic;
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -111,13 +113,20 @@ final class Traffic {
         () -> assertThat(results.size()).as("calls that have ended").isEqualTo(started.get()));
   }
 
+  private enum Style {
+    @Weight(4)
+    BLOCKING,
+    ASYNC_AND_AGAIN_IN_THE_CALLBACK,
+    @Weight(3)
+    ASYNC
+  }
+
   private void startCall() {
-    int kind = ThreadLocalRandom.current().nextInt(8);
     started.incrementAndGet();
-    if (kind < 4) {
-      callers.execute(this::callBlocking);
-    } else {
-      callAsync(kind == 4);
+    switch (Choices.sample(ThreadLocalRandom.current(), Style.class)) {
+      case BLOCKING -> callers.execute(this::callBlocking);
+      case ASYNC_AND_AGAIN_IN_THE_CALLBACK -> callAsync(true);
+      case ASYNC -> callAsync(false);
     }
   }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -151,11 +153,24 @@ class CrashModelTest {
     return disk.getPath("/" + name);
   }
 
+  /** A step on a missing file creates it, and one that is impossible forces the file instead. */
+  private enum Step {
+    FORCE_DIRECTORY,
+    DELETE,
+    RENAME,
+    LINK,
+    FORCE_THAT_MAY_FAIL,
+    FORCE,
+    TRUNCATE,
+    @Weight(5)
+    WRITE
+  }
+
   private void step() throws IOException {
     String name = name();
     String other = name();
-    int choice = random.nextInt(12);
-    if (choice == 0) {
+    Step step = Choices.sample(random, Step.class);
+    if (step == Step.FORCE_DIRECTORY) {
       history.add("force /");
       force("/");
       stored.clear();
@@ -166,33 +181,33 @@ class CrashModelTest {
       Files.createFile(path(name));
       seen.put(name, new ModelFile());
       changedNames.add(name);
-    } else if (choice == 1) {
+    } else if (step == Step.DELETE) {
       history.add("delete " + name);
       Files.delete(path(name));
       seen.remove(name);
       changedNames.add(name);
-    } else if (choice == 2 && seen.get(name) != seen.get(other)) {
+    } else if (step == Step.RENAME && seen.get(name) != seen.get(other)) {
       history.add("rename " + name + " to " + other);
       Files.move(path(name), path(other), StandardCopyOption.ATOMIC_MOVE);
       seen.put(other, seen.remove(name));
       changedNames.add(name);
       changedNames.add(other);
-    } else if (choice == 3 && !seen.containsKey(other)) {
+    } else if (step == Step.LINK && !seen.containsKey(other)) {
       history.add("link " + name + " as " + other);
       Files.createLink(path(other), path(name));
       seen.put(other, seen.get(name));
       changedNames.add(other);
-    } else if (choice == 4 && random.nextInt(4) == 0) {
+    } else if (step == Step.FORCE_THAT_MAY_FAIL && random.nextInt(4) == 0) {
       history.add("fail to force " + name);
       disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
       assertThatThrownBy(() -> force("/" + name)).hasMessage("Input/output error");
       seen.get(name).failForce();
-    } else if (choice <= 5) {
+    } else if (step == Step.TRUNCATE || step == Step.WRITE) {
+      changeBytes(name, step == Step.TRUNCATE);
+    } else {
       history.add("force " + name);
       force("/" + name);
       seen.get(name).force();
-    } else {
-      changeBytes(name, choice == 6);
     }
   }
 

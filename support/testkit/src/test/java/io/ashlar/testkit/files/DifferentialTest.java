@@ -6,6 +6,8 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,50 +119,64 @@ class DifferentialTest {
     }
   }
 
+  private enum Step {
+    CREATE_DIRECTORY,
+    DELETE,
+    MOVE,
+    MOVE_AND_REPLACE,
+    COPY,
+    TRUNCATE,
+    APPEND,
+    READ,
+    @Weight(2)
+    WRITE
+  }
+
   private static String outcome(Path root, SplittableRandom random) {
     Path path = root.resolve(NAMES[random.nextInt(NAMES.length)]);
     Path other = root.resolve(NAMES[random.nextInt(NAMES.length)]);
-    int choice = random.nextInt(10);
+    Step step = Choices.sample(random, Step.class);
     int position = random.nextInt(10_000);
     byte fill = (byte) random.nextInt(1, 100);
-    String operation = "%d %s %s: ".formatted(choice, root.relativize(path), position);
+    String operation = "%s %s %s: ".formatted(step, root.relativize(path), position);
     try {
-      return operation + operate(choice, path, other, position, fill);
+      return operation + operate(step, path, other, position, fill);
     } catch (NoSuchFileException e) {
       // Which of two absent paths is named first, and how, differs between systems.
-      return operation + (choice >= 2 && choice <= 4 ? "FileSystemException" : "NoSuchFile");
+      boolean hasTwoPaths = step == Step.MOVE || step == Step.MOVE_AND_REPLACE || step == Step.COPY;
+      return operation + (hasTwoPaths ? "FileSystemException" : "NoSuchFile");
     } catch (IOException e) {
       return operation + e.getClass().getSimpleName();
     }
   }
 
-  private static Object operate(int choice, Path path, Path other, int position, byte fill)
+  private static Object operate(Step step, Path path, Path other, int position, byte fill)
       throws IOException {
-    switch (choice) {
-      case 0 -> Files.createDirectory(path);
-      case 1 -> Files.delete(path);
-      case 2 -> Files.move(path, other);
-      case 3 -> Files.move(path, other, StandardCopyOption.REPLACE_EXISTING);
-      case 4 -> Files.copy(path, other);
-      case 5 -> {
+    switch (step) {
+      case CREATE_DIRECTORY -> Files.createDirectory(path);
+      case DELETE -> Files.delete(path);
+      case MOVE -> Files.move(path, other);
+      case MOVE_AND_REPLACE -> Files.move(path, other, StandardCopyOption.REPLACE_EXISTING);
+      case COPY -> Files.copy(path, other);
+      case TRUNCATE -> {
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
           channel.position(position + 5).truncate(position);
           return channel.size() + " " + channel.position();
         }
       }
-      case 6 -> {
+      case APPEND -> {
         try (FileChannel channel = FileChannel.open(path, CREATE, APPEND)) {
           channel.write(ByteBuffer.wrap(new byte[] {fill, fill}));
           return channel.position();
         }
       }
-      case 7 -> {
+      case READ -> {
         ByteBuffer target = ByteBuffer.allocate(100);
         try (FileChannel channel = FileChannel.open(path, READ)) {
           return channel.read(target, position) + " " + target;
         }
       }
-      default -> {
+      case WRITE -> {
         try (FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE)) {
           return channel.write(ByteBuffer.wrap(new byte[] {fill, fill, fill}), position)
               + " "

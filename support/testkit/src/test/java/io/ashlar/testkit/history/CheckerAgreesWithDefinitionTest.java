@@ -3,7 +3,9 @@ package io.ashlar.testkit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeedRange;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,15 +29,55 @@ class CheckerAgreesWithDefinitionTest {
   private static final int HISTORIES = Tier.select(6_000, 6_000, 2_000_000);
   private static final int MAX_OPERATIONS = 7;
 
+  private enum RegisterCall {
+    WRITE,
+    COMPARE_AND_SET,
+    @Weight(2)
+    READ
+  }
+
+  private enum MapCall {
+    PUT,
+    @Weight(2)
+    APPEND,
+    @Weight(2)
+    GET
+  }
+
+  private enum MostlyAppends {
+    DELETE,
+    COMPARE_AND_SET,
+    @Weight(5)
+    APPEND,
+    @Weight(5)
+    GET
+  }
+
+  private enum LockCall {
+    LOCK,
+    TRY_LOCK,
+    UNLOCK
+  }
+
+  private enum Ending {
+    FAILED,
+    @Weight(3)
+    UNKNOWN,
+    RANDOM_RESPONSE,
+    @Weight(5)
+    CORRECT_RESPONSE
+  }
+
   @Test
   void onRegisters() {
     compareOnAll(
         new RegisterModel<>(0),
         random ->
-            switch (random.nextInt(4)) {
-              case 0 -> new RegisterModel.Write<>(random.nextInt(3));
-              case 1 -> new RegisterModel.CompareAndSet<>(random.nextInt(3), random.nextInt(3));
-              default -> new RegisterModel.Read<>();
+            switch (Choices.sample(random, RegisterCall.class)) {
+              case WRITE -> new RegisterModel.Write<>(random.nextInt(3));
+              case COMPARE_AND_SET ->
+                  new RegisterModel.CompareAndSet<>(random.nextInt(3), random.nextInt(3));
+              case READ -> new RegisterModel.Read<>();
             },
         (random, input) ->
             input instanceof RegisterModel.Read
@@ -50,10 +92,10 @@ class CheckerAgreesWithDefinitionTest {
         random -> {
           String key = "k" + random.nextInt(2);
           String value = "" + (char) ('a' + random.nextInt(2));
-          return switch (random.nextInt(5)) {
-            case 0 -> new KeyValueModel.Put(key, value);
-            case 1, 2 -> new KeyValueModel.Append(key, value);
-            default -> new KeyValueModel.Get(key);
+          return switch (Choices.sample(random, MapCall.class)) {
+            case PUT -> new KeyValueModel.Put(key, value);
+            case APPEND -> new KeyValueModel.Append(key, value);
+            case GET -> new KeyValueModel.Get(key);
           };
         },
         (random, input) ->
@@ -69,11 +111,11 @@ class CheckerAgreesWithDefinitionTest {
         new KeyValueModel(),
         random -> {
           String value = "" + (char) ('a' + random.nextInt(3));
-          return switch (random.nextInt(12)) {
-            case 0 -> new KeyValueModel.Delete("k");
-            case 1 -> new KeyValueModel.CompareAndSet("k", value, "b");
-            case 2, 3, 4, 5, 6 -> new KeyValueModel.Append("k", value);
-            default -> new KeyValueModel.Get("k");
+          return switch (Choices.sample(random, MostlyAppends.class)) {
+            case DELETE -> new KeyValueModel.Delete("k");
+            case COMPARE_AND_SET -> new KeyValueModel.CompareAndSet("k", value, "b");
+            case APPEND -> new KeyValueModel.Append("k", value);
+            case GET -> new KeyValueModel.Get("k");
           };
         },
         (random, input) ->
@@ -90,10 +132,10 @@ class CheckerAgreesWithDefinitionTest {
         new MutexModel(),
         random -> {
           String owner = "o" + random.nextInt(2);
-          return switch (random.nextInt(3)) {
-            case 0 -> new MutexModel.Lock(owner);
-            case 1 -> new MutexModel.TryLock(owner);
-            default -> new MutexModel.Unlock(owner);
+          return switch (Choices.sample(random, LockCall.class)) {
+            case LOCK -> new MutexModel.Lock(owner);
+            case TRY_LOCK -> new MutexModel.TryLock(owner);
+            case UNLOCK -> new MutexModel.Unlock(owner);
           };
         },
         (random, input) -> Reply.doneIf(input instanceof MutexModel.Lock || random.nextInt(3) > 0));
@@ -146,20 +188,22 @@ class CheckerAgreesWithDefinitionTest {
       S state = states.getOrDefault(model.partition(input), model.initialState());
       long invoked = 4L * i - random.nextInt(8);
       long returned = 4L * i + random.nextInt(8);
-      int chance = random.nextInt(10);
-      if (chance == 0) {
+      Ending ending = Choices.sample(random, Ending.class);
+      if (ending == Ending.FAILED) {
         operations.add(Operation.failed(i, input, invoked, returned));
         continue;
       }
       S next = model.next(state, input);
-      if (chance < 4) {
+      if (ending == Ending.UNKNOWN) {
         operations.add(Operation.unknown(i, input, invoked));
         if (next != null && random.nextBoolean()) {
           states.put(model.partition(input), next);
         }
       } else {
         O output =
-            next == null || chance == 4 ? outputs.apply(random, input) : model.output(state, input);
+            next == null || ending == Ending.RANDOM_RESPONSE
+                ? outputs.apply(random, input)
+                : model.output(state, input);
         operations.add(Operation.ok(i, input, output, invoked, returned));
         states.put(model.partition(input), next != null ? next : state);
       }

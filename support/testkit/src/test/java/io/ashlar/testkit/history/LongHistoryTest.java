@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.testkit.history.KeyValueModel.Append;
 import io.ashlar.testkit.history.KeyValueModel.Get;
 import io.ashlar.testkit.history.KeyValueModel.Put;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -143,10 +145,10 @@ class LongHistoryTest {
     void start(Random random, int key, int number) {
       this.key = key;
       input =
-          switch (random.nextInt(8)) {
-            case 0, 1, 2, 3 -> new Get("k" + key);
-            case 4 -> new Append("k" + key, "." + number);
-            default -> new Put("k" + key, "" + number);
+          switch (Choices.sample(random, Request.class)) {
+            case GET -> new Get("k" + key);
+            case APPEND -> new Append("k" + key, "." + number);
+            case PUT -> new Put("k" + key, "" + number);
           };
       call = recorder.invoke(process, input);
       stage = Stage.CALLED;
@@ -170,5 +172,13 @@ class LongHistoryTest {
       call.ok(reply);
       stage = Stage.IDLE;
     }
+  }
+
+  private enum Request {
+    @Weight(4)
+    GET,
+    APPEND,
+    @Weight(3)
+    PUT
   }
 }

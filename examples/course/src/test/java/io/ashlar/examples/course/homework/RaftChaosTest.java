@@ -2,6 +2,8 @@ package io.ashlar.examples.course.homework;
 
 import io.ashlar.examples.course.homework.RaftCluster.Phase;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.simulation.LinkConditions;
 import java.time.Duration;
 import java.util.List;
@@ -55,20 +57,29 @@ class RaftChaosTest {
         .withReordering(delayed, Duration.ofMillis(500));
   }
 
+  private enum Event {
+    CRASH,
+    RESTART,
+    ISOLATE_ONE,
+    ISOLATE_LEADER_WITH_ANOTHER,
+    @Weight(4)
+    REPAIR_ALL
+  }
+
   private static void injectOrRepairFault(RaftCluster cluster, RandomGenerator random) {
     List<RaftHost> hosts = cluster.all();
     RaftHost anyMember = hosts.get(random.nextInt(hosts.size()));
     RaftHost leader = hosts.stream().filter(RaftHost::isLeader).findFirst().orElse(anyMember);
     RaftHost victim = random.nextBoolean() ? leader : anyMember;
-    switch (random.nextInt(8)) {
-      case 0 -> victim.crash();
-      case 1 -> {
+    switch (Choices.sample(random, Event.class)) {
+      case CRASH -> victim.crash();
+      case RESTART -> {
         victim.crash();
         cluster.restart(List.of(victim));
       }
-      case 2 -> cluster.cutOff(victim);
-      case 3 -> cluster.cutOff(leader, anyMember);
-      default -> {
+      case ISOLATE_ONE -> cluster.cutOff(victim);
+      case ISOLATE_LEADER_WITH_ANOTHER -> cluster.cutOff(leader, anyMember);
+      case REPAIR_ALL -> {
         cluster.reconnectAll();
         cluster.restart(hosts);
       }

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -328,9 +329,12 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
         damaged.resolve(name),
         start,
         end,
-        random().nextInt(isClosed || isComplete ? 6 : isFollowed ? 3 : 2));
+        sampleDamageUpTo(
+            isClosed || isComplete
+                ? FileDamage.CUT_AFTER_HEADER
+                : isFollowed ? FileDamage.FLIP_BIT : FileDamage.EMPTY));
     if (!isClosed) {
-      destroy(directory.resolve(name), start, end, random().nextInt(6));
+      destroy(directory.resolve(name), start, end, Choices.sample(random(), FileDamage.class));
       assertThatThrownBy(() -> read(opened))
           .as("a reader skips no record")
           .isInstanceOf(CorruptionException.class);
@@ -382,9 +386,9 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
 
   private void damageControlFile(Path directory, Opened original) {
     count("damage of the control file");
-    int kind = Math.min(2, random().nextInt(5));
-    destroy(directory.resolve("OLDEST"), 0, 1 + random().nextInt(28), kind);
-    if (kind < 2) {
+    FileDamage damage = sampleDamageUpTo(FileDamage.FLIP_BIT);
+    destroy(directory.resolve("OLDEST"), 0, 1 + random().nextInt(28), damage);
+    if (damage != FileDamage.FLIP_BIT) {
       assertThatThrownBy(() -> open(directory)).isInstanceOf(CorruptionException.class);
       return;
     }
@@ -397,19 +401,33 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
    * The first two kinds can always be told from a power loss, and the third if a later sync
    * follows.
    */
-  private void destroy(Path file, int recordStart, int recordEnd, int kind) {
+  private enum FileDamage {
+    DELETE,
+    EMPTY,
+    FLIP_BIT,
+    CUT_ANYWHERE,
+    CUT_BEFORE_RECORD,
+    CUT_AFTER_HEADER
+  }
+
+  private FileDamage sampleDamageUpTo(FileDamage last) {
+    List<FileDamage> kinds = List.copyOf(EnumSet.range(FileDamage.DELETE, last));
+    return kinds.get(random().nextInt(kinds.size()));
+  }
+
+  private void destroy(Path file, int recordStart, int recordEnd, FileDamage damage) {
     try {
       byte[] bytes = Files.readAllBytes(file);
-      switch (kind) {
-        case 0 -> Files.delete(file);
-        case 1 -> Files.write(file, new byte[0]);
-        case 2 -> {
+      switch (damage) {
+        case DELETE -> Files.delete(file);
+        case EMPTY -> Files.write(file, new byte[0]);
+        case FLIP_BIT -> {
           bytes[Math.max(0, recordEnd - 1 - random().nextInt(8))] ^= 1;
           Files.write(file, bytes);
         }
-        case 3 -> Files.write(file, Arrays.copyOf(bytes, random().nextInt(recordEnd)));
-        case 4 -> Files.write(file, Arrays.copyOf(bytes, recordStart));
-        default -> Files.write(file, Arrays.copyOf(bytes, SegmentHeader.END));
+        case CUT_ANYWHERE -> Files.write(file, Arrays.copyOf(bytes, random().nextInt(recordEnd)));
+        case CUT_BEFORE_RECORD -> Files.write(file, Arrays.copyOf(bytes, recordStart));
+        case CUT_AFTER_HEADER -> Files.write(file, Arrays.copyOf(bytes, SegmentHeader.END));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
