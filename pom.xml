@@ -67,9 +67,9 @@
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
     <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true</ashlar.test.argLine>
-    <!-- The tier of tests, see docs/testing.md: quick, ci (-Plong-tests) or soak (-Psoak). -->
+    <!-- The tier of tests, see docs/testing.md: quick, long (-Plong-tests) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
-    <ashlar.excludedGroups>lint,server,ci,soak</ashlar.excludedGroups>
+    <ashlar.excludedGroups>lint,server,long,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <!-- Short tests spend much of their time loading classes. The longer tiers verify the bytecode. -->
@@ -861,7 +861,7 @@
       <!-- Javadoc, and the tests tagged lint or server. Warnings are errors here only, because a newer JDK must not break a user's build. -->
       <id>ci</id>
       <properties>
-        <ashlar.excludedGroups>ci,soak</ashlar.excludedGroups>
+        <ashlar.excludedGroups>long,soak</ashlar.excludedGroups>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
       </properties>
       <build>
@@ -914,7 +914,7 @@
       <!-- The second tier: longer tests and coverage gates. -->
       <id>long-tests</id>
       <properties>
-        <ashlar.tier>ci</ashlar.tier>
+        <ashlar.tier>long</ashlar.tier>
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <!-- With its default thresholds, the optimizing compiler takes 40 % of the tests' CPU time. Hot code still reaches it. -->
         <ashlar.tier.argLine>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000</ashlar.tier.argLine>
@@ -1052,7 +1052,7 @@
     </profile>
 
     <profile>
-      <!-- Selected tests run even if they are tagged ci, and show what they print. -->
+      <!-- Selected tests run even if they are tagged long, and show what they print. -->
       <id>selected-tests</id>
       <activation>
         <property>

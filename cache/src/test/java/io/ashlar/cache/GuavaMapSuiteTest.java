@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guava's tests of what any concurrent map must do, for every policy, with and without time. */
-@Tag("ci")
+@Tag("long")
 class GuavaMapSuiteTest {
 
   static Stream<Arguments> policies() {

@@ -103,7 +103,7 @@ class MaximumTest {
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
-  @Tag("ci")
+  @Tag("long")
   void resizedCacheMatchesTheHitRateOfACacheBuiltAtThatSize(String name, PolicyFactory policy) {
     double expected = hitRate(policy, 100, 100);
 

@@ -365,7 +365,7 @@ class RefreshTest {
 
   /** A JVM whose common pool has no threads. Fails if refreshes are submitted to that pool. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void refreshesWithoutThreadsInTheCommonPool() {
     try (ChildJvm child =
         ChildJvm.builder(RefreshingProgram.class)

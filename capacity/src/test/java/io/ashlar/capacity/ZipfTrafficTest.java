@@ -34,7 +34,7 @@ class ZipfTrafficTest {
   /** Also checks that the documentation shows these rows. */
   @ParameterizedTest
   @ValueSource(doubles = {0.6, 0.8, 1.0, 1.2})
-  @Tag("ci")
+  @Tag("long")
   void lruIsWithinOnePercentagePointOfASimulation(double exponent) throws IOException {
     int[] trace = trace(exponent);
     StringBuilder row = new StringBuilder("| " + exponent + " |");
@@ -54,7 +54,7 @@ class ZipfTrafficTest {
   /** One request arrives each second. A capacity for all objects leaves only the expiry. */
   @ParameterizedTest
   @CsvSource({"20000, 1000", "20000, 20000", "2000, 1000", "2000, 5000", "2000, 20000", "200, 500"})
-  @Tag("ci")
+  @Tag("long")
   void expiryIsWithinOnePercentagePointOfASimulation(int capacity, int ttl) {
     int[] trace = trace(0.9);
     IntPredicate cache = lruCache(capacity);

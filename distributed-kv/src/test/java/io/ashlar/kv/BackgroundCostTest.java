@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the bytes that nodes with default options read for their background work. */
-@Tag("ci")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class BackgroundCostTest {
   private static final int VALUE_BYTES = 500;

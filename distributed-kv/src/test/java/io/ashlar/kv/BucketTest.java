@@ -123,7 +123,7 @@ class BucketTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("ci")
+  @Tag("long")
   void scanReturnsEachEntryOnceAndResumesInAnotherProcess(BucketStorage storage) {
     String name = "scanned " + storage;
     Bucket<Integer, String> bucket =

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client stays with its cluster, wherever the nodes of that cluster move. */
-@Tag("ci")
+@Tag("long")
 class ClientDiscoveryTest {
   @TempDir Path directory;
 

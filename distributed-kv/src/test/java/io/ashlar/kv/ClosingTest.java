@@ -45,7 +45,7 @@ class ClosingTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void blockingCallEndsAlthoughTheEventLoopHangs() {
     try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada");
         Peers peers = Peers.open(cluster.cluster("ada"));

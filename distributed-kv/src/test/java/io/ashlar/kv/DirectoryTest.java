@@ -44,7 +44,7 @@ class DirectoryTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void nodeThatGainsADirectoryFailsAndIsNotReady() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd");
         LoggedLines log = new LoggedLines(Server.class)) {
@@ -92,7 +92,7 @@ class DirectoryTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void dropFreesTheDiskAndAClientRejectsABackupWithLargeValues() throws IOException {
     try (LocalCluster cluster =
         LocalCluster.onDisk(directory, builder -> builder.storeMemoryBytes(8 << 20), "ada")) {

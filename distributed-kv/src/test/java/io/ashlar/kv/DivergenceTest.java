@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas whose cells were changed behind the protocol's back, as a bug or bad memory would. */
-@Tag("ci")
+@Tag("long")
 class DivergenceTest {
   /** Replaces the only cell of a bucket on one node. */
   private static void tamper(

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * A client sends well-formed cells that no correct coordinator would send, or not to all replicas.
  */
-@Tag("ci")
+@Tag("long")
 class FaultyClientTest {
   private Scripts script;
   private SimulatedNodes nodes;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * In these tests, the cluster continues from the outdated topology of node c. It may then give the
  * id of the bucket "orders" to another bucket, which once received the orders.
  */
-@Tag("ci")
+@Tag("long")
 class ForkedMetadataTest {
   private final Map<String, KvNode> nodes = new HashMap<>();
   @TempDir Path directory;

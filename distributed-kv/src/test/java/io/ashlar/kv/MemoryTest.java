@@ -68,7 +68,7 @@ class MemoryTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void burstOfLargeReadsIsAnsweredOrRejected(@TempDir Path directory) {
     runInHeap("192m", "reads", directory.toString());
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls and nodes that are one or more moves behind, at moments that random faults rarely hit. */
-@Tag("ci")
+@Tag("long")
 class MoveRacesTest {
   private static final String CLIENT = SimulatedNodes.CLIENT;
   private static final List<String> KEYS = IntStream.range(0, 40).mapToObj(i -> "k" + i).toList();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes over connections on which both sides present a certificate. */
-@Tag("ci")
+@Tag("long")
 class MutualTlsTest {
   @TempDir Path directory;
 

@@ -77,7 +77,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void rollingRestartKeepsBucketsInMemoryBesideThoseOnDisk() {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       List<KvNode> nodes = new ArrayList<>(cluster.startAll());
@@ -98,7 +98,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void twoOfThreeNodesServeAfterAllHaveStopped() {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       List<KvNode> nodes = cluster.startAll();
@@ -114,7 +114,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void nodeWithoutItsDiskAndNodeWithAnOldCopyCatchUp() throws IOException {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd");
         LoggedLines log = new LoggedLines(Replica.class)) {
@@ -141,7 +141,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void nodeJoinsAndAnotherLeavesUnderLoad() {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       KvNode ada = cluster.startAll().get(0);
@@ -180,7 +180,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void deadNodeIsReplaced() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
       List<KvNode> nodes = cluster.startAll();
@@ -199,7 +199,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void joinOfANodeThatNeverStartsIsCancelled() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
       KvNode ada = cluster.startAll().get(0);
@@ -219,7 +219,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void oneNodeGrowsToThreeAndItsBucketsGainReplicas() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
       KvNode ada = cluster.startAll().get(0);
@@ -238,7 +238,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clusterContinuesAfterMostNodesInMemoryHaveRestartedAtOnce() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd")) {
       List<KvNode> nodes = cluster.startAll();
@@ -300,7 +300,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void statefulSetStartsInOrderAndRollsOnlyOverServingPods() {
     try (LocalCluster cluster = LocalCluster.inMemory("kv-0", "kv-1", "kv-2")) {
       List<KvNode> pods = new ArrayList<>();
@@ -341,7 +341,7 @@ class OperationsTest {
 
   /** A node that had missed the creation of a bucket once reported an empty backup as a success. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void outdatedNodeNeitherBacksUpNorDropsNorRestores() {
     Path file = directory.resolve("backup");
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
@@ -371,7 +371,7 @@ class OperationsTest {
 
   /** Replicas that were cut off once acknowledged writes after the drop had returned. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void dropReportsAPartitionWhoseMajorityHasMissedIt() {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd")) {
       List<KvNode> nodes = cluster.startAll();
@@ -397,7 +397,7 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void moveThatExceedsTheMemoryOfANodeIsRejected() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada")) {
       KvNode ada = cluster.startAll().get(0);

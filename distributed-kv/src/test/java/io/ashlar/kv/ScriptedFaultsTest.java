@@ -63,7 +63,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void cancelledMoveDeletesNothing() {
     Scripts.run(BucketStorage.OS_BUFFERED, Scripts::cancelledMoveDeletesNothing);
   }
@@ -95,7 +95,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void interruptedMoveResumesWithoutCopyingTwice() {
     Scripts.run(
         BucketStorage.SYNC,
@@ -115,7 +115,7 @@ class ScriptedFaultsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void expiredValuesFreeTheirMemory() {
     Scripts.run(
         BucketStorage.MEMORY,

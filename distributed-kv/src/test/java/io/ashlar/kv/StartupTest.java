@@ -31,7 +31,7 @@ class StartupTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void unreachableMemberIsLoggedAndDescribedWithItsAddress() {
     try (LocalCluster cluster =
             new LocalCluster(
@@ -68,7 +68,7 @@ class StartupTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void nodeThatItsPeersRejectIsNotReady() {
     AtomicLong skipped = new AtomicLong();
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob")) {

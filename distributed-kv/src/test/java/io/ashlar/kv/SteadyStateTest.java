@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * node has a process of its own. While it is away, tombstones stay by design, so the clients then
  * reuse their keys; {@link AbsentNodeTest} covers new ones.
  */
-@Tag("ci")
+@Tag("long")
 class SteadyStateTest {
   private static final int SCALE = Tier.select(1, 1, 10);
   private static final int BATCHES_PER_ROUND = 10 * SCALE;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application's code throws, blocks, or calls its member again. */
-@Tag("ci")
+@Tag("long")
 class CallbackTest {
   @TempDir Path directory;
 

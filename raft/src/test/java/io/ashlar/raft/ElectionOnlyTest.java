@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members without a state machine. */
-@Tag("ci")
+@Tag("long")
 class ElectionOnlyTest {
   @TempDir Path directory;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Directories that are emptied, corrupted, exchanged and rolled back, in virtual time. */
-@Tag("ci")
+@Tag("long")
 class HealingTest {
   private final VirtualGroup group =
       new VirtualGroup((node, options) -> options.maxLogBytes(1 << 20));

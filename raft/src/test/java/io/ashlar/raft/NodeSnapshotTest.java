@@ -30,7 +30,7 @@ class NodeSnapshotTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void aMemberThatWasAwayGetsTheSnapshotOfTheLeader() {
     try (TestCluster cluster = TestCluster.started(directory, NAMES)) {
       cluster.write("one");
@@ -217,7 +217,7 @@ class NodeSnapshotTest {
 
   /** Reading a large snapshot takes long, and meanwhile the leader sends a newer one. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void snapshotIsNotDeletedWhileTheStateMachineReadsIt() throws Exception {
     Map<String, ExecutorService> threads = new TreeMap<>();
     try (TestCluster cluster = TestCluster.started(directory, NAMES)) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of {@code docs/operations.md}. */
-@Tag("ci")
+@Tag("long")
 class OperationsTest {
   private static final String VALUE = "1";
   private static final String LARGE = "x".repeat(900_000);

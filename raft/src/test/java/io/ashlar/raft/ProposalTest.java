@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proposals and reads without a leader, and those that the leader rejects. */
-@Tag("ci")
+@Tag("long")
 class ProposalTest {
   @Test
   void forwardedCommandEndsWhenAnotherLeaderIsElected() {

@@ -68,7 +68,7 @@ class RaftMetricsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void metersOfTwoGroupsAreKeptApart() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     try (TestCluster orders = new TestCluster(directory.resolve("orders"), "a");
@@ -81,7 +81,7 @@ class RaftMetricsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lagOfAFollowerAppearsInTheDescriptionAndTheMeters() {
     VirtualGroup group = new VirtualGroup();
     String leader = group.leader();

@@ -157,7 +157,7 @@ class RaftNodeBuilderTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clientErrorNamesTheMissingServeClientsOption() {
     try (TestCluster cluster = TestCluster.started(directory, "alone");
         RaftClient client = RaftClient.connect(Cluster.ofClient(cluster.members()))) {
@@ -168,7 +168,7 @@ class RaftNodeBuilderTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void buildersRejectIncompatibleOptions() {
     Cluster member = Cluster.of("a", LocalMembers.members("a"));
 

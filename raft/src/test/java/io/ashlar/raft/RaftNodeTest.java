@@ -86,7 +86,7 @@ class RaftNodeTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void aCallerOfAFollowerLearnsThatItsLeaderIsLost() {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       CountDownLatch closing = new CountDownLatch(1);
@@ -286,7 +286,7 @@ class RaftNodeTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void explainsWhyThereIsNoLeader() {
     try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
       cluster.awaitLeader();

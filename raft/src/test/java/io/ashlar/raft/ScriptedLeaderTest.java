@@ -225,7 +225,7 @@ class ScriptedLeaderTest {
 
   /** The leader does not wait for it, so the entries would fill its memory. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void followerWithASlowStateMachineAppliesBackpressure() throws Exception {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("state").execute(busy::join);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each group sized its log as if it had the heap to itself, so 24 counters exhausted 128 MB. */
-@Tag("ci")
+@Tag("long")
 class SharedHeapTest {
   private static final int GROUPS = 24;
   private static final int COMMAND_BYTES = 1_000;

@@ -31,9 +31,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients come and go, and replace old keys by new ones. The soak tier has the default sizes, and
- * the CI tier a sixty-fourth of each. The third member has a process of its own.
+ * the long tier a sixty-fourth of each. The third member has a process of its own.
  */
-@Tag("ci")
+@Tag("long")
 class SteadyStateTest {
   private static final int SCALE = Tier.select(1, 1, 64);
   private static final int LOG_BYTES = SCALE << 20;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a cluster commits nothing after its leader was killed, in virtual time. */
-@Tag("ci")
+@Tag("long")
 class TakeoverTest {
   private static final int SEEDS = 50;
 

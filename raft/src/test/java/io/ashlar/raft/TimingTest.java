@@ -66,7 +66,7 @@ class TimingTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void electionSucceedsOnSlowDisks() {
     AtomicLong delay = new AtomicLong();
     VirtualGroup group =
@@ -89,7 +89,7 @@ class TimingTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void defaultTimeoutOutlastsAPauseOfTheLeader() {
     VirtualGroup group = new VirtualGroup();
     String leader = group.leader();
@@ -104,7 +104,7 @@ class TimingTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void leaderWithAHangingStateMachineIsReplaced() {
     Set<String> hanging = new HashSet<>();
     VirtualGroup group =

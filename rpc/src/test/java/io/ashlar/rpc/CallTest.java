@@ -602,7 +602,7 @@ class CallTest {
 
   /** The method counted as void, so its result arrived as null. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void futureWithoutATypeArgumentIsRejected() {
     assertThatThrownBy(() -> RpcServer.builder().service(Untyped.class, () -> null))
         .hasMessageContaining("needs a type argument");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Handlers run with their application's class loader, and nothing retains it. */
 @Timeout(60)
-@Tag("ci")
+@Tag("long")
 class ClassLoaderTest {
   @RegisterExtension final Resources resources = new Resources();
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Calls of a client whose connection is not ready. */
 @Timeout(60)
-@Tag("ci")
+@Tag("long")
 class ConnectionTest {
   @RegisterExtension final Resources resources = new Resources();
 

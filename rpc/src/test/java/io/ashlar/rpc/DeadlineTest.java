@@ -245,7 +245,7 @@ class DeadlineTest {
 
   /** A handler may run for hours and make millions of calls. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void handlerRemembersOnlyItsCallsThatHaveNotEnded() {
     Work behind = client(server(new Echo()));
     AtomicInteger remembered = new AtomicInteger();
@@ -413,7 +413,7 @@ class DeadlineTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   @Timeout(60)
   void methodHasItsOwnTimeout() {
     RpcServer server =

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** How the exceptions of a handler reach its caller. */
 @Timeout(60)
 @SuppressWarnings("serial")
-@Tag("ci")
+@Tag("long")
 class ExceptionTest {
   @RegisterExtension final Resources resources = new Resources();
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Flow control bounds the memory of both sides, whatever the length of a stream. */
-@Tag("ci")
+@Tag("long")
 class GibibyteStreamTest {
   private static final int CHUNK = 16 << 10;
   private static final String[] SMALL = {

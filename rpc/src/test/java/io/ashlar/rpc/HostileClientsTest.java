@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * each attack tries to make the server hold more than its heap. A bystander without retries is
  * served during an attack on one connection, and after any other attack.
  */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class HostileClientsTest {
   private static final byte[] NONE = {};

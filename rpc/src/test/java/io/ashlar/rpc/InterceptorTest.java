@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the interceptors of a client and of a server see, and when they run. */
 @Timeout(60)
-@Tag("ci")
+@Tag("long")
 class InterceptorTest {
   @RegisterExtension final Resources resources = new Resources();
 

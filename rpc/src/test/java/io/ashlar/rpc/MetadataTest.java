@@ -80,7 +80,7 @@ class MetadataTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   @Timeout(60)
   void largeMetadataRequiresAHigherServerLimit() {
     Metadata token = Metadata.empty().with("token", "x".repeat(20_000));

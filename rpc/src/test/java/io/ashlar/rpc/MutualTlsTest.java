@@ -63,7 +63,7 @@ class MutualTlsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   @Timeout(60)
   void serverWithMutualTlsAnswersProbesAndKeepsItsProcessAlive() throws Exception {
     X509Bundle own =

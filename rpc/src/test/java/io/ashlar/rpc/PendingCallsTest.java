@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Calls that wait at the client or at the server: their limits, and their cancellation. */
 @Timeout(60)
-@Tag("ci")
+@Tag("long")
 class PendingCallsTest {
   interface Work {
     @Idempotent

@@ -156,7 +156,7 @@ class StreamTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void streamHasAnIdleTimeoutInsteadOfADeadline() {
     RpcClientBuilder builder =
         serve(

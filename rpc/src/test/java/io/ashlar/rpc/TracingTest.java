@@ -66,7 +66,7 @@ class TracingTest {
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void oneTraceCrossesThreeProcessesAndShowsTheRetry() {
     ChildJvm stock =
         resources.closing(

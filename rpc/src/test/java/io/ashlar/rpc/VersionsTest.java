@@ -251,7 +251,7 @@ class VersionsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("rows")
-  @Tag("ci")
+  @Tag("long")
   void changedTypeIsDecodedCorrectlyOrTheErrorNamesTheChange(
       String change, Class<?> changed, String oldToNew, String newToOld) throws Exception {
     Object value = changed.getField("VALUE").get(null);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("jdk")
 @Order(1)
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class CacheLincheckTest {
   private final LocalCache<Integer, Integer> cache =

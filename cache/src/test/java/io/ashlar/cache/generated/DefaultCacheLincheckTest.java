@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Order(2)
 @Param(name = "key", gen = IntGen.class, conf = "1:3")
 @Param(name = "value", gen = IntGen.class, conf = "1:2")
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class DefaultCacheLincheckTest {
   private final LocalCache<Integer, Integer> cache =

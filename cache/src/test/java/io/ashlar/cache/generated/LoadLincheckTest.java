@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("jdk")
 @Order(4)
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class LoadLincheckTest {
   private static final String KEY = "k";

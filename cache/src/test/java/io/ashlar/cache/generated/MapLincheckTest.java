@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Order(3)
 @Param(name = "key", gen = IntGen.class, conf = "1:2")
 @Param(name = "value", gen = IntGen.class, conf = "0:2")
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class MapLincheckTest {
   private static final Duration NO_TIME = Duration.ZERO;

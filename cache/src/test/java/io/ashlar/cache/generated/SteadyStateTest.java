@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
  * The front page's cache under keys that never repeat, while one load hangs and its callers give
  * up.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SteadyStateTest {
   private static final int STEPS_PER_ROUND = Tier.select(600, 600, 60_000);

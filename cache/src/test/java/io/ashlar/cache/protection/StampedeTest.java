@@ -110,7 +110,7 @@ class StampedeTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void jitterSpreadsOutSimultaneousExpirations() {
     int without = peakLoads(0);
     int with = peakLoads(0.1);

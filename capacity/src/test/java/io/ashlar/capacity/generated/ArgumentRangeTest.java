@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
  * Calls every public method and constructor with arguments on both sides of its limits. A call must
  * be rejected exactly if an argument is outside its documented range, and no result may be NaN.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class ArgumentRangeTest {
   private static final List<Class<?>> TYPES =

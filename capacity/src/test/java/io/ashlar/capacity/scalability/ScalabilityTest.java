@@ -61,7 +61,7 @@ class ScalabilityTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void findsTheCoefficientsOfExactCurves() {
     for (double[] c : new double[][] {{0.05, 0.002, 400}, {0, 0.001, 7}, {0.3, 0, 1e6}}) {
       List<LoadPoint> points = curve(c[0], c[1], c[2], 0, new Random(1));
@@ -74,7 +74,7 @@ class ScalabilityTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void choosesTheSimplestLawThatExplainsTheMeasurements() {
     int right = 0;
     for (int seed = 0; seed < 30; seed++) {
@@ -124,7 +124,7 @@ class ScalabilityTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void intervalsContainTheTrueValues() {
     int covered = 0;
     for (int seed = 0; seed < 100; seed++) {
@@ -212,7 +212,7 @@ class ScalabilityTest {
         "1 2 4 8 16 32            | 0.1  | 0       | 0.03 | 0",
         "1 2 3 4 5 6              | 0.01 | 0.00005 | 0.02 | 0"
       })
-  @Tag("ci")
+  @Tag("long")
   void intervalsHoldInAtLeastNinetyPercentOfSimulatedTests(
       String loads, double alpha, double beta, double relativeNoise, double absoluteNoise) {
     ScalabilityFit truth = new ScalabilityFit(ScalabilityLaw.USL, alpha, beta, 1_000, 0, 0);

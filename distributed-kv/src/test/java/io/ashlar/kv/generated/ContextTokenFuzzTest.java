@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No token stops a node or harms another key. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class ContextTokenFuzzTest {
   private static final FuzzedCluster CLUSTER = new FuzzedCluster(script -> {});

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the table of guarantees in {@code docs/design.md}: for each row, some short history breaks
  * the guarantee that the row denies, and none on the way breaks a weaker one.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class GuaranteesTest {
   private static final int MAX_SEEDS = 600;

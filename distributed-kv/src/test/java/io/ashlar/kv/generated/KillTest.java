@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is lost as well. Node b is stopped by a signal during every third incarnation of node a, and
  * continues afterwards. Node c, in this JVM, must then find all that was acknowledged.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class KillTest {
   private static final int CYCLES = Tier.select(1, 2, 50);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link SimulatedCluster}, each {@link Episode} and {@link OptionPairs} with many seeds. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class KvSimulationTest {
   static final long FIRST = SeededRandom.of(0).fork("kv").seed();

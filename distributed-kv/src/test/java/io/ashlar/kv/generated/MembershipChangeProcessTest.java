@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real processes join, leave and are replaced, and a fault strikes during each of these moves. No
  * cold key may be lost or revived, and the calls on hot keys must be linearizable.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class MembershipChangeProcessTest {
   private static final int COLD_KEYS = 1_500;

@@ -198,7 +198,7 @@ enum Mutant {
     return new Check(attempt -> Scripts.run(storage, script), 1, symptom);
   }
 
-  /** Returns the very seeds of an episode that {@link KvSimulationTest} runs in the CI tier. */
+  /** Returns the very seeds of an episode that {@link KvSimulationTest} runs in the long tier. */
   private static Check episodic(Episode episode, String symptom) {
     IntConsumer attempt =
         round -> {

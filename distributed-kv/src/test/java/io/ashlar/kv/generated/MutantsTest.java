@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The checks find each known mistake: they can fail, and for the right reasons. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class MutantsTest {
   @ParameterizedTest

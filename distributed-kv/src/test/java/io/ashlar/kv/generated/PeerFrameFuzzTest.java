@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
  * No frames from an anonymous client stop a node of the store or a member of a replicated map. The
  * frames get correct checksums and follow a valid handshake, so that they reach the protocols.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class PeerFrameFuzzTest {
   private static final String MAP = "map";

@@ -92,7 +92,7 @@ class PartitionTableTest {
   /** 100 nodes of weights 1, 2 and 4 in three zones, then 1,000 of them join or leave. */
   @Seeds(1)
   @Tag("generated")
-  @Tag("ci")
+  @Tag("long")
   void joiningAndLeavingMovesLittleAndKeepsTheLoadEven(SeededRandom random) {
     List<Host> hosts = new ArrayList<>();
     int named = 0;

@@ -63,7 +63,7 @@ class FormatsTest {
 
   @Seeds(3)
   @Tag("generated")
-  @Tag("ci")
+  @Tag("long")
   void arbitraryBytesAreDecodedOrRejected(SeededRandom random) {
     List<Consumer<ByteInput>> readers =
         List.of(

@@ -182,7 +182,7 @@ abstract class ConfigStoreContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void processDoesNotStartWhileTheBackendIsDown() {
     Cable cable = clients.cable();
     cable.cut();
@@ -252,7 +252,7 @@ abstract class ConfigStoreContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void valuesOutliveAStoreThatLosesItsData() throws Exception {
     int port = FreePorts.next();
     AutoCloseable first = clients.server(port);
@@ -275,7 +275,7 @@ abstract class ConfigStoreContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void updateReportsItsOutcomeTruthfullyWhicheverMessageIsLost() {
     Coordinator reader = clients.coordinator();
 

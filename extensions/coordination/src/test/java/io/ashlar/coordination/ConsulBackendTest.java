@@ -43,7 +43,7 @@ class ConsulBackendTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void instanceReturnsToACatalogThatHasLostIt() {
       ServiceRegistry registry = clients.coordinator().registry();
       registry.register(service, A).setHealthy(true);
@@ -102,13 +102,13 @@ class ConsulBackendTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void lockSurvivesASilentConnection() {
       assertLockSurvivesASilentConnection(Duration.ofSeconds(2));
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void waitersDoNotExhaustTheConnectionsOfTheAgent() {
       Coordinator locks = clients.coordinator();
       DistributedLock.Hold hold = locks.lock("report").acquire();

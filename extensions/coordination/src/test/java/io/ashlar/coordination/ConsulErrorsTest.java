@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Responses that an agent in development mode does not give. Needs no Consul. */
-@Tag("ci")
+@Tag("long")
 class ConsulErrorsTest {
   private final HttpServer stub =
       Clients.unchecked(

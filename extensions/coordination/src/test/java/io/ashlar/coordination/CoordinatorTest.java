@@ -141,7 +141,7 @@ class CoordinatorTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void idsEndWithTheirLeaseDuringAnOutageAndContinueAfterIt() {
     Cable cable = clients.cable();
     Coordinator coordinator =

@@ -71,7 +71,7 @@ class DiscoveryUnderLoadTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void noCallFailsWhileAServerIsKilledOneIsAddedAndTheRegistryRestarts() throws Exception {
     assertNoCallFails(Backend.RAFT);
   }
@@ -164,7 +164,7 @@ class DiscoveryUnderLoadTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void proxyFollowsTheRegistry() throws IOException {
     HttpServer origin =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -148,7 +148,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void deadlineEndsTheWaitWhileTheBackendIsDown() {
     Cable cable = clients.cable();
     Coordinator slow = clients.coordinator(cable.port(), clients.options);
@@ -205,7 +205,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void renewalKeepsTheLockBeyondItsTimeToLive() {
     DistributedLock lock =
         clients
@@ -226,7 +226,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void holderWithoutAConnectionGivesUpBeforeTheLockIsGrantedAgain() {
     Cable cable = clients.cable();
     Coordinator cutOff =
@@ -259,7 +259,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   @DisabledOnOs(OS.WINDOWS)
   void suspendedHolderWritesUnlessItIsFenced() throws Exception {
     List<String> unfenced = new ArrayList<>();
@@ -297,7 +297,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lostMessageNeverMakesAFreeLockLookTakenAndLeavesNothingBehind() {
     Coordinator other = clients.coordinator();
 
@@ -313,7 +313,7 @@ abstract class DistributedLockContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lostMessageNeverGrantsATakenLock() {
     Hold hold = clients.coordinator().lock("report").acquire();
 
@@ -332,7 +332,7 @@ abstract class DistributedLockContract {
    * One after another, the callers would need 200 seconds, which exceeds the limit of this test.
    */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void callersFailTogetherInAnOutage() {
     Cable cable = clients.cable();
     DistributedLock lock =

@@ -88,7 +88,7 @@ abstract class IdGeneratorContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lostMessageNeverGivesOneWorkerNumberToTwoGenerators() {
     Coordinator other = clients.coordinator();
 

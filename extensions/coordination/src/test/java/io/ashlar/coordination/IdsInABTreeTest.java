@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Three kinds of ids as primary keys: the table of {@code docs/design.md}. All counts are exact.
  */
-@Tag("ci")
+@Tag("long")
 class IdsInABTreeTest {
   private static final int BATCH = 1_000;
   private static final int BATCHES = Tier.select(20, 100, 100);

@@ -62,7 +62,7 @@ class RaftBackendTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void lockSurvivesASilentConnection() {
       assertLockSurvivesASilentConnection(Duration.ofSeconds(10));
     }

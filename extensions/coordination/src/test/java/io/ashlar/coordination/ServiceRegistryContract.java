@@ -156,7 +156,7 @@ abstract class ServiceRegistryContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clientKeepsItsListWhileTheRegistryIsDownOrEmpty() throws Exception {
     int port = FreePorts.next();
     AutoCloseable first = clients.server(port);
@@ -185,7 +185,7 @@ abstract class ServiceRegistryContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void serverAndClientMayStartBeforeTheRegistry() {
     clients.backend.port(); // skips the test if there is no such server
     int port = FreePorts.next();
@@ -205,7 +205,7 @@ abstract class ServiceRegistryContract {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void instanceIsRegisteredWhicheverMessageIsLost() {
     ServiceRegistry reader = clients.coordinator().registry();
 

@@ -64,7 +64,7 @@ class DeathAtEveryStepTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void deathsAtEachPairOfStepsLoseAndRepeatNothing() {
     for (Step first : Step.values()) {
       for (Step second : Step.values()) {

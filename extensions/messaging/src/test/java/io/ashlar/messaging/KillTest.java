@@ -40,7 +40,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * everything around them fails. The soak tier has three brokers, and kills the leader of a
  * partition.
  */
-@Tag("ci")
+@Tag("long")
 class KillTest {
   private static final int ORDERS = Tier.select(1_000, 1_000, 10_000);
   private static final int FAULTS = Tier.select(7, 7, 35);

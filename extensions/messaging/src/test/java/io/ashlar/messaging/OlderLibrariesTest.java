@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs the classes of this build with the clients of Spring Boot 3.5: Kafka 3.9, Lettuce 6, Jackson
  * 2.
  */
-@Tag("ci")
+@Tag("long")
 class OlderLibrariesTest {
   @RegisterExtension final Fixture test = new Fixture();
 

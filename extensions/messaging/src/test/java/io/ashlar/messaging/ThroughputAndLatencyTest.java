@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * durable transaction in the producer and one in the consumer, both in the same PostgreSQL server.
  * The test prints its measurements, and asserts only that every message takes effect once.
  */
-@Tag("ci")
+@Tag("long")
 class ThroughputAndLatencyTest {
   private static final int THREADS = 4;
   private static final int CUSTOMERS = 100;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
  * Account 2 moves from s0 to s1 while something else happens. The shards are separate servers, and
  * their user has only the documented privileges.
  */
-@Tag("ci")
+@Tag("long")
 @Timeout(300)
 class BucketMoveTest {
   private static final String GRANTS =

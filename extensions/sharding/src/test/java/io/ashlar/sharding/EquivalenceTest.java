@@ -55,7 +55,7 @@ class EquivalenceTest {
     compareWithoutMoves(Layout.HASHED_TEXT);
   }
 
-  @Tag("ci")
+  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = "HASHED_TEXT", mode = EnumSource.Mode.EXCLUDE)
   void randomStatementsEqualOneDatabaseWithOtherKeys(Layout layout) throws SQLException {
@@ -81,7 +81,7 @@ class EquivalenceTest {
    * move. They run on an instance that is busy, and on one whose map is often several versions old.
    * Every second rebalancer dies at a random round trip, and leaves its move to the recovery.
    */
-  @Tag("ci")
+  @Tag("long")
   @ParameterizedTest
   @EnumSource(names = {"HASHED_INTEGER", "MODULO"})
   void randomStatementsEqualOneDatabaseWhileBucketsMove(Layout layout) throws SQLException {

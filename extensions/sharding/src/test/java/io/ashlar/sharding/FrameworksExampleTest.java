@@ -40,7 +40,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * JPA and jOOQ in Spring's transactions. Each transaction names a user, and <b>sees only that
  * user's shard</b>. Reports across users go through {@link ShardedDatabase#query}.
  */
-@Tag("ci")
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FrameworksExampleTest {
   /** The table's primary key includes the shard key. The entity's id need not. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
-@Tag("ci")
+@Tag("long")
 class RebalancerTest {
   private static final int ACCOUNTS = 100;
   private static final String SCHEMA =

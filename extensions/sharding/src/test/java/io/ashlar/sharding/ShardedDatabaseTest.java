@@ -256,7 +256,7 @@ class ShardedDatabaseTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void slowShardEndsAtTheDeadline() throws SQLException {
     try (Connection blocker = pools.get(1).getConnection()) {
       blocker.setAutoCommit(false);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** Does what {@code process-aot} does, compiles the result, and starts it. */
-@Tag("ci")
+@Tag("long")
 class AheadOfTimeTest {
   @Test
   void processedApplicationStarts(@TempDir Path folder) throws IOException {

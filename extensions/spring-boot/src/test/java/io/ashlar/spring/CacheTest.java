@@ -202,7 +202,7 @@ class CacheTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void backsOffIfTheApplicationChoosesAnotherCacheManager() {
     runner
         .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
@@ -437,7 +437,7 @@ class CacheTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void nullThatIsNotCachedRemovesTheOldValueAndNeedsNoRedis() {
     try (RedisServer redis = RedisServer.startOrSkip()) {
       runner

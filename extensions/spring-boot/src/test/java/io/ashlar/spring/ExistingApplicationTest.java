@@ -44,7 +44,7 @@ import org.springframework.web.client.RestClient;
  * An application with a cache and a {@code RestClient}, before and after the starter is added.
  * Spring Boot detects the cache provider on the class path, from which each case hides the others.
  */
-@Tag("ci")
+@Tag("long")
 class ExistingApplicationTest {
   private static final String BOOT =
       "org.springframework.*\\.(Aop|Cache|(Data)?Redis|Ssl|(Rest|Http|ImperativeHttp)Client)AutoConfiguration";

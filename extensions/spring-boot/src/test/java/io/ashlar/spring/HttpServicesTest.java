@@ -30,7 +30,7 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 @Timeout(120)
-@Tag("ci")
+@Tag("long")
 class HttpServicesTest {
   @Test
   void retriesSendWhatInterceptorsMadeAndTheTimeLimitCoversTheBody() throws IOException {

@@ -33,7 +33,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Hibernate writes at the commit, after the outbox and the inbox have run their statements. */
-@Tag("ci")
+@Tag("long")
 class JpaMessagingTest {
   private final DataSource database =
       new DriverManagerDataSource(PostgresServer.shared().createDatabase());

@@ -41,7 +41,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-@Tag("ci")
+@Tag("long")
 class MessagingTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 

@@ -65,7 +65,7 @@ class MistakesTest {
         "rpc.clients.a.max-message-size=4GB rpc.clients.a.addresses=host:80",
         "rpc.clients.a.services=java.lang.String rpc.clients.a.addresses=host:80"
       })
-  @Tag("ci")
+  @Tag("long")
   void wrongPropertyIsNamed(String properties) {
     String[] all = Stream.of(properties.split(" ")).map(p -> "ashlar." + p).toArray(String[]::new);
 

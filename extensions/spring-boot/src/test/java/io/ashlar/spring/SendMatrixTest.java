@@ -29,7 +29,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Wherever an application calls {@code send}, the message is delivered or the call throws. */
-@Tag("ci")
+@Tag("long")
 class SendMatrixTest {
   private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 

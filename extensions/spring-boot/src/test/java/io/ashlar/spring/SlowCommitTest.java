@@ -28,7 +28,7 @@ import reactor.core.publisher.Mono;
 /**
  * A statement that outlasts the time limit, behind each kind of result and advice, with a retry.
  */
-@Tag("ci")
+@Tag("long")
 class SlowCommitTest {
   @EnableAsync
   @EnableCaching

@@ -17,7 +17,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-@Tag("ci")
+@Tag("long")
 class SslBundleTest {
   @Test
   void serverAndClientUseBundlesForMutualTls(@TempDir Path folder) throws Exception {

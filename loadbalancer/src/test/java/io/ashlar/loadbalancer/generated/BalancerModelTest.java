@@ -78,7 +78,7 @@ class BalancerModelTest {
   private boolean hasProbes;
   private int concurrency;
 
-  @Seeds(value = 300, ci = 100)
+  @Seeds(value = 300, longTier = 100)
   void followsTheModel(SeededRandom seeded) {
     random = seeded;
     simulation = Simulation.of(random.nextLong());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 /**
  * Servers keep being replaced under calls, one never responds, and a third of the callers give up.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SteadyStateTest {
   private static final int SERVERS_PER_ROUND = Tier.select(50, 50, 2_000);

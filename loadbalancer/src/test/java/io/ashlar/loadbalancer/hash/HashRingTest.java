@@ -56,7 +56,7 @@ class HashRingTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  @Tag("ci")
+  @Tag("long")
   void agreesWithItsDefinition(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<KeyOwner<String>> members = new ArrayList<>();

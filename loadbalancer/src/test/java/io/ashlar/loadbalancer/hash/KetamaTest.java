@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("ci")
+@Tag("long")
 class KetamaTest {
   static {
     // It asserts that it has 160 points a server, which with weights it has not.

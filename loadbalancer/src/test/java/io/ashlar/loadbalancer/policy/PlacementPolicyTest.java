@@ -114,7 +114,7 @@ class PlacementPolicyTest {
    */
   @ParameterizedTest
   @CsvSource({"ring, 0", "bounded-ring, 0", "rendezvous, 0", "maglev, 0.04", "ketama, 0.06"})
-  @Tag("ci")
+  @Tag("long")
   void movesNoKeysBetweenOtherEndpoints(String policy, double tolerated) {
     SplittableRandom random = new SplittableRandom(11);
     for (int size : new int[] {3, 10, 64, 100, 128, 655, 1_048}) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
  * Runs the event loop in the middle of the disk thread's file operations. A simulation cannot do
  * that, because it runs each task as a whole.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class DiskWriterModelTest {
   private static final int SEGMENT_BYTES = 1 << 12;

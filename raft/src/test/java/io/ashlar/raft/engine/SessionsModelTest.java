@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 
 /** Compares the sessions with a model, up to the limits that no simulated group reaches. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SessionsModelTest {
   private static final int CLIENTS = 6;

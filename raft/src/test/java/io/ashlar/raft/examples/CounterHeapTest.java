@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The counter of the README once filled the heap of all members, and then none could restart. */
-@Tag("ci")
+@Tag("long")
 class CounterHeapTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
   private static final int BATCH = 500;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The guide's job in three processes, whose leader is killed. */
-@Tag("ci")
+@Tag("long")
 class LeaderJobTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
 

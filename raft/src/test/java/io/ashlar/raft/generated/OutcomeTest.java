@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Whole members in virtual time, with every pair of {@link GroupOptions} and through all {@link
  * Troubles}. Each caller must get the truth about its command, as the {@link Ledger} knows it.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class OutcomeTest {
   @Test

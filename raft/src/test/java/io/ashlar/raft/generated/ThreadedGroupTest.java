@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The operations that a simulation cannot run, because they block or have threads of their own, in
  * a random order over TCP. Concurrent callers report to a {@link Ledger} meanwhile.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class ThreadedGroupTest {
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");

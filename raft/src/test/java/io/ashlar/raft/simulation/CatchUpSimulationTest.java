@@ -91,7 +91,7 @@ class CatchUpSimulationTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void memberCatchesUpWhileWritesContinue() {
     runner()
         .demanding("a snapshot replaced a log", "a leader read old entries")

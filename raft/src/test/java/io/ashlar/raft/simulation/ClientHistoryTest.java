@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients and an {@link Administrator} in groups whose members fail and change. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class ClientHistoryTest {
   private static final int MIN_SEEDS_FOR_ALL_STEPS = 4;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The 22 situations of parts 4B and 4C of MIT's course 6.5840, written from their descriptions. The
  * clients are outside the group, and every history is checked for linearizability.
  */
-@Tag("ci")
+@Tag("long")
 class KeyValueScenariosTest {
   private static final int MAX_LOG_BYTES = 1_000;
 

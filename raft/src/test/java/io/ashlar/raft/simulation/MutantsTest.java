@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Classic mistakes in consensus protocols, and the seeds that find them. The comment above each
  * mutant states its consequence, and cites the Raft paper or Ongaro's thesis where they apply.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class MutantsTest {
   private static final String LEADER = "core/Replication";

@@ -89,7 +89,7 @@ class RaftSimulationTest {
   /** Slow disks and small windows commit less than the clients propose, also across elections. */
   @ParameterizedTest
   @ValueSource(longs = {342, 5079, 7085})
-  @Tag("ci")
+  @Tag("long")
   void overloadedMajorityAcknowledgesCommands(long seed) {
     assertThat(MutantsTest.Trial.failureOf(ChecksumStateMachine.simulation(), seed)).isEmpty();
   }
@@ -97,7 +97,7 @@ class RaftSimulationTest {
   /** Members are killed while the simulation changes their directories. */
   @ParameterizedTest
   @ValueSource(longs = {3229, 9263})
-  @Tag("ci")
+  @Tag("long")
   void simulationKeepsAMajorityOfDisks(long seed) {
     assertThat(MutantsTest.Trial.failureOf(ChecksumStateMachine.simulation(), seed)).isEmpty();
   }
@@ -116,7 +116,7 @@ class RaftSimulationTest {
   /** A change of the algorithm changes the hash. A change of the JDK must not. */
   @Test
   @Tag("jdk")
-  @Tag("ci")
+  @Tag("long")
   void sameSeedGivesTheSameRunOnEveryJvm() {
     SimulationResult result =
         ChecksumStateMachine.simulation()

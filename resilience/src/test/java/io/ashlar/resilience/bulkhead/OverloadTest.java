@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * callers that wait half a second. How much of its capacity ends as responses that are in time? All
  * of it in virtual time, so the results are exact for a seed.
  */
-@Tag("ci")
+@Tag("long")
 class OverloadTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration MAX_SKIPS = Duration.ofMillis(500);

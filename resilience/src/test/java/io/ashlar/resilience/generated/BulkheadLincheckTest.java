@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Entering and leaving: what callers see is what some sequential order would show. This test fails
  * if {@code tryAcquire} writes instead of comparing.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("jdk")
 @Order(3)
 @Tag("generated")

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("jdk")
 @Order(2)
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class CircuitBreakerLincheckTest {
   private static final int SCENARIOS = Tier.select(1, 1, 50);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * concurrent calls is that of some sequential order.
  */
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 @Order(1)
 @Param(name = "permits", gen = IntGen.class, conf = "1:3")
 @Tag("generated")

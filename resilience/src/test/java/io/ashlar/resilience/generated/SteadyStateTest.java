@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
  * Pipelines for a healthy and a frozen service, with users that never return. The limits are long,
  * so whatever a caller leaves behind when it gives up would still be there.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SteadyStateTest {
   private static final int USERS_PER_ROUND = Tier.select(500, 500, 50_000);

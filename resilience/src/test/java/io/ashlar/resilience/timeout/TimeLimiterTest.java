@@ -183,7 +183,7 @@ class TimeLimiterTest {
 
   /** Fails in most runs if one limiter takes the interrupt of the other for that of the caller. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void leavesNoInterruptBehindWhenNestedLimitsExpireTogether() {
     TimeLimiter outer = TimeLimiter.builder(Duration.ofMillis(1)).inCallerThread().build();
     TimeLimiter inner = TimeLimiter.builder(LONG).inCallerThread().build();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** Damaged messages crash nothing, hang nothing and fill no memory. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class FuzzTest {
   private static final int SESSIONS = Tier.select(500, 5_000, 20_000);

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles random versions of one service, and lets each call each other one in both codecs. A
  * model of the version rules predicts every outcome: either the exact values, or a failure.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class RandomVersionsTest {
   /** 142 versions form 10,011 pairs. */

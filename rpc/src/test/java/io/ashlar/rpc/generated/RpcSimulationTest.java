@@ -75,7 +75,7 @@ class RpcSimulationTest {
   /** The same on each JDK. A change of what is sent, or when, changes the number. */
   @Test
   @Tag("jdk")
-  @Tag("ci")
+  @Tag("long")
   void sameSeedGivesTheSameTrace() {
     SimulationResult result = check.checkReproducible(FIRST);
 
@@ -85,7 +85,7 @@ class RpcSimulationTest {
 
   /** With this seed, an overdue call finds no connection, and used to wait for another tick. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void overdueCallIsNotParkedAgain() {
     System.out.println(check.check(0xab5d0003b377031fL));
   }

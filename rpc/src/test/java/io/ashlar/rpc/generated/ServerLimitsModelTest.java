@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
  * heap, because its own count cannot show what it has forgotten to count. Afterwards, it must have
  * ended the stalled connections and released everything.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class ServerLimitsModelTest {
   private static final int BUDGET = 4 << 20;
@@ -148,7 +148,7 @@ class ServerLimitsModelTest {
     }
   }
 
-  @Seeds(value = 2, ci = 1)
+  @Seeds(value = 2, longTier = 1)
   void serverKeepsItsLimitsAndRecovers(SeededRandom seeded) {
     random = seeded;
     int maxConnections = 100 + random.nextInt(50);

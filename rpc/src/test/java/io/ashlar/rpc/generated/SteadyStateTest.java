@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * frozen. Each call once left its probes of that server on the heap, and each new weight a
  * connection.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SteadyStateTest {
   private static final int BATCHES_PER_ROUND = Tier.select(20, 20, 1_000);

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
  * source is closed. Sources may fail, consumers may leave, and the client has another version of
  * the messages. In some runs the only fault is that the server drains, which must break no stream.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class StreamSimulationTest {
   private static final int STREAMS = 12;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Draws what the simulations cannot, because they have only one thread: blocking calls, interrupts,
  * and handlers that return after their caller has left. The calls run concurrently over TCP.
  */
-@Tag("ci")
+@Tag("long")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("generated")
 class ThreadedCallsTest {

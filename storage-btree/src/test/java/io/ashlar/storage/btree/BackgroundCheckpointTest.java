@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@Tag("ci")
+@Tag("long")
 class BackgroundCheckpointTest {
   private static final int LOG_BYTES = 4096;
 

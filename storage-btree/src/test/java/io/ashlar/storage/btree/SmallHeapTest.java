@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Default options in a small container. The pages once took 64 MiB of any heap. */
-@Tag("ci")
+@Tag("long")
 class SmallHeapTest {
   @TempDir Path directory;
 

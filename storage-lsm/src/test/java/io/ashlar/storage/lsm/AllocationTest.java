@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** What is called millions of times a second makes no garbage. */
 @Isolated("Other tests would delay the compiler, on which it depends what is allocated.")
-@Tag("ci")
+@Tag("long")
 class AllocationTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final int KEYS = 20_000;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * What each byte costs that is written, in a whole store: each of so many keys is overwritten five
  * times in random order, and a memtable holds less than a hundredth of them.
  */
-@Tag("ci")
+@Tag("long")
 class AmplificationTest {
   private static final int KEYS = 10_000;
   private static final int VALUE = 100;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A disk of 400 KiB. */
-@Tag("ci")
+@Tag("long")
 class DiskReserveTest {
   private final CrashFileSystem disk = CrashFileSystem.create();
   private final Map<String, Long> sizes = new HashMap<>();

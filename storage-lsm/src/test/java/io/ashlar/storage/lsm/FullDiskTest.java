@@ -75,7 +75,7 @@ class FullDiskTest {
 
   @Tag("generated")
   @Seeds(10)
-  @Tag("ci")
+  @Tag("long")
   void resumesWhenSpaceIsFreed(SeededRandom random) {
     Map<Integer, byte[]> written = new HashMap<>();
     int phase = random.nextInt(PERIOD);

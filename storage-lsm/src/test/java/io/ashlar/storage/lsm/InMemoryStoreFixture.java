@@ -8,7 +8,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 
 /** A disk in memory, and options with virtual clocks and no threads. */
-@Tag("ci")
+@Tag("long")
 abstract class InMemoryStoreFixture {
   static final byte[] VALUE = {1};
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <pre>./test-module storage-lsm LargeStoreTest -Psoak -Dashlar.lsm.budgets=1000</pre>
  */
-@Tag("ci")
+@Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it counts reads in /proc")
 class LargeStoreTest {
   /** A data block ends with the first entry that exceeds this size. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mistakes that stores of this kind have made, each with the test that would have found it. */
-@Tag("ci")
+@Tag("long")
 class LsmStorePitfallsTest {
   private static final byte[] KEY = {1};
   private static final byte[] OLD = {10};

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store on a simulated node: the foundation of every protocol that keeps its state in one. */
-@Tag("ci")
+@Tag("long")
 class SimulatedNodeTest {
   private static final Duration TIME = Duration.ofSeconds(30);
   private static final byte[] KEY = "register".getBytes(UTF_8);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * procedure. The runs take place in a child process, which mounts a small tmpfs in a namespace of
  * its own.
  */
-@Tag("ci")
+@Tag("long")
 class FullDiskContractTest {
   enum Engine {
     BTREE,

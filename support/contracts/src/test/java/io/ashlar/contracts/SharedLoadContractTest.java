@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * that caller gave up, all others once failed with it.
  */
 @Timeout(120)
-@Tag("ci")
+@Tag("long")
 class SharedLoadContractTest {
   private static final Duration SHORT = Duration.ofSeconds(2);
   private static final Duration LONG = Duration.ofMinutes(1);

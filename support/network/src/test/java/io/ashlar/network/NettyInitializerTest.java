@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Netty is initialized once, so the test needs a JVM in which no other test has done that. */
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 class NettyInitializerTest {
   @Test
   void firstUserOfATransportCanBeUnloaded() {

@@ -217,7 +217,7 @@ class TcpTransportTest extends TransportContractTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void closeThatCannotSendTheLastBytesFailsOnBothSides() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Recorder sender = new Recorder();
@@ -241,7 +241,7 @@ class TcpTransportTest extends TransportContractTest {
 
   /** The thread ended immediately, and both sides took the truncated stream for a complete one. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void transportThatItsOwnThreadClosesSendsTheLastBytesOrFails() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Recorder sender = new Recorder();

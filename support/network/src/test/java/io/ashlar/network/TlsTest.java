@@ -78,7 +78,7 @@ class TlsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void acceptsKeysInPkcs1AndSec1() throws Exception {
     X509Bundle rsa = authority.issue("rsa", CertificateBuilder::rsa2048);
     X509Bundle ec = authority.issue("ec", CertificateBuilder::ecp256);

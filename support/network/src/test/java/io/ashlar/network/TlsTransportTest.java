@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /** The same promises over encrypted connections, and those of certificates. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class TlsTransportTest extends TransportContractTest {
   /** Creating keys and signatures takes longer than most of these tests. */
   private static final Map<Object, X509Bundle> BUNDLES = new HashMap<>();

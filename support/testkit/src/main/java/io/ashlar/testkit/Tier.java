@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * How thorough a test run is. The system property {@code ashlar.tier} selects the tier, so that one
- * test serves a quick build, continuous integration and a long run.
+ * test serves a quick build, continuous integration and a soak run.
  *
  * <pre>{@code
  * private static final int KILLS = Tier.select(1, 10, 1_000);
@@ -14,8 +14,8 @@ public enum Tier {
   /** Runs every kind of test with the fewest useful iterations. This is the default. */
   QUICK,
   /** Runs more iterations, for continuous integration. */
-  CI,
-  /** Runs the most seeds and crash points, for long soak tests. */
+  LONG,
+  /** Runs the most seeds and crash points, for soak tests. */
   SOAK;
 
   /**
@@ -28,7 +28,7 @@ public enum Tier {
     try {
       return valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("ashlar.tier=" + name + ", must be quick, ci or soak", e);
+      throw new IllegalArgumentException("ashlar.tier=" + name + ", must be quick, long or soak", e);
     }
   }
 
@@ -36,13 +36,13 @@ public enum Tier {
    * {@return the count for the current tier}
    *
    * @param quick the count for {@link #QUICK}
-   * @param ci the count for {@link #CI}
+   * @param longTier the count for {@link #LONG}
    * @param soak the count for {@link #SOAK}
    */
-  public static int select(int quick, int ci, int soak) {
+  public static int select(int quick, int longTier, int soak) {
     return switch (current()) {
       case QUICK -> quick;
-      case CI -> ci;
+      case LONG -> longTier;
       case SOAK -> soak;
     };
   }

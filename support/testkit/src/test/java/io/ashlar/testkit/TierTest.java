@@ -17,7 +17,7 @@ class TierTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"quick, 1", "ci, 10", "soak, 1000"})
+  @CsvSource({"quick, 1", "long, 10", "soak, 1000"})
   void propertySelectsTheCount(String tier, int count) {
     System.setProperty("ashlar.tier", tier);
 
@@ -28,6 +28,6 @@ class TierTest {
   void misspeltTierIsRejected() {
     System.setProperty("ashlar.tier", "sock");
 
-    assertThatThrownBy(Tier::current).hasMessage("ashlar.tier=sock, must be quick, ci or soak");
+    assertThatThrownBy(Tier::current).hasMessage("ashlar.tier=sock, must be quick, long or soak");
   }
 }

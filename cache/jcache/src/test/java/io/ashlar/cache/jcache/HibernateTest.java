@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The provider as Hibernate's second-level cache, set up as the README shows. */
-@Tag("ci")
+@Tag("long")
 class HibernateTest {
   @Entity(name = "Owner")
   @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = "owners")

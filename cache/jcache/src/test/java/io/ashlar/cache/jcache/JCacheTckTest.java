@@ -41,7 +41,7 @@ class JCacheTckTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void passesTheTestKit() throws Exception {
     Result result = run(false);
 

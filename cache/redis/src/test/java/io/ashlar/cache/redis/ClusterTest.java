@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two levels with a cluster of three primaries. */
-@Tag("ci")
+@Tag("long")
 class ClusterTest {
   /** Slot 15495 is the third server's, 3300 the first one's. */
   private static final String OF_THIRD = "a";

@@ -124,7 +124,7 @@ class RaceScheduleTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
-  @Tag("ci")
+  @Tag("long")
   void leavesNoStaleCopyInAnyOrderOfTheseEvents(Map<Race.Event, Integer> events) {
     ScheduleEnumerator orders = new ScheduleEnumerator();
 
@@ -138,7 +138,7 @@ class RaceScheduleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("ci")
+  @Tag("long")
   void leavesNoStaleCopyInTenThousandLongRaces(boolean noloop) {
     for (long seed = 0; seed < 5_000; seed++) {
       Race race = longRace(seed, noloop, TwoLevels::new);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two levels with one real server. */
-@Tag("ci")
+@Tag("long")
 class RedisStoreTest {
   private static RedisServer server;
   private static RedisCommands<String, String> others;

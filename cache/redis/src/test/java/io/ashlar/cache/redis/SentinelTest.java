@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two levels with a primary, two replicas and three sentinels. */
-@Tag("ci")
+@Tag("long")
 class SentinelTest {
   private final List<RedisServer> servers = new ArrayList<>();
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Checks that {@link SimulatedRedis} and a real Redis server implement client tracking in the same
  * way.
  */
-@Tag("ci")
+@Tag("long")
 class TrackingContractTest {
 
   /** A connection with tracking on. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands, against servers in threads of this JVM. */
-@Tag("ci")
+@Tag("long")
 class KvToolTest {
   @TempDir Path directory;
 

@@ -20,7 +20,7 @@ class RaftProcessesTest {
   private static final int CYCLES = Integer.getInteger("ashlar.raft.kills", Tier.select(2, 2, 30));
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void killsWithEmptiedDirectoriesAndRollingChangesLoseNothing() throws IOException {
     List<String> names = List.of("a", "b", "c");
     try (RaftGroup group = new RaftGroup()) {

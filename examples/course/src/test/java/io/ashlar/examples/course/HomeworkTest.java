@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the homework itself. It runs only in CI, because learners change the skeletons. */
-@Tag("ci")
+@Tag("long")
 class HomeworkTest {
   private static final String ATOMIC_APPEND = "values.merge(key, text, String::concat);";
 

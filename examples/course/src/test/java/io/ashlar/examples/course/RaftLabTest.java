@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the Raft lab catches the classic mistakes, and explains them. */
-@Tag("ci")
+@Tag("long")
 class RaftLabTest {
   private static final Mistake TOO_FEW_VOTES =
       new Mistake(

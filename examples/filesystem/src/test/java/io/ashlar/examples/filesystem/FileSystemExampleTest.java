@@ -94,7 +94,7 @@ class FileSystemExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void commandLinePutsGetsListsAndRemoves(@TempDir Path folder) throws IOException {
     Path local = Files.writeString(folder.resolve("local"), "hello");
     Path target = Files.createFile(folder.resolve("target"));
@@ -141,7 +141,7 @@ class FileSystemExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void corruptReplicasAreReplacedWithoutACommand() throws IOException {
     byte[] content = put("/corrupt", 3 * Block.BYTES);
     Chunk chunk = client.chunksOf("/corrupt").get(0);
@@ -164,7 +164,7 @@ class FileSystemExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void serverThatMissedANewVersionNeverDeliversTheOldOne() throws IOException {
     put("/versions", 1_000);
     Chunk old = client.chunksOf("/versions").get(0);
@@ -182,7 +182,7 @@ class FileSystemExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void chunksThatAreNewerThanTheNamespaceAreKept() throws IOException {
     put("/restored/before", 10);
     Chunk known = client.chunksOf("/restored/before").get(0);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The commands of the README with nine processes. */
-@Tag("ci")
+@Tag("long")
 @Timeout(300)
 class ProcessesTest {
   @Test

@@ -61,7 +61,7 @@ class LauncherTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void killedProcessRunsNoCodeAndRestartsWithItsFiles() {
     try (Launcher launcher = new Launcher(Settings.none().with("DIRECTORY", directory))) {
       launcher.start("a", Diary.class, HELLO);
@@ -134,7 +134,7 @@ class LauncherTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void childEndsWhenTheLauncherIsKilled() {
     try (ChildJvm parent =
         ChildJvm.builder(Parent.class)

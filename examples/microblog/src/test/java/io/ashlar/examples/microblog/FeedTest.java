@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** In this site, an author with three followers is pulled. */
 @ExtendWith(RunningSite.Shared.class)
-@Tag("ci")
+@Tag("long")
 class FeedTest {
   private static List<String> countdown(int from) {
     return IntStream.iterate(from, n -> n > 0, n -> n - 1).mapToObj(Integer::toString).toList();

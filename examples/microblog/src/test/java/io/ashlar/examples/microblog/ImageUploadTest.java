@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Images, as a browser uploads and fetches them. */
 @ExtendWith(RunningSite.Shared.class)
-@Tag("ci")
+@Tag("long")
 class ImageUploadTest {
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The settings, probes and meters of an instance, and its recovery from a broker's data loss. */
 @ExtendWith(RunningSite.Shared.class)
-@Tag("ci")
+@Tag("long")
 class InstanceTest {
 
   @Test
@@ -72,7 +72,7 @@ class InstanceTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void siteResumesThePartitionsThatTheBrokerHasLost(RunningSite site) throws SQLException {
     RunningSite.User author = site.signUp("author");
     RunningSite.User reader = site.signUp("reader");

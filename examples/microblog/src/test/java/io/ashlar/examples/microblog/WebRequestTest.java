@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Sessions, forms and invalid or hostile requests, as a browser or a script sends them. */
 @ExtendWith(RunningSite.Shared.class)
-@Tag("ci")
+@Tag("long")
 class WebRequestTest {
   @Test
   void sessionGetsANewSecretAtTheLoginAndEndsAtTheLogout(RunningSite site) {

@@ -79,7 +79,7 @@ class DifferentialTest {
   }
 
   @Seeds(1)
-  @Tag("ci")
+  @Tag("long")
   void fiftyThousandRandomCommandsGetTheSameReplies(SeededRandom random) throws IOException {
     Set<Object> encodings = new HashSet<>();
     int errors = 0;

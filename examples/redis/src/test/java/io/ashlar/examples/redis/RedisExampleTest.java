@@ -63,7 +63,7 @@ class RedisExampleTest {
 
   /** Several clients write a whole pipeline first, and would deadlock with back-pressure. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clientMaySendALongPipelineBeforeItReads() throws IOException {
     String value = "x".repeat(1_000);
     try (Client client = new Client(port)) {
@@ -77,7 +77,7 @@ class RedisExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clientWithTooManyUnreadRepliesIsDisconnected() throws IOException {
     try (Client client = new Client(port)) {
       client.call("SET", "large", "x".repeat(1 << 20));
@@ -89,7 +89,7 @@ class RedisExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void incompleteRequestsOfAllClientsShareOneLimit() throws IOException {
     Settings smallHeap =
         small()
@@ -138,7 +138,7 @@ class RedisExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void commandBreakKillsAServerWithEachPersistence() {
     Settings settings = small().with("PORT", FreePorts.next());
 

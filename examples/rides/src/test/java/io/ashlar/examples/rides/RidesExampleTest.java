@@ -48,7 +48,7 @@ class RidesExampleTest {
 
   /** The lease is the subject here: it expires during the suspension. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void noDriverGetsTwoRidesWhileAProcessIsSuspended() {
     Settings settings =
         small()

@@ -25,7 +25,7 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 @ExtendWith(RunningShop.Shared.class)
-@Tag("ci")
+@Tag("long")
 class FlashSaleTest {
   private final String id = UUID.randomUUID().toString();
   private final String path = "/api/v1/sales/" + id;
@@ -112,7 +112,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void buyerWhoRepeatsTheRequestGetsTheSameOrder(RunningShop shop) {
     open(shop, 2, 600);
     Visitor buyer = shop.customer();
@@ -128,7 +128,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void reservationWithoutAnOrderReturns(RunningShop shop) {
     open(shop, 1, 600);
     // The state after a process has died between the script and its commit.
@@ -143,7 +143,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void soldOutIsRememberedButNotForHoldersOrForgedTokens(RunningShop shop) {
     open(shop, 1, 600);
     Visitor holder = shop.customer();
@@ -160,7 +160,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void unpaidOrderReturnsItsUnitAfterItsTimeLimit(RunningShop shop) {
     open(shop, 1, 1);
     Visitor slow = shop.customer();
@@ -180,7 +180,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void botIsLimited(RunningShop shop) {
     open(shop, 1, 600);
     Visitor bot = shop.customer();
@@ -189,7 +189,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void saleGoesOnWhileRedisFails(RunningShop shop) {
     open(shop, 1, 600);
     Visitor browser = shop.visitor();
@@ -206,7 +206,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void peakIsShed(RunningShop shop) {
     open(shop, 1, 600);
     Visitor buyer = shop.customer();
@@ -226,7 +226,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void saleTakesItsUnitsFromTheCatalogOnce(RunningShop shop) {
     long product = shop.newProduct(10);
 
@@ -241,7 +241,7 @@ class FlashSaleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void endedSaleReturnsItsUnitsToTheCatalogOnce(RunningShop shop) {
     long product = shop.newProduct(3);
     shop.admin().call("PUT", path, terms(product, 3, 600)).expect(200);

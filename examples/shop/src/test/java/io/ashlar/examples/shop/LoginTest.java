@@ -27,7 +27,7 @@ import org.springframework.security.oauth2.server.authorization.OAuth2Authorizat
 import org.springframework.security.oauth2.server.authorization.OAuth2AuthorizationService;
 
 @ExtendWith(RunningShop.Shared.class)
-@Tag("ci")
+@Tag("long")
 class LoginTest {
   private final RunningShop shop;
   private final Visitor browser;
@@ -54,7 +54,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void secondUseOfARefreshTokenRevokesTheGrant() {
     String first = browser.grant().text("refresh_token");
     String second = browser.refresh(first).expect(200).text("refresh_token");
@@ -66,7 +66,7 @@ class LoginTest {
 
   /** If the uses overlap in one process, Spring Security rejects the first one too. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void ofConcurrentRefreshesAtMostOneSucceeds() {
     String token = browser.grant().text("refresh_token");
 
@@ -74,7 +74,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void ofConcurrentUsesOfACodeAtMostOneSucceeds() {
     String verifier = "v".repeat(43);
     String code = Visitor.codeOf(browser.authorize(Visitor.CALLBACK, verifier));
@@ -88,7 +88,7 @@ class LoginTest {
 
   /** Spring Security does not see the requests that another process of accounts serves. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void ofTwoProcessesThatHaveReadAGrantOnlyOneCanUseIt() {
     OAuth2AuthorizationService grants = shop.context.getBean(OAuth2AuthorizationService.class);
     OAuth2Authorization read = grants.findByToken(browser.grant().text("refresh_token"), null);
@@ -99,13 +99,13 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void shortVerifierIsRejected() {
     browser.redeem(Visitor.codeOf(browser.authorize(Visitor.CALLBACK, "a")), "a").expect(400);
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void rejectedRefreshLeavesTheTokenValid() {
     String token = browser.grant().text("refresh_token");
 
@@ -120,7 +120,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void administratorsRoleNeedsItsScope() {
     Visitor admin = shop.visitor();
     admin.logIn("admin@shop.example", "admin-password");
@@ -135,7 +135,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void passwordMustMatchBeyondItsFirst72Bytes() {
     PasswordEncoder passwords = shop.context.getBean(PasswordEncoder.class);
     String longest = "a".repeat(72);
@@ -144,7 +144,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void formOfAnEndedSessionLeadsToTheLogin() {
     String next = browser.stranger().post("/logout", Map.of("_csrf", "old")).redirect();
 
@@ -152,7 +152,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void unreadableSessionCountsAsNone() {
     StringRedisTemplate redis = shop.context.getBean(StringRedisTemplate.class);
     String key =
@@ -167,7 +167,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void clientHasItsScopeButNoRole() {
     Visitor warehouse = browser.withToken(browser.clientToken("warehouse", "catalog"));
 
@@ -178,7 +178,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lockEndsSessionsAndGrants() {
     Reply tokens = browser.grant();
     String lock = "/api/v1/users/" + email + "/lock";
@@ -197,7 +197,7 @@ class LoginTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void registrationExplainsWhatIsWrong() {
     assertThat(register(email, Visitor.PASSWORD)).contains("already registered");
     assertThat(register("orders", "short")).contains("The email must", "at least 8");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @ExtendWith(RunningShop.Shared.class)
-@Tag("ci")
+@Tag("long")
 class NotificationsTest {
   private final RunningShop shop;
   private final Visitor customer;
@@ -51,7 +51,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void unwantedMailsAreNotSent() {
     customer
         .call("PUT", "/api/v1/preferences", Map.of("receipts", false, "reminders", false))
@@ -68,7 +68,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void mailsAboveTheLimitArePostponed() {
     List<String> keys =
         IntStream.range(0, 4)
@@ -83,7 +83,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void repeatedAnnouncementCausesNoSecondRequest() {
     OrderChanged change =
         new OrderChanged(
@@ -107,7 +107,7 @@ class NotificationsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void preferencesHaveAPage() {
     Visitor browser = shop.visitor();
     browser.register(Map.of());

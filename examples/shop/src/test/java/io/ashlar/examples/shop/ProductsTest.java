@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(RunningShop.Shared.class)
-@Tag("ci")
+@Tag("long")
 class ProductsTest {
   private static final String PRODUCTS = "/api/v1/products";
 
@@ -57,7 +57,7 @@ class ProductsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void ofConcurrentChangesOnlyOneSucceeds() {
     String path = PRODUCTS + "/" + shop.newProduct(1);
 
@@ -128,7 +128,7 @@ class ProductsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void namesAreSearchedAndSortedRegardlessOfCase() {
     Stream.of("Zebra É", "apple É")
         .forEach(name -> admin.call("POST", PRODUCTS, product(name, "words", 1, 1)));
@@ -160,7 +160,7 @@ class ProductsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void slowUploadHoldsNoPermitOfTheShedder() throws IOException {
     try (Socket slow = new Socket("127.0.0.1", shop.url.getPort())) {
       String head =
@@ -191,7 +191,7 @@ class ProductsTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void pagesShowTheCatalogAndRequestsAreLogged() {
     Visitor visitor = shop.visitor();
 

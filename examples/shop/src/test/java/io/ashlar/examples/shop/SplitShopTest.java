@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The shop as 13 processes, reached over HTTPS through the proxy. */
-@Tag("ci")
+@Tag("long")
 @Timeout(1_800)
 class SplitShopTest {
   @TempDir static Path data;

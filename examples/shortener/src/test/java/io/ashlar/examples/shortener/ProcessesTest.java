@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code break} with real processes, as the README runs it. */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class ProcessesTest {
   /** The members once came from a file, which was written only after the group had changed. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("ci")
+@Tag("long")
 @Timeout(420)
 class TwoInstancesTest {
   @Test

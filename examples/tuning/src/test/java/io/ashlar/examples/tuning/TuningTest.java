@@ -122,7 +122,7 @@ class TuningTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   @Timeout(60)
   void closeWaitsForAnAbandonedRequest() throws IOException, SQLException {
     try (Database database = database()) {
@@ -139,7 +139,7 @@ class TuningTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void labReportsEachStepWithItsEvidence(@TempDir Path report) throws IOException, SQLException {
     try (Database database = database()) {
       String results =

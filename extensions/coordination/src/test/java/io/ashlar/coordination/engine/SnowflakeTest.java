@@ -27,7 +27,7 @@ class SnowflakeTest {
   private static final long START = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
   @Seeds(value = 1, quick = 1)
-  @Tag("ci")
+  @Tag("long")
   void tenMillionIdsUnderRestartsPausesAndClockStepsHaveNoDuplicate(long seed) {
     assertThat(new IdFleet(Tier.select(1_000_000, 10_000_000, 10_000_000)).applyAsLong(seed))
         .isZero();
@@ -44,7 +44,7 @@ class SnowflakeTest {
   }
 
   /** A successor below the limit, a holder beyond it, and a clock that is trusted. */
-  @Tag("ci")
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("mutants")
   void simulationDetectsBrokenGenerators(SourcePatch mutant) throws ReflectiveOperationException {

@@ -123,7 +123,7 @@ class PaxosTest {
         Arguments.of("Multi", "chosen value replaced", "highest != null ?", "false ?"));
   }
 
-  @Tag("ci")
+  @Tag("long")
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("mutants")
   void simulationFindsTheMistake(

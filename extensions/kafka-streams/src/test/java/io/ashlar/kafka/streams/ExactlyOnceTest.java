@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * real broker. Each run gets one more record for each key, so every key's results must be 1, 2, 3
  * and so on.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 @Timeout(900)
 class ExactlyOnceTest {
@@ -59,7 +59,7 @@ class ExactlyOnceTest {
     broker.close();
   }
 
-  @Seeds(value = 6, ci = 1, quick = 1)
+  @Seeds(value = 6, longTier = 1, quick = 1)
   void everyResultIsExactAfterKillsAtAnyMoment(SeededRandom random) throws Exception {
     id = "counter" + Long.toHexString(random.nextLong());
     format = random.nextBoolean() ? "default" : "headers";

@@ -75,8 +75,8 @@ class RocksDbDifferentialTest {
     return random.nextInt(200) == 0 ? 200_000 : 1_000L * random.nextInt(-12, 15);
   }
 
-  @Tag("ci")
-  @Seeds(value = 50, ci = 1, quick = 1)
+  @Tag("long")
+  @Seeds(value = 50, longTier = 1, quick = 1)
   void topologiesEmitTheSameRecords(SeededRandom random) {
     for (String format : List.of("default", "headers")) {
       compareTopologies(format, random.nextLong());
@@ -177,7 +177,7 @@ class RocksDbDifferentialTest {
     return builder.build();
   }
 
-  @Seeds(value = 200, ci = 5, quick = 1)
+  @Seeds(value = 200, longTier = 5, quick = 1)
   void windowStoresAnswerEveryQueryAlike(SeededRandom random) {
     DslWindowParams params =
         new DslWindowParams(
@@ -206,7 +206,7 @@ class RocksDbDifferentialTest {
             (store, query) -> store.backwardAll()));
   }
 
-  @Seeds(value = 200, ci = 5, quick = 1)
+  @Seeds(value = 200, longTier = 5, quick = 1)
   void sessionStoresAnswerEveryQueryAlike(SeededRandom random) {
     DslSessionParams params =
         new DslSessionParams(

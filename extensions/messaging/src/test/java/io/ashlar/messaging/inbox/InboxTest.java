@@ -285,7 +285,7 @@ class InboxTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void handlerThatExceedsItsTimeoutIsRolledBackAndRetried() {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
     sendInOrder("waits", "queries");
@@ -312,7 +312,7 @@ class InboxTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void handlerThatIgnoresItsTimeoutIsReportedAndLosesItsLocks() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     Inbox inbox =
@@ -454,7 +454,7 @@ class InboxTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void serializationConflictDoesNotCountAsAnAttempt() {
     AtomicInteger calls = new AtomicInteger();
     Inbox inbox =
@@ -496,7 +496,7 @@ class InboxTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void retryThatHangsDoesNotStopTheRetriesOfOtherKeys() {
     CompletableFuture<Void> hangs = new CompletableFuture<>();
     CompletableFuture<Void> release = new CompletableFuture<>();
@@ -529,7 +529,7 @@ class InboxTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void lostConnectionCountsOnlyIfTheMessageKeepsCausingIt() {
     sendInOrder("once", "always", "never");
     AtomicInteger calls = new AtomicInteger();

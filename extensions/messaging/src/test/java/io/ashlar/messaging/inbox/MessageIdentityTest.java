@@ -180,7 +180,7 @@ class MessageIdentityTest {
 
   /** An id or an exception with a euro sign could not be stored, and would block its partition. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void rejectsADatabaseThatCannotStoreUnicode() throws SQLException {
     String name = Fixture.unique("latin");
     try (Connection connection = test.database().getConnection()) {

@@ -36,7 +36,7 @@ import org.springframework.kafka.support.serializer.JacksonJsonDeserializer;
 import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
 
 /** Exchanges records with Spring Kafka and Kafka Streams, which know nothing about Ashlar. */
-@Tag("ci")
+@Tag("long")
 class InteroperabilityTest {
   @RegisterExtension final Fixture test = new Fixture();
   private final String topic = Fixture.unique("payments");

@@ -61,7 +61,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class KafkaBusTest extends BusContractTest {
   private final String servers = KafkaServer.shared().bootstrapServers();
   private final KafkaBus bus = test.own(builder().build());

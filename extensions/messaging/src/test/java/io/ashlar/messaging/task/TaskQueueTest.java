@@ -232,7 +232,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void taskWhoseLastLeaseExpiresIsDead() {
 
     TaskQueue<String> queue =
@@ -310,7 +310,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void prefetchedTasksDoNotWaitBehindASlowOne() {
     CompletableFuture<Void> finishes = new CompletableFuture<>();
     TaskQueue<String> client = test.own(builder().buildWithoutWorkers());
@@ -382,7 +382,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void tokensGrowAndSchedulesContinueAfterRedisHasLostItsData() {
     TaskQueue<String> queue = test.own(builder().concurrency(1).build(runs::add));
     queue.schedule("tick", cron("* * * * * *"), "tick");
@@ -407,7 +407,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void namesRiskySettings() {
     RedisServer node = test.own(RedisServer.start("--maxmemory-policy", "allkeys-lru"));
     TaskQueue<String> queue =
@@ -470,7 +470,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void onlyTheNewestExpressionFiresWhileReleasesOverlap() {
     TaskQueue<String> oldRelease = test.own(builder().build(runs::add));
     oldRelease.schedule("tick", cron("0/2 * * * * *"), "old");
@@ -529,7 +529,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void recurringTaskDoesNotOverlapItself() {
     Schedule everySecond = cron("* * * * * *");
     RedisCommands<String, String> commands = commands();
@@ -549,7 +549,7 @@ class TaskQueueTest {
 
   /** Redis used to reject the whole exchange, because it began with the long task's renewal. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void workersDrainAFullRedis() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     TaskQueue<String> queue =
@@ -591,7 +591,7 @@ class TaskQueueTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void workerThatCannotReachRedisStopsWhenItsLeaseEnds() {
     CompletableFuture<Throwable> ending = new CompletableFuture<>();
     test.own(
@@ -614,7 +614,7 @@ class TaskQueueTest {
 
   /** The address now leads to the new primary, but the old one keeps its connections. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void queueFollowsASwitchoverBehindOneAddress() {
     RedisURI address = RedisURI.create(test.own(RedisServer.start()).uri());
     RedisClient client = test.own(RedisClient.create(address));
@@ -631,7 +631,7 @@ class TaskQueueTest {
 
   /** The old primary's machine has vanished without closing its connections. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void queueReplacesAConnectionThatDoesNotRespond() {
     RedisServer vanished = test.own(RedisServer.start());
     RedisURI address = RedisURI.create(vanished.uri());
@@ -648,7 +648,7 @@ class TaskQueueTest {
 
   /** The application has disabled Lettuce's reconnects, because they can repeat commands. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void workersRecoverFromAResetWithoutAutoReconnect() {
     RedisClient client = test.own(RedisClient.create(server.uri()));
     client.setOptions(ClientOptions.builder().autoReconnect(false).build());

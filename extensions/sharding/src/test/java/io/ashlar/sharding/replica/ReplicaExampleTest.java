@@ -20,7 +20,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Read-write splitting over a primary and one streaming replica. */
-@Tag("ci")
+@Tag("long")
 @Timeout(120)
 class ReplicaExampleTest {
   @AutoClose private final PostgresServer first = PostgresServer.start();

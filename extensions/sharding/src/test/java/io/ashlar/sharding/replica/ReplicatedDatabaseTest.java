@@ -99,7 +99,7 @@ class ReplicatedDatabaseTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void replicaThatStoppedReplayingServesNoStaleRead() throws Exception {
     start(1, "fsync=off", "synchronous_commit=off");
     for (int id = 1; id <= 50; id++) {
@@ -128,7 +128,7 @@ class ReplicatedDatabaseTest {
     }
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void ofTwoPrimariesOnlyTheNewerGetsWritesAndLostCommitsFail() throws Exception {
     start(2, "fsync=off");
@@ -220,7 +220,7 @@ class ReplicatedDatabaseTest {
     }
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void killedPrimaryCausesNoSilentlyStaleRead() throws Exception {
     start(1);
@@ -242,7 +242,7 @@ class ReplicatedDatabaseTest {
     assertThat(db.describe()).contains("n1: primary on timeline 2");
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void shardWithASynchronousReplicaLosesNoCommitInAFailover() throws Exception {
     start(1, "fsync=off");
@@ -265,7 +265,7 @@ class ReplicatedDatabaseTest {
     }
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void lendsThePoolsConnectionsAndReportsTrouble() throws Exception {
     start(1, "fsync=off");
@@ -313,7 +313,7 @@ class ReplicatedDatabaseTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void writesResumeBehindWriterAndReaderNames() throws Exception {
     start(1, "fsync=off");
     AtomicInteger writer = new AtomicInteger(0);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * The transfer as a saga without a coordinator: each bank reacts to the events of the other. Outbox
  * and inbox make each reaction happen once. No single place knows where a transfer stands.
  */
-@Tag("ci")
+@Tag("long")
 class ChoreographyExampleTest {
   @Test
   @SuppressWarnings("try")

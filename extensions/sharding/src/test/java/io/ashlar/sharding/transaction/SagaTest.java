@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(300)
-@Tag("ci")
+@Tag("long")
 class SagaTest {
   private static final Bank BANK = new Bank();
   private static final LocalAction DEBIT = (connection, call) -> add(connection, -30, 0);

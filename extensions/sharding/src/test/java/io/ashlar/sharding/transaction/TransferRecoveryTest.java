@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kills the coordinator at each step of the transfers of the example tests. */
 @Timeout(300)
-@Tag("ci")
+@Tag("long")
 class TransferRecoveryTest {
   @AutoClose private static final Bank BANK = new Bank();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The limits on the user's code in the steps of a saga. */
-@Tag("ci")
+@Tag("long")
 @Timeout(120)
 class UserCodeTest {
   private interface Ending {

@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** A Gateway finds its servers in Eureka. The registry and each server have their own process. */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class EurekaTest {
   /** What {@code @EnableEurekaServer} imports. */

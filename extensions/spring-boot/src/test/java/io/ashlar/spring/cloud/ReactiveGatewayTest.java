@@ -17,7 +17,7 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
 /** The reactive Gateway on Netty. */
-@Tag("ci")
+@Tag("long")
 class ReactiveGatewayTest extends GatewayContract {
   @Override
   CloudApplication start(String... properties) {

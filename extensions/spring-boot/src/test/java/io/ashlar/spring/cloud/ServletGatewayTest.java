@@ -3,7 +3,7 @@ package io.ashlar.spring.cloud;
 import org.junit.jupiter.api.Tag;
 
 /** Gateway MVC on Tomcat. */
-@Tag("ci")
+@Tag("long")
 class ServletGatewayTest extends GatewayContract {
   @Override
   CloudApplication start(String... properties) {

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
  * All kinds of clients call five servers without a pause, while other clients cancel calls and
  * abort uploads. Meanwhile each kind of trouble strikes one server. The policy is the default one.
  */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class TroubleUnderTrafficTest {
   private static final int CALLS_PER_PHASE = 1_000;
@@ -36,7 +36,7 @@ class TroubleUnderTrafficTest {
   private final List<Future<?>> callers = new ArrayList<>();
   private volatile boolean isOver;
 
-  @Seeds(value = 2, ci = 1)
+  @Seeds(value = 2, longTier = 1)
   void leavesNoLeaseOpenAndNoHealthyServerIdle(long seed) throws Exception {
     Random random = new Random(seed);
     try (CloudApplication application =

@@ -109,7 +109,7 @@ class AdminServerTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void isNotReadyWithoutAHealthyServer() throws IOException {
     Origin dead = new Origin(FreePorts.next(), (request, out) -> false);
     dead.close();

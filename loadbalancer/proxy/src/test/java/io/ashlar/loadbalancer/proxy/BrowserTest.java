@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Chromium uses a site while it is being changed. Runs if {@code -Dashlar.chromium} names the
  * program.
  */
-@Tag("ci")
+@Tag("long")
 class BrowserTest {
   private static final String PAGE =
       """

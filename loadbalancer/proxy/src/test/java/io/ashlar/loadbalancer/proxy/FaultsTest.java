@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * requests are printed; {@code docs/design.md} has those of one build.
  */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class FaultsTest {
   private static final int CLIENTS = 16;
   private static final int RESPONSES =

@@ -69,7 +69,7 @@ class FramingTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  @Tag("ci")
+  @Tag("long")
   void respondsTheSameThroughTls(Case tested) throws Exception {
     check(tested, new Client(ca.connect(proxy.addresses().get(1), "a", "http/1.1")));
   }
@@ -83,7 +83,7 @@ class FramingTest {
   /** The lines of the head become fields, with their flaws. The body has the declared 5 bytes. */
   @ParameterizedTest
   @MethodSource("http2Cases")
-  @Tag("ci")
+  @Tag("long")
   void rejectsTheSameThroughHttp2(Case tested) throws Exception {
     int before = origin.requests.size();
     String[] lines = tested.request().split("\r\n\r\n", -1)[0].split("\r\n", -1);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** gRPC-Java on both sides of the proxy. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class GrpcTest {
   private static final Metadata.Key<String> REASON =
       Metadata.Key.of("reason", Metadata.ASCII_STRING_MARSHALLER);

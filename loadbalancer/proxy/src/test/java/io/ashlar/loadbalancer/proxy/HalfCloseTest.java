@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One side ends its data, with a FIN or with the closing message of TLS, and the other goes on. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class HalfCloseTest {
   private static final String PLAIN =
       "timeout: none\nclusters: {a: {endpoints: '127.0.0.1:%d'}}\nroutes: [{cluster: a}]\n";

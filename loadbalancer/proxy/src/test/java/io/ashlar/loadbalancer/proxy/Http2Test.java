@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class Http2Test {
   private static final String TO_HTTP2 =
       "clusters: {a: {endpoints: '127.0.0.1:%d', protocol: http2}}\nroutes: [{cluster: a}]";

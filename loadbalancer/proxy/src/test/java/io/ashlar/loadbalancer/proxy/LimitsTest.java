@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The proxy stays within its limits, and everything beyond them gets a clear response. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class LimitsTest {
   private static final boolean SOAK = Tier.current() == Tier.SOAK;
   private static final int MEBIBYTE = 1 << 20;

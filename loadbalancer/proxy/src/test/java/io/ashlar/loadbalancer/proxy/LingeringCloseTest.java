@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The end of a client's connection. The time is virtual. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class LingeringCloseTest {
   /** Larger than the socket buffers. A fixed response is written in one piece. */
   private static final String LARGE = "x".repeat(12 << 20);

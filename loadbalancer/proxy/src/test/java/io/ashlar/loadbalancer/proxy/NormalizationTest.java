@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * another client.
  */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class NormalizationTest {
   private static final String ONE = "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]\n";
 

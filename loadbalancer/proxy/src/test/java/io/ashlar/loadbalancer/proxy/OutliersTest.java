@@ -83,7 +83,7 @@ class OutliersTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void pauseWithinAResponseCountsAsATimeout() throws IOException {
     try (Origin hung = Origin.of("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx");
         ReverseProxy proxy = Proxies.with("timeout: 100ms\n", "    failureOn: timeout\n", hung);
@@ -213,7 +213,7 @@ class OutliersTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void oneBrokenPageDoesNotEjectAServer() throws IOException {
     String broken = "HTTP/1.1 500 Bug\r\nContent-Length: 0\r\n\r\n";
     try (Origin first = Origin.of(broken);
@@ -229,7 +229,7 @@ class OutliersTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void serverThatFailsWhereOthersSucceedIsEjected() throws IOException {
     try (Origin sick = Origin.of(Origin.response(503, ""));
         Origin well = Origin.named("ok");
@@ -243,7 +243,7 @@ class OutliersTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void quietEventStreamsDoNotEjectAServer() throws IOException {
     String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: welcome\n\n";
     try (Origin first = Origin.of(events);
@@ -262,7 +262,7 @@ class OutliersTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void equalServersShareSequentialRequests() throws IOException {
     try (Origin first = Origin.named("a");
         Origin second = Origin.named("b");
@@ -277,7 +277,7 @@ class OutliersTest {
   /** Requests that never end held all probes, so the circuit of a healthy server stayed open. */
   @ParameterizedTest
   @CsvSource({"GET /tunnel, Upgrade: tcp", "GET /events, Accept: */*", "POST /, Content-Length: 9"})
-  @Tag("ci")
+  @Tag("long")
   void longRequestsDoNotKeepACircuitOpen(String start, String field) throws IOException {
     AtomicLong nanos = new AtomicLong();
     UnaryOperator<String> server =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The proxy as a process, with a hosts file in place of the DNS. */
-@Tag("ci")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class ProcessTest {
   @Test

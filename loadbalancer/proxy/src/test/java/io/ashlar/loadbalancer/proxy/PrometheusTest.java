@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A real Prometheus scrapes the proxy. Version 2.42 rejected a page with an exemplar on a count.
  */
-@Tag("ci")
+@Tag("long")
 class PrometheusTest {
   @TempDir Path folder;
 

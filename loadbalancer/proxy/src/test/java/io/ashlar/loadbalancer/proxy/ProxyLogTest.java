@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a running proxy writes to its access log and its error log. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class ProxyLogTest {
   private static final String ONE = "clusters: {a: {endpoints: '%s'}}\nroutes: [{cluster: a}]\n";
 

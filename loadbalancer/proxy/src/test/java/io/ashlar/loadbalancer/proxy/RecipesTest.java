@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs each configuration of {@code docs/guide.md}, with test servers in place of its addresses.
  */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class RecipesTest {
   @TempDir Path folder;
   private Origin app;

@@ -154,7 +154,7 @@ class ReloadTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void failedReloadChangesNothingAndLaterReloadsWork(@TempDir Path folder) throws IOException {
     String yaml =
         "listen: 127.0.0.1:0\nadmin: none\nwarmUp: 0s\nclusters: {a: {endpoints: '%s'}, b: {%s}}\nroutes: [{cluster: a}]";
@@ -177,7 +177,7 @@ class ReloadTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void reloadKeepsTheHealthOfServers() throws IOException {
     String twoServers = "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
     try (Origin sick = Origin.of(Origin.response(503, ""));

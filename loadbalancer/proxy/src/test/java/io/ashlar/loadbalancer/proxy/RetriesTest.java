@@ -60,7 +60,7 @@ class RetriesTest {
   }
 
   @Seeds(2)
-  @Tag("ci")
+  @Tag("long")
   void randomFramesNeverCauseUnsafeOrUnlimitedRetries(SeededRandom random) throws IOException {
     int retries = random.nextInt(3);
     AtomicInteger sent = new AtomicInteger();
@@ -149,7 +149,7 @@ class RetriesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("ci")
+  @Tag("long")
   void silentHttp2ConnectionIsReplacedUnlessItAnswersAPing(boolean answersPings)
       throws IOException {
     try (Http2Origin origin =

@@ -217,7 +217,7 @@ class ReverseProxyTest {
   /** The client's FIN ended the whole tunnel, and discarded the data in both directions. */
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
-  @Tag("ci")
+  @Tag("long")
   void halfClosedTunnelDeliversAllDataInBothDirections(String transport, @TempDir Path folder)
       throws Exception {
     int length = 8 << 20;
@@ -337,7 +337,7 @@ class ReverseProxyTest {
 
   /** Fails if a POST, which is not repeated, gets a connection that the server is closing. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void sendsNoPostOnAConnectionThatTheServerMayClose() throws IOException {
     try (Origin origin =
             new Origin((request, out) -> {
@@ -359,7 +359,7 @@ class ReverseProxyTest {
    */
   @ParameterizedTest
   @CsvSource({"auto, true", "auto, false", "nio, true", "nio, false"})
-  @Tag("ci")
+  @Tag("long")
   void passesOnAResponseToARequestThatWasNotRead(String transport, boolean hasLength)
       throws IOException {
     String options = "transport: " + transport + "\n";
@@ -552,7 +552,7 @@ class ReverseProxyTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void completesRunningRequestsWhenClosed() throws Exception {
     CountDownLatch arrived = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);

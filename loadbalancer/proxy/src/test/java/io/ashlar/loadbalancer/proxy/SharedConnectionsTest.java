@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients share the HTTP/2 connections to servers that have their default limits. */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class SharedConnectionsTest {
   private static final String CONFIG =

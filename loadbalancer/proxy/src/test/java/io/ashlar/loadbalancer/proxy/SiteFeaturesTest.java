@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS, health, sessions and protection. {@link RecipesTest} has the common routes. */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 class SiteFeaturesTest {
   private static final String CLUSTER =
       "clusters: {a: {endpoints: %s, %s}}\nroutes: [{cluster: a}]\n";

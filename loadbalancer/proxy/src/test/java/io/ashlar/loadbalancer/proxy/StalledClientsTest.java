@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A proxy with its default limits, in a process with little memory. */
-@Tag("ci")
+@Tag("long")
 @Timeout(3_600)
 class StalledClientsTest {
   private static final int STREAMS = 128;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("ci")
+@Tag("long")
 class TlsProfileTest {
   private Certificates certificates;
   private ReverseProxy proxy;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each wait that timed out once kept 950 bytes until a watched key changed. */
-@Tag("ci")
+@Tag("long")
 class AbandonedWaitsTest {
   @Test
   void quietWatchKeepsNothingOfCallersThatGaveUp() throws Exception {

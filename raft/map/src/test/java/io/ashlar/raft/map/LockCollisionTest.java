@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("ci")
+@Tag("long")
 class LockCollisionTest {
   /** This takes many minutes if colliding requests are compared one by one. */
   @Test

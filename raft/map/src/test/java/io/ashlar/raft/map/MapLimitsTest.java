@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No request stops a member, and long operations refer to one revision. In virtual time. */
-@Tag("ci")
+@Tag("long")
 class MapLimitsTest {
   private final VirtualGroup group = new VirtualGroup();
   private final String leader = group.leader();

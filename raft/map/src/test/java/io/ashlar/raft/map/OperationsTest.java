@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the clients of a map see when an operator restores, replaces or cleans up its group. */
-@Tag("ci")
+@Tag("long")
 class OperationsTest {
   private static final byte[] VALUE = {1};
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The replicated map and its locks, with three members in one process. */
-@Tag("ci")
+@Tag("long")
 class ReplicatedMapTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
 

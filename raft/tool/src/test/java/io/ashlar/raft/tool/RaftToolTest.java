@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, over mutual TLS. Servers are threads of this process. */
-@Tag("ci")
+@Tag("long")
 class RaftToolTest {
   @TempDir Path directory;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class FlashSaleTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration HOUR = Duration.ofHours(1);

@@ -262,7 +262,7 @@ class RedisLimiterTest {
 
   /** The client buffers commands during an outage, although the local limit has decided them. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void asynchronousRequestsOfAnOutageAreNotChargedLater() {
     try (RedisServer mortal = RedisServer.startOrSkip();
         RedisClient client = RedisClient.create(mortal.uri())) {
@@ -382,7 +382,7 @@ class RedisLimiterTest {
 
   /** A cluster rejects a script that touches keys of different slots. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void worksOnACluster() throws Exception {
     try (RedisServer node = RedisServer.startOrSkip("--cluster-enabled", "yes");
         RedisClusterClient client = RedisClusterClient.create(node.uri())) {

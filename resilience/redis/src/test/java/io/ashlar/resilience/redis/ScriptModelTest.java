@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * The limiters' scripts as Redis runs them, but in virtual time, against the limiters that live in
  * this process: each result is the same, to the microsecond.
  */
-@Tag("ci")
+@Tag("long")
 class ScriptModelTest {
   private static final int OPERATIONS = 400;
 

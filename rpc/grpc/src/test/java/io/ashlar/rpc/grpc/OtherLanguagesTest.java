@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Programs that we did not write call the adapter through Ashlar's proxy. Each is skipped if it is
  * not installed.
  */
-@Tag("ci")
+@Tag("long")
 @Timeout(180)
 class OtherLanguagesTest {
   @TempDir Path folder;

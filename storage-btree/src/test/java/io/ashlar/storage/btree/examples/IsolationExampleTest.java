@@ -96,7 +96,7 @@ class IsolationExampleTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void postgresqlPreventsTheSameAnomalies() throws Exception {
     Assumptions.assumeTrue(
         PostgresServer.missing().isEmpty(), () -> PostgresServer.missing().orElseThrow());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If the heap ran out after a commit had been logged, the next commit reused its number, and the
  * store never opened again.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class HeapExhaustionTest {
   @Test

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What the store costs while writes never pause, and as its data grows. The soak tier has the
- * default sizes, and the CI tier divides the memory, the log and the data by the same factor.
+ * default sizes, and the long tier divides the memory, the log and the data by the same factor.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class SteadyStateTest {
   private static final int DIVISOR = Tier.select(64, 64, 1);

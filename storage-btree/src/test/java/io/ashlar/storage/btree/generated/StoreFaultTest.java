@@ -60,7 +60,7 @@ class StoreFaultTest {
 
   @ParameterizedTest
   @MethodSource("faults")
-  @Tag("ci")
+  @Tag("long")
   void losesNothingAcknowledgedWhicheverOperationFails(FileFault fault) {
     CrashFileSystem counted = CrashFileSystem.create();
     run(counted);
@@ -160,7 +160,7 @@ class StoreFaultTest {
 
   /** A commit that exceeds the memory writes its pages early, and fsyncs them in portions. */
   @Seeds(1)
-  @Tag("ci")
+  @Tag("long")
   void losesNothingAcknowledgedWhicheverFsyncOfALargeCommitFails(SeededRandom random) {
     BTreeOptions options =
         Stores.tiny().pageBytes(4_096).memoryBytes(128 << 10).logBytes(1 << 30).build();

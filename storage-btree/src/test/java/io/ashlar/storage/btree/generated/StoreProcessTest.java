@@ -85,7 +85,7 @@ class StoreProcessTest {
 
   /** Guards against this pitfall: reading the lock file admits a second process. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void secondProcessIsRejectedEvenAfterTheFirstHasReadItsOwnLockFiles() {
     try (ChildJvm owner =
         ChildJvm.builder(CopyingOwner.class)
@@ -116,7 +116,7 @@ class StoreProcessTest {
     }
   }
 
-  @Tag("ci")
+  @Tag("long")
   @Test
   void holdsFarMoreDataThanHeap() {
     int dataMegabytes = Tier.select(160, 160, 5_000);

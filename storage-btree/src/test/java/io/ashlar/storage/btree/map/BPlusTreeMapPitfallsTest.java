@@ -105,7 +105,7 @@ class BPlusTreeMapPitfallsTest {
   /** Guards against this pitfall: half of an odd number, rounded down. */
   @ParameterizedTest(name = "order {0}")
   @ValueSource(ints = {3, 4, 5, 6, 7, 8})
-  @Tag("ci")
+  @Tag("long")
   void evenAndOddOrdersAtMinimumFill(int order) {
     BPlusTreeMap<Integer, Integer> map = textbookTree(order, 300);
     List<Integer> keys = new ArrayList<>(map.keySet());

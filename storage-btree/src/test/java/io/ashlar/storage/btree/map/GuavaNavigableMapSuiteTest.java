@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guava's tests of what any sorted map must do: the map, and each view of each view. */
-@Tag("ci")
+@Tag("long")
 class GuavaNavigableMapSuiteTest {
 
   @Tag("soak")

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the height of a tree that is too large for {@link BPlusTreeMap#shape}. */
-@Tag("ci")
+@Tag("long")
 class TreeHeightTest {
   /** 200 children, 200 grandchildren each, 199 entries in each of those. */
   @Test

@@ -15,7 +15,7 @@ class PageLayoutTest {
   private static final Page CHILD = new Page(1, 1, new byte[0]);
 
   /** Keys of few different bytes often share a prefix, or are prefixes of each other. */
-  @Seeds(value = 200, ci = 10, quick = 3)
+  @Seeds(value = 200, longTier = 10, quick = 3)
   void addingSeparatorsGivesTheSameBytesAsEncodingAllOfThem(SeededRandom random) {
     int spliced = 0;
     for (int round = 0; round < 500; round++) {

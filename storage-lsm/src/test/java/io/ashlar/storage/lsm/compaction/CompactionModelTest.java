@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
  * so that an older one never passes for the right one. Up to three compactions are in progress at a
  * time, and end in any order.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class CompactionModelTest {
   private static final int KEYS = 24;
@@ -65,7 +65,7 @@ class CompactionModelTest {
     return random.nextBoolean() ? new Leveled(SHAPE) : new SizeTiered(SHAPE);
   }
 
-  @Seeds(value = 300, ci = 150)
+  @Seeds(value = 300, longTier = 150)
   @Tag("soak")
   void readsLikeTheHistoryOfAllWritesWithMoreSeeds(SeededRandom random) {
     readsLikeTheHistoryOfAllWrites(random);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What strategies promise, on trees of metadata alone: 500,000 writes of 100,000 keys, with
  * memtables of 3,500: the proportions of a store of 116 MB with memtables of 4 MiB.
  */
-@Tag("ci")
+@Tag("long")
 class StrategyTest {
   private static final int KEYS = 100_000;
   private static final int MEMTABLE = 3_500;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What our encoder packs, read by lz4-java and by our own decoder. */
-@Tag("ci")
+@Tag("long")
 class Lz4EncoderTest {
   private static final LZ4Factory REFERENCE = LZ4Factory.safeInstance();
   private static final int CASES = Tier.select(600, 3_000, 100_000);

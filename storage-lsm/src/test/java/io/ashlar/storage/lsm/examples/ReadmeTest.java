@@ -46,7 +46,7 @@ class ReadmeTest {
       """;
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void theFirstExampleRunsWhenItIsPastedIntoAFile(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("Birds.java"), BIRDS);
 

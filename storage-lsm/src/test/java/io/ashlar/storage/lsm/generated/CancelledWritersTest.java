@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Interrupts writers at random moments. An interrupted virtual thread once spun while it waited for
  * an earlier write, and so kept that write's thread, and every other one, off the carriers.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 @Isolated
 class CancelledWritersTest {
@@ -30,7 +30,7 @@ class CancelledWritersTest {
 
   @TempDir Path directory;
 
-  @Seeds(value = 10, ci = 2, quick = 1)
+  @Seeds(value = 10, longTier = 2, quick = 1)
   void interruptedWritersLeaveOtherVirtualThreadsRunning(SeededRandom random) throws Exception {
     ThreadFactory threads = VirtualThreads.factoryIfAvailable();
     // Not closed after a failure, because closing would wait for the frozen writers.

@@ -67,8 +67,8 @@ class DeadRunTest {
     PUT
   }
 
-  @Seeds(value = 12, ci = 5, quick = 1)
-  @Tag("ci")
+  @Seeds(value = 12, longTier = 5, quick = 1)
+  @Tag("long")
   void readsLikeASortedMapThatIsMostlyEmptied(SeededRandom random) {
     StoreModel model = new StoreModel(KeyComparator.bytewise());
     Deque<Kept> kept = new ArrayDeque<>();

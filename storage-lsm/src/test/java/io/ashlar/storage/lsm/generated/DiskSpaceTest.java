@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
  * Dead data leaves the disk while writes continue, however it has died. The store is never idle,
  * and nothing calls {@code compact}. This is a scale model with the default proportions.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class DiskSpaceTest {
   private static final int BUDGET = 1 << 20;
@@ -59,26 +59,26 @@ class DiskSpaceTest {
     BRIEF
   }
 
-  @Seeds(value = 20, ci = 1, quick = 1)
+  @Seeds(value = 20, longTier = 1, quick = 1)
   void aSeriesStaysInProportionToWhatItRetains(SeededRandom random) {
     forEachKind(random, Lifetime.LONG, Run::retainASeries);
   }
 
   /** Closing used to end the background work before it had looked for dead data. */
-  @Seeds(value = 20, ci = 1, quick = 1)
+  @Seeds(value = 20, longTier = 1, quick = 1)
   void aSeriesStaysInProportionIfTheStoreIsOnlyOpenForMoments(SeededRandom random) {
     forEachKind(random, Lifetime.BRIEF, Run::retainASeries);
   }
 
   /** Range tombstones that reached the last level under a snapshot used to stay on the heap. */
-  @Seeds(value = 20, ci = 2, quick = 1)
+  @Seeds(value = 20, longTier = 2, quick = 1)
   void rangeTombstonesLeaveTheHeapWhileSnapshotsComeAndGo(SeededRandom random) {
     try (Run run = new Run(random, CompactionStyle.LEVELED, Removal.RANGE, Lifetime.LONG)) {
       run.replaceDocuments();
     }
   }
 
-  @Seeds(value = 20, ci = 1, quick = 1)
+  @Seeds(value = 20, longTier = 1, quick = 1)
   void aMassDeletionFreesItsSpaceOnceNoSnapshotNeedsIt(SeededRandom random) {
     forEachKind(random, Lifetime.LONG, Run::deleteMostKeys);
   }

@@ -50,7 +50,7 @@ class FaultTest {
       List.of(FileFault.shortTransfer(3), FileFault.interrupt());
 
   @Seeds(1)
-  @Tag("ci")
+  @Tag("long")
   void neverLosesWhatItSynced(SeededRandom random) {
     int cases = 0;
     for (int at = 1 + random.nextInt(STEP); ; at += STEP) {
@@ -160,7 +160,7 @@ class FaultTest {
    * Long keys make the edits so large that the manifest is soon replaced while the store is open.
    */
   @Seeds(1)
-  @Tag("ci")
+  @Tag("long")
   void survivesEachCrashAndErrorWhileItReplacesTheManifest(SeededRandom random) {
     for (int failing = 0; failing <= REPLACEMENT_OPERATIONS; failing++) {
       CrashFileSystem disk = CrashFileSystem.create();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The heap runs out at a different allocation of a write or its flush in each trial. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class HeapExhaustionTest {
   @Test

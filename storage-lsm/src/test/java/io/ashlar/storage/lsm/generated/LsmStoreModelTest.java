@@ -481,7 +481,7 @@ class LsmStoreModelTest {
           .with(1, r -> new Reopen(true))
           .build();
 
-  @Seeds(value = 12, ci = 6, quick = 1)
+  @Seeds(value = 12, longTier = 6, quick = 1)
   void readsLikeASortedMap(SeededRandom random) {
     check(random, CHOSEN);
   }

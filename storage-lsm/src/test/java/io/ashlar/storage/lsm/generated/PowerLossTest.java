@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
  * The store keeps the contract of every durable store: power is lost before every single operation
  * on the file system, and the store is opened on the remaining data.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class PowerLossTest extends DurableStoreContract {
 
@@ -64,7 +64,7 @@ class PowerLossTest extends DurableStoreContract {
    * Writes into mapped memory are not file operations, so this test takes its images after each
    * write.
    */
-  @Seeds(value = 3, ci = 2, quick = 1)
+  @Seeds(value = 3, longTier = 2, quick = 1)
   void mappedWritesSurviveAKillAndAPowerLossKeepsAPrefix(SeededRandom random) {
     CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
     int mappedWrites = 0;

@@ -107,7 +107,7 @@ class PrefixScanModelTest {
   private Snapshot snapshot;
   private StoreModel snapshotModel;
 
-  @Seeds(value = 500, ci = 20, quick = 3)
+  @Seeds(value = 500, longTier = 20, quick = 3)
   void aPrefixScanReadsLikeASortedMap(SeededRandom seeded) {
     random = seeded;
     order = random.nextInt(4) == 0 ? LsmStoreModelTest.BACKWARDS : KeyComparator.bytewise();

@@ -38,7 +38,7 @@ import org.rocksdb.StringAppendOperator;
  * and by iterators in both directions with and without bounds, and found again after the store was
  * opened again.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class RocksDbDifferentialTest {
   private static final int HISTORIES = 100;

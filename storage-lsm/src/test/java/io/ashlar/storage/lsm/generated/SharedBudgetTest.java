@@ -78,7 +78,7 @@ class SharedBudgetTest {
   private MemoryBudget budget;
   private MemTableQuota quota;
 
-  @Seeds(value = 2_000, ci = 3, quick = 1)
+  @Seeds(value = 2_000, longTier = 3, quick = 1)
   void healthyStoresContinueWithinTheBudgetAndNothingIsLost(SeededRandom random) throws Exception {
     Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
     budget = MemoryBudget.ofBytes(1L << 20 << random.nextInt(2));

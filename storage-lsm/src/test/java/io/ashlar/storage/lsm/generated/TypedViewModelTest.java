@@ -107,7 +107,7 @@ class TypedViewModelTest {
     return store.typed(name, KEYS, strings());
   }
 
-  @Seeds(value = 500, ci = 10, quick = 2)
+  @Seeds(value = 500, longTier = 10, quick = 2)
   void viewsAgreeWithSortedMaps(SeededRandom seeded) {
     random = seeded;
     NAMES.forEach(name -> model.put(name, new TreeMap<>(ORDER)));

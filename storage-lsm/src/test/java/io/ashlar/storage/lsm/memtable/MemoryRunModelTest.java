@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
  * {@link TreeMap} does. Keys are short, of few different bytes, and often prefixes of each other,
  * so that heads and links seldom decide alone.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class MemoryRunModelTest {
   private static final byte[] BYTES = {0, 1, 0x7F, (byte) 0x80, (byte) 0xFF};

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Param(name = "key", gen = IntGen.class, conf = "1:5")
 @Param(name = "trailer", gen = IntGen.class, conf = "1:9")
 @Isolated("Lincheck changes the code of classes that others use.")
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 public class SkipListLincheckTest {
   private final SkipList list =

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Whatever happens to a file, a table returns the correct value or reports that it is corrupted.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class TableCorruptionTest {
   private static final TableOptions OPTIONS =

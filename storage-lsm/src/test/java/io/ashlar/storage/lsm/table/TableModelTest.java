@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of random shape and content against a sorted list of the same entries. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class TableModelTest {
   private static final int TABLES = Tier.select(2, 3, 200);

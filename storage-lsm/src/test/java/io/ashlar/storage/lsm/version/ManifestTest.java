@@ -120,7 +120,7 @@ class ManifestTest {
    */
   @Tag("generated")
   @Seeds(3)
-  @Tag("ci")
+  @Tag("long")
   void manifestNeverNamesATableBeforeItAndItsNameAreDurable(SeededRandom random) {
     record Crash(long acknowledged, Set<Long> numbers, CrashFileSystem image) {}
     List<Crash> crashes = new ArrayList<>();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * order, or the reader gets an error.
  */
 @ExtendWith(NettyLeaks.class)
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class ConnectionModelTest {
   private static final int CONNECTIONS = 60;

@@ -71,7 +71,7 @@ class PeersModelTest {
   private Duration shortestTimeout;
   private int strays;
 
-  @Seeds(value = 20, ci = 10, quick = 1)
+  @Seeds(value = 20, longTier = 10, quick = 1)
   void faultEndsOnlyTheConnectionsThatItConcerns(SeededRandom seeded) {
     random = seeded;
     simulation = Simulation.builder(random.nextLong()).maxEvents(Long.MAX_VALUE).build();

@@ -74,7 +74,7 @@ class EventLoopTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void closeReturnsAlthoughAHandlerIsBlocked() {
     try (LoggedLines log = new LoggedLines(Watchdog.class);
         Peers ada = builder("ada").build();

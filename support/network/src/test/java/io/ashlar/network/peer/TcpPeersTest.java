@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 
 /** The contract over TCP. */
-@Tag("ci")
+@Tag("long")
 class TcpPeersTest extends PeersContractTest {
 
   @Override

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract over mutual TLS, and the binding of names to certificates. */
-@Tag("ci")
+@Tag("long")
 class TlsPeersTest extends TcpPeersTest {
   private Certificates authority;
 

@@ -76,7 +76,7 @@ class RecordKeysTest {
   private final MessageKey message = new MessageKey("ann", Instant.ofEpochSecond(1, 2), -1);
 
   @Tag("generated")
-  @Seeds(value = 50, ci = 3, quick = 1)
+  @Seeds(value = 50, longTier = 3, quick = 1)
   void bytesAgreeWithAComparatorForRandomShapes(SeededRandom random, @TempDir Path directory)
       throws Exception {
     List<List<Kind>> shapes = new ArrayList<>();

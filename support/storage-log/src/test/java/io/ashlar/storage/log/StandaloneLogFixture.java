@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A log with small segments on a disk in memory, and the records that it has recovered. */
 @Timeout(60)
-@Tag("ci")
+@Tag("long")
 abstract class StandaloneLogFixture {
   static final LogOptions SMALL = logOptions(false, 512, 2);
 

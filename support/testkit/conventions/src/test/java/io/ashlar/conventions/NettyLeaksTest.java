@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The detector of leaks detects one. */
-@Tag("ci")
+@Tag("long")
 class NettyLeaksTest {
   @Test
   void bufferThatIsNotReleasedFailsTheClass() {

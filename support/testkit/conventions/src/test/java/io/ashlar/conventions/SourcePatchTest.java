@@ -7,7 +7,7 @@ import java.lang.reflect.Field;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class SourcePatchTest {
   private static SourcePatch patch(String original, String replacement) {
     return new SourcePatch("io.ashlar.conventions", "MarkdownSnippets", original, replacement);

@@ -49,11 +49,11 @@ public @interface Seeds {
   int quick() default 20;
 
   /**
-   * The maximum number of derived seeds in the {@linkplain io.ashlar.testkit.Tier#CI CI tier}.
+   * The maximum number of derived seeds in the {@linkplain io.ashlar.testkit.Tier#LONG long tier}.
    *
    * @return at least 1; by default, there is no limit
    */
-  int ci() default Integer.MAX_VALUE;
+  int longTier() default Integer.MAX_VALUE;
 
   /**
    * Seeds that once failed; they run first, alongside the derived ones.

@@ -35,7 +35,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
   }
 
   private static LongStream seeds(Seeds seeds, String test) {
-    int most = Tier.select(seeds.quick(), seeds.ci(), seeds.value());
+    int most = Tier.select(seeds.quick(), seeds.longTier(), seeds.value());
     SeedRange range = SeedRange.select(0, Math.min(most, seeds.value()));
     if (SeedRange.isReplay()) {
       return range.stream();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What a lost change of names takes along, so that a durable file is never without a name. Replay
  * one seed by {@code -Dashlar.seed=N}.
  */
-@Tag("ci")
+@Tag("long")
 class LostNamesTest {
   private static final String[] DIRECTORIES = {"/", "/a", "/b", "/a/s", "/b/s", "/a/s/t"};
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * more.
  */
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 class CheckerAgreesWithDefinitionTest {
   private static final int HISTORIES = Tier.select(6_000, 6_000, 2_000_000);
   private static final int MAX_OPERATIONS = 7;

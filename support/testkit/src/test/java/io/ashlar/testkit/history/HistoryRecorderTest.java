@@ -146,7 +146,7 @@ class HistoryRecorderTest {
 
   /** A history that was taken while clients ran could have a read without the write that it saw. */
   @Test
-  @Tag("ci")
+  @Tag("long")
   void historyContainsEveryCallThatBeganBeforeOneOfItsResponses() {
     AtomicReference<HistoryRecorder<String, Integer>> current = new AtomicReference<>(recorder);
     CompletableFuture<Void> client =

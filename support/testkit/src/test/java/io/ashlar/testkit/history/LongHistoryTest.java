@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a long history costs, in steps, which are the same on every machine. */
-@Tag("ci")
+@Tag("long")
 class LongHistoryTest {
 
   @Test

@@ -34,7 +34,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void matchesTheKnownVerdictsOfRecordedRegisterHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();
@@ -50,7 +50,7 @@ class RecordedHistoriesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void matchesTheKnownVerdictsOfRecordedKeyValueHistories() throws IOException {
     Map<String, Verdict.Kind> expected = new TreeMap<>();
     Map<String, Verdict.Kind> found = new TreeMap<>();

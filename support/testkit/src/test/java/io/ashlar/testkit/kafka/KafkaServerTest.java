@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quick tier starts Kafka in the tests of {@code messaging}. */
-@Tag("ci")
+@Tag("long")
 class KafkaServerTest {
   @Test
   void dataInADirectoryOutlivesItsBroker(@TempDir Path directory) throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quick tier starts PostgreSQL in the tests of {@code messaging}. */
-@Tag("ci")
+@Tag("long")
 class PostgresServerTest {
   @Test
   void committedRowSurvivesAKill() throws SQLException {

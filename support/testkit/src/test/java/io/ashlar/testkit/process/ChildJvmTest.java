@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 class ChildJvmTest {
   /** The exit code of what signal 9 has ended, or TerminateProcess. */
   private static final int KILLED = OS.WINDOWS.isCurrentOs() ? 1 : 128 + 9;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A child JVM as a server, which has an environment and a log, and receives signals. */
 @DisabledOnOs(OS.WINDOWS)
-@Tag("ci")
+@Tag("long")
 class ChildServerTest {
   private final ChildJvm.Builder server =
       ChildJvm.builder(Server.class).environment(Map.of("NAME", "alpha"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 class KillCyclesTest {
   private final long seed = SeedRange.selectOne(1);
   private final Random random = new Random(seed);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract accepts a correct toy store, and rejects one that lacks an fsync. */
-@Tag("ci")
+@Tag("long")
 class ConcurrentWritesContractTest extends ConcurrentWritesContract<CounterFile> {
   private boolean syncs = true;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract accepts a correct toy store, and rejects one that lacks an fsync. */
-@Tag("ci")
+@Tag("long")
 class FaultHistoryContractTest extends FaultHistoryContract<CounterFile, Long> {
   private boolean syncs = true;
   private int step;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** A log of several files: its last one is not the last by name, and it fsyncs its growth. */
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 class SegmentedLogTest extends WriteAheadLogContract {
 
   /** Otherwise what the contract asks about stale records would not concern this log. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
  * places and knows the tests that fail for each.
  */
 @Tag("jdk")
-@Tag("ci")
+@Tag("long")
 // snippet: contract
 class ToyLogTest extends WriteAheadLogContract {
 

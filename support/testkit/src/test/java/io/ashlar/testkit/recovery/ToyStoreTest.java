@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simplest store keeps the contract, and each of its broken variants does not. */
-@Tag("ci")
+@Tag("long")
 class ToyStoreTest extends DurableStoreContract {
   private ToyStore.Mutant mutant = ToyStore.Mutant.NONE;
 

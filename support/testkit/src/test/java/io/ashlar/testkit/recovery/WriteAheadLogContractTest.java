@@ -145,7 +145,7 @@ class WriteAheadLogContractTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("ci")
+  @Tag("long")
   void aBrokenLogOfOneFileBreaksExactlyItsRules(ToyLog.Mutant mutant) {
     BrokenLog broken =
         new BrokenLog(new ToyLogTest(), directory -> new ToyLog(directory, mutant), 6);
@@ -156,7 +156,7 @@ class WriteAheadLogContractTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("ci")
+  @Tag("long")
   void aBrokenLogOfSegmentsBreaksExactlyItsRules(SegmentedLog.Mutant mutant) {
     BrokenLog broken =
         new BrokenLog(new SegmentedLogTest(), directory -> new SegmentedLog(directory, mutant), 12);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A test gets a real Redis with one call if one is installed. */
-@Tag("ci")
+@Tag("long")
 class RedisServerTest {
   private static final int REPLY_LIMIT_MILLIS = 20_000;
 

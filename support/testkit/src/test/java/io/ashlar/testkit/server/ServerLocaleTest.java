@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Turkish, the upper case of "i" is not "I", which stopped Kafka. Egyptian Arabic has its own
  * digits, which ended up in Kafka's settings.
  */
-@Tag("ci")
+@Tag("long")
 class ServerLocaleTest {
   @ParameterizedTest
   @CsvSource({

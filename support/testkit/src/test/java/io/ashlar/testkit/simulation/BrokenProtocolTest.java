@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Protocols with a classic bug each: the simulation finds it, and their right versions pass. */
-@Tag("ci")
+@Tag("long")
 class BrokenProtocolTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with a disk that lose power: the worked example of docs/guide.md, and its ends. */
-@Tag("ci")
+@Tag("long")
 class PowerLossOfNodesTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

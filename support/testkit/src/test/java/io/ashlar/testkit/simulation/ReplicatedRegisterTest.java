@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * How to test a consensus protocol: a correct one passes, and four classic bugs are found. {@link
  * BugHunt} searches for them from seed 1 on.
  */
-@Tag("ci")
+@Tag("long")
 class ReplicatedRegisterTest {
   // snippet: replicated-register
   private static final List<String> SERVERS = List.of("s1", "s2", "s3");

@@ -25,7 +25,7 @@ class DocumentationTest {
       Pattern.compile("```console\\n\\$ capacity (.*)\\n((?s:.*?))```");
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void showsTheOutputOfEachCommand() throws IOException {
     int commands = 0;
     for (Path page : pages()) {
@@ -48,7 +48,7 @@ class DocumentationTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void showsThePicturesOfTheModels() {
     Path docs = MarkdownSnippets.moduleDirectory().resolve("docs");
     Map<String, String> charts = CapacityModel.named("microblog").toCharts();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Lets Gnumeric open a workbook and recalculate it: its numbers must be Java's. Skipped without the
  * program.
  */
-@Tag("ci")
+@Tag("long")
 class RecalculationTest {
   private static final double SAME = 1e-7; // per cent, so 1e-9
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A checker counts only once it has found a planted loss of each kind. */
 @ExtendWith(RunningSite.Shared.class)
-@Tag("ci")
+@Tag("long")
 class OldDataTest {
   private static final String AUTHOR = "bot-old-author-1";
   private static final String READER = "bot-old-reader-1";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three real processes with Kafka and two database servers, as the README starts them. */
-@Tag("ci")
+@Tag("long")
 @Timeout(600)
 class ProcessesTest {
   @Test

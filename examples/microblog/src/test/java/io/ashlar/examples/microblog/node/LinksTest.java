@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class LinksTest {
   @Test
   void processBehindACutLinkForgetsEverythingWhenTheLinkReturns() {

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class AttackScriptTest {
   /** The buckets of production, but without a refill, so that a slow machine can exhaust them. */
   static final Map<String, String> LIMITS =
@@ -25,7 +25,7 @@ class AttackScriptTest {
           "ashlar.guards.orders.rate-limit.period", "1d");
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void everyAttackIsStopped() throws IOException {
     ByteArrayOutputStream table = new ByteArrayOutputStream();
     try (RunningShop shop = new RunningShop(ShopApplication.class, LIMITS)) {

@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The shop with the profile {@code observe}, in this JVM and without monitoring servers. */
-@Tag("ci")
+@Tag("long")
 class MonitoringTest {
   private static final List<JsonNode> SPANS = new CopyOnWriteArrayList<>();
   private static HttpServer collector;

@@ -20,7 +20,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Event sourcing on a real PostgreSQL: optimistic appends, and a projection that misses nothing.
  */
-@Tag("ci")
+@Tag("long")
 class EventStoreTest {
   private static final OrderEvent PAID = new OrderEvent.Paid();
   private static final OrderEvent CONFIRMED = new OrderEvent.Confirmed();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The goals of the policies, in a short simulation: 20 servers, 2 of them slow, load 0.9, 20
  * balancers. {@code ./examples/simulators/start balancing} runs longer.
  */
-@Tag("ci")
+@Tag("long")
 class PolicyGoalsTest {
   private static final Duration WARM_UP = Duration.ofSeconds(10);
   private static final Duration LENGTH = Duration.ofSeconds(25);

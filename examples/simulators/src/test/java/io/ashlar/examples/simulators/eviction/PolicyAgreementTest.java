@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a cache achieves the hit count that the simulator predicts for its policy. */
-@Tag("ci")
+@Tag("long")
 class PolicyAgreementTest {
   private static final int CAPACITY = 200;
   private static final int REQUESTS = 200_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * requests; a result that is missing was not published. Skipped unless {@code -Dashlar.traces}
  * names their folder.
  */
-@Tag("ci")
+@Tag("long")
 class PolicyTracesTest {
 
   @ParameterizedTest

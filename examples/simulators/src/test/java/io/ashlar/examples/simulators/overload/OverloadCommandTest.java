@@ -19,7 +19,7 @@ import org.w3c.dom.Element;
 import org.xml.sax.InputSource;
 import picocli.CommandLine;
 
-@Tag("ci")
+@Tag("long")
 class OverloadCommandTest {
   /** A tenth of the default service, for a shorter time. */
   private static final String SMALL = "--workers 1 --length 90s --surge-begin 10s ";

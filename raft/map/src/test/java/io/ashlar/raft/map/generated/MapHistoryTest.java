@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The map's operations are linearizable while members crash and the network is partitioned. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class MapHistoryTest {
   private static final int CALLS = 400;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The map, its leases and its locks in groups whose members crash and restore snapshots. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class MapSimulationTest {
   private static RaftSimulation simulation() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("ci")
+@Tag("long")
 class LsmToolTest {
   @TempDir Path temporary;
   private Path directory;

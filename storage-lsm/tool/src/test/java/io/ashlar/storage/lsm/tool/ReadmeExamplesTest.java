@@ -19,7 +19,7 @@ import picocli.CommandLine;
  * Runs examples from the README of the store as programs of their own, and then the tool. Their
  * classes are not on the tool's class path.
  */
-@Tag("ci")
+@Tag("long")
 class ReadmeExamplesTest {
   /** What the README's example of a merge operator needs around it. */
   private static final String VISITS =

@@ -221,7 +221,7 @@ class SchemaResolverTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("long")
   void mutatedDescriptionsAndValuesFailOnlyWithACodecException() {
     Format<Rich> writer = CODEC.format(Rich.class);
     byte[] value =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log keeps the contract of every log, over small segments that are used again. */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class LogContractTest extends WriteAheadLogContract {
   private static final LogOptions SMALL = logOptions(false, 512, 3);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two owners in this process and one in another open and close one log in a random order. */
-@Tag("ci")
+@Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows does not read locked files")
 @Tag("generated")
 class OwnershipModelTest {

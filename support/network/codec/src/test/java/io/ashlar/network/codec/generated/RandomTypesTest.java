@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles random types of the closed set in two versions, and sends random values between them in
  * both codecs. A model of the version rules predicts each outcome: the exact value, or a failure.
  */
-@Tag("ci")
+@Tag("long")
 @Tag("generated")
 class RandomTypesTest {
   private static final int TYPES = 150;
@@ -93,7 +93,7 @@ class RandomTypesTest {
     }
   }
 
-  @Seeds(value = 2, ci = 1, quick = 1)
+  @Seeds(value = 2, longTier = 1, quick = 1)
   void valueIsDecodedToAnEqualValueOrTheCallFails(long seed) throws Exception {
     Random random = new Random(seed);
     RandomTypes generator = new RandomTypes(random);
