@@ -83,6 +83,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
+    <ashlar.doclint>all</ashlar.doclint>
     <skipTests>false</skipTests>
     <!-- Coverage data of an earlier build belongs to other classes. -->
     <jacoco.append>false</jacoco.append>
@@ -627,7 +628,7 @@
           <version>3.12.0</version>
           <configuration>
             <skip>${ashlar.skipJavadoc}</skip>
-            <doclint>all</doclint>
+            <doclint>${ashlar.doclint}</doclint>
             <failOnError>true</failOnError>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
@@ -908,6 +909,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <profile>
+      <!-- Older JDKs want a record's @param tags repeated on its compact constructor, so only newer ones report missing comments. -->
+      <id>older-doclint</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <ashlar.doclint>all,-missing</ashlar.doclint>
+      </properties>
     </profile>
 
     <profile>

@@ -47,15 +47,7 @@ public record ClusterStatus(
       int divergedShards,
       long bytes) {}
 
-  /**
-   * Copies the lists.
-   *
-   * @param clusterId see the record
-   * @param epoch see the record
-   * @param isMoving see the record
-   * @param nodes see the record
-   * @param buckets see the record
-   */
+  /** Copies the lists. */
   public ClusterStatus {
     nodes = List.copyOf(nodes);
     buckets = List.copyOf(buckets);

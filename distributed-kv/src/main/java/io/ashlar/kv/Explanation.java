@@ -24,16 +24,7 @@ public record Explanation(
     int readQuorum,
     List<ReplicaState> replicas,
     String reason) {
-  /**
-   * Copies the list.
-   *
-   * @param bucket see the record
-   * @param key see the record
-   * @param partition see the record
-   * @param readQuorum see the record
-   * @param replicas see the record
-   * @param reason see the record
-   */
+  /** Copies the list. */
   public Explanation {
     replicas = List.copyOf(replicas);
   }

@@ -23,11 +23,7 @@ public record MovePlan(List<Transfer> transfers) {
    */
   public record Transfer(String node, int gained, int lost, long bytes) {}
 
-  /**
-   * Copies the list.
-   *
-   * @param transfers see the record
-   */
+  /** Copies the list. */
   public MovePlan {
     transfers = List.copyOf(transfers);
   }

@@ -18,12 +18,7 @@ import java.util.function.Function;
  * @param <V> the type of the values
  */
 public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<String> next) {
-  /**
-   * Copies the entries.
-   *
-   * @param entries see the record
-   * @param next see the record
-   */
+  /** Copies the entries. */
   public Page {
     entries = List.copyOf(entries);
   }

@@ -11,12 +11,7 @@ import java.util.List;
  * @param <V> the type of the values
  */
 public record Versions<V>(List<V> values, Context context) {
-  /**
-   * Copies the values.
-   *
-   * @param values see the record
-   * @param context see the record
-   */
+  /** Copies the values. */
   public Versions {
     values = List.copyOf(values);
   }

@@ -33,12 +33,6 @@ public record Endpoint(
   /**
    * Checks the components.
    *
-   * @param id see the record
-   * @param address see the record
-   * @param weight see the record
-   * @param zone see the record
-   * @param priority see the record
-   * @param metadata see the record
    * @throws IllegalArgumentException if one of them is out of range
    */
   public Endpoint {

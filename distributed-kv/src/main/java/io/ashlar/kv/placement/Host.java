@@ -16,9 +16,6 @@ public record Host(String name, String zone, double weight) {
   /**
    * Checks the weight.
    *
-   * @param name see the record
-   * @param zone see the record
-   * @param weight see the record
    * @throws IllegalArgumentException if the weight is out of range
    */
   public Host {

@@ -18,9 +18,6 @@ public record KeyOwner<T>(String id, double weight, T value) {
   /**
    * Checks the weight.
    *
-   * @param id see the record
-   * @param weight see the record
-   * @param value see the record
    * @throws IllegalArgumentException if the weight is out of range
    */
   public KeyOwner {

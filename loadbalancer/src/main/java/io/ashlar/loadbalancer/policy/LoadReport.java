@@ -10,8 +10,6 @@ public record LoadReport(int inFlight, long latencyNanos) {
   /**
    * Checks the components.
    *
-   * @param inFlight see the record
-   * @param latencyNanos see the record
    * @throws IllegalArgumentException if one of them is negative
    */
   public LoadReport {

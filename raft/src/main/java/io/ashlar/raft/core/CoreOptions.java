@@ -31,19 +31,7 @@ public record CoreOptions(
     int maxInflightEntries,
     long maxInflightBytes,
     long maxUncommittedBytes) {
-  /**
-   * Checks the settings.
-   *
-   * @param self see the record
-   * @param minElectionTicks see the record
-   * @param maxElectionTicks see the record
-   * @param heartbeatTicks see the record
-   * @param maxDiskTicks see the record
-   * @param maxBatchBytes see the record
-   * @param maxInflightEntries see the record
-   * @param maxInflightBytes see the record
-   * @param maxUncommittedBytes see the record
-   */
+  /** Checks the settings. */
   public CoreOptions {
     requireAtLeast(1, "self", self);
     requireAtLeast(1, "heartbeatTicks", heartbeatTicks);

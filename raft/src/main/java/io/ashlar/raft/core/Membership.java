@@ -25,13 +25,7 @@ public record Membership(long clusterId, int version, List<Member> members) {
   /** The membership of a member that belongs to no group yet. */
   public static final Membership NONE = new Membership(0, 0, List.of());
 
-  /**
-   * Copies the list.
-   *
-   * @param clusterId see the record
-   * @param version see the record
-   * @param members see the record
-   */
+  /** Copies the list. */
   public Membership {
     members = List.copyOf(members);
   }

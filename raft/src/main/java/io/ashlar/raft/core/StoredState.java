@@ -27,10 +27,6 @@ public record StoredState(
   /**
    * Creates a state that omits no entry.
    *
-   * @param term see the record
-   * @param vote see the record
-   * @param snapshotIndex see the record
-   * @param snapshotTerm see the record
    * @param entries all entries after the snapshot
    */
   public StoredState(

@@ -42,12 +42,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   private static final int MAX_CALLS = 2;
   private static final int WINDOW = 3;
 
-  /**
-   * {@return the preface of this version}
-   *
-   * @param maxMessageBytes see the record
-   * @param maxCalls see the record
-   */
+  /** {@return the preface of this version} */
   public static Preface of(int maxMessageBytes, int maxCalls) {
     return new Preface(VERSION, VERSION, maxMessageBytes, maxCalls, STREAM_WINDOW);
   }

@@ -80,31 +80,7 @@ public record LsmStats(
    */
   public record Level(int tables, long bytes, long entries, long tombstones) {}
 
-  /**
-   * Creates the statistics, with copies of the collections.
-   *
-   * @param levels see the record
-   * @param memTables see the record
-   * @param memTableBytes see the record
-   * @param indexBytes see the record
-   * @param iteratorBytes see the record
-   * @param cacheBytes see the record
-   * @param cacheCapacityBytes see the record
-   * @param cacheHits see the record
-   * @param cacheMisses see the record
-   * @param filterNegatives see the record
-   * @param filterFalsePositives see the record
-   * @param writtenBytes see the record
-   * @param tableBytesByReason see the record
-   * @param deadBytes see the record
-   * @param debtBytes see the record
-   * @param backgroundTasks see the record
-   * @param delayedWrites see the record
-   * @param delayedNanos see the record
-   * @param snapshots see the record
-   * @param corruption see the record
-   * @param isWritable see the record
-   */
+  /** Creates the statistics, with copies of the collections. */
   public LsmStats {
     levels = List.copyOf(levels);
     tableBytesByReason = Collections.unmodifiableMap(new LinkedHashMap<>(tableBytesByReason));

@@ -16,16 +16,7 @@ import java.util.List;
 public record NodeShape(
     int id, boolean leaf, List<String> keys, List<NodeShape> children, int next, int capacity) {
 
-  /**
-   * Creates the description, with copies of both lists.
-   *
-   * @param id see the record
-   * @param leaf see the record
-   * @param keys see the record
-   * @param children see the record
-   * @param next see the record
-   * @param capacity see the record
-   */
+  /** Creates the description, with copies of both lists. */
   public NodeShape {
     keys = List.copyOf(keys);
     children = List.copyOf(children);

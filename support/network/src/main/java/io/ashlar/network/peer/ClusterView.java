@@ -24,9 +24,6 @@ public record ClusterView(long clusterId, long version, Map<String, String> memb
   /**
    * Copies the members.
    *
-   * @param clusterId see the record
-   * @param version see the record
-   * @param members see the record
    * @throws IllegalArgumentException if an address is malformed
    */
   public ClusterView {

@@ -20,7 +20,6 @@ public record History<I, O>(List<Operation<I, O>> operations, boolean timed) {
    * Copies and sorts the operations.
    *
    * @param operations the operations, in any order
-   * @param timed see the record
    */
   public History {
     operations = operations.stream().sorted(Comparator.comparingLong(Operation::invoked)).toList();

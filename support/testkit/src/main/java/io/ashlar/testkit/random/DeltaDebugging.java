@@ -34,13 +34,7 @@ public final class DeltaDebugging {
    * @param <T> the type of the elements
    */
   public record Reduced<T>(List<T> elements, int runs, boolean minimal) {
-    /**
-     * Copies the list.
-     *
-     * @param elements see the record
-     * @param runs see the record
-     * @param minimal see the record
-     */
+    /** Copies the list. */
     public Reduced {
       elements = List.copyOf(elements);
     }

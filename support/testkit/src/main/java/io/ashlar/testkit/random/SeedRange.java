@@ -26,12 +26,7 @@ public record SeedRange(long first, int count) {
   private static final String COUNT_PROPERTY = "ashlar.seeds";
   private static final String FRESH = "fresh";
 
-  /**
-   * Checks the count.
-   *
-   * @param first see the record
-   * @param count see the record
-   */
+  /** Checks the count. */
   public SeedRange {
     if (count < 1) {
       throw new IllegalArgumentException("seeds=" + count + ", must be >= 1");

@@ -32,18 +32,7 @@ public record FailingSchedule(
   private static final int MIN_EVENTS = 12;
   private static final int WIDTH = 110;
 
-  /**
-   * Copies the lists.
-   *
-   * @param seed see the record
-   * @param faults see the record
-   * @param sampled see the record
-   * @param runs see the record
-   * @param minimal see the record
-   * @param traceHash see the record
-   * @param notes see the record
-   * @param lastEvents see the record
-   */
+  /** Copies the lists. */
   public FailingSchedule {
     faults = List.copyOf(faults);
     notes = List.copyOf(notes);

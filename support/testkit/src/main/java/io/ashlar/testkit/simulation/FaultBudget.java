@@ -30,15 +30,7 @@ public record FaultBudget(
     long maxDriftPpm,
     Duration maxClockJump,
     Duration maxClockSuspension) {
-  /**
-   * Checks the ranges.
-   *
-   * @param maxNodesDown see the record
-   * @param minIntactReplicas see the record
-   * @param maxDriftPpm see the record
-   * @param maxClockJump see the record
-   * @param maxClockSuspension see the record
-   */
+  /** Checks the ranges. */
   public FaultBudget {
     if (maxNodesDown < 0) {
       throw new IllegalArgumentException("maxNodesDown=" + maxNodesDown + ", must be >= 0");

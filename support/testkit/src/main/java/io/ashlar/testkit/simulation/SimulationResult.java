@@ -32,21 +32,7 @@ public record SimulationResult(
     List<String> notes,
     List<String> lastEvents,
     @Nullable Throwable failure) {
-  /**
-   * Copies the lists.
-   *
-   * @param seed see the record
-   * @param traceHash see the record
-   * @param events see the record
-   * @param elapsed see the record
-   * @param faults see the record
-   * @param faultCounts see the record
-   * @param rejections see the record
-   * @param reached see the record
-   * @param notes see the record
-   * @param lastEvents see the record
-   * @param failure see the record
-   */
+  /** Copies the lists. */
   public SimulationResult {
     faults = List.copyOf(faults);
     notes = List.copyOf(notes);

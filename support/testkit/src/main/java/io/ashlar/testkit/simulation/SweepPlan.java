@@ -11,13 +11,7 @@ import io.ashlar.testkit.random.SeedRange;
  *     runs if there are several
  */
 public record SweepPlan(long firstSeed, int seeds, int threads) {
-  /**
-   * Checks the ranges.
-   *
-   * @param firstSeed see the record
-   * @param seeds see the record
-   * @param threads see the record
-   */
+  /** Checks the ranges. */
   public SweepPlan {
     if (seeds < 1) {
       throw new IllegalArgumentException("seeds=" + seeds + ", must be >= 1");

@@ -19,10 +19,6 @@ public record Demand(double load, double surge, Duration surgeBegin, Duration su
   /**
    * Checks the ranges.
    *
-   * @param load see the record
-   * @param surge see the record
-   * @param surgeBegin see the record
-   * @param surgeLength see the record
    * @throws IllegalArgumentException if one of them is out of range
    */
   public Demand {

@@ -18,10 +18,6 @@ public record OverloadScenario(Service service, Demand demand, Duration length, 
   /**
    * Checks the length.
    *
-   * @param service see the record
-   * @param demand see the record
-   * @param length see the record
-   * @param seed see the record
    * @throws IllegalArgumentException if fewer than 30 seconds remain after the overload, or if
    *     there would be more than 50 million requests
    */

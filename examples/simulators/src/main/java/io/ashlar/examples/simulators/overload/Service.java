@@ -18,8 +18,6 @@ public record Service(int workers, Duration meanTime) {
   /**
    * Checks the ranges.
    *
-   * @param workers see the record
-   * @param meanTime see the record
    * @throws IllegalArgumentException if one of them is out of range
    */
   public Service {

@@ -16,13 +16,7 @@ import java.util.random.RandomGenerator;
 public record World(
     LongSupplier ticker, ScheduledExecutorService scheduler, RandomGenerator random) {
 
-  /**
-   * Checks that no component is null.
-   *
-   * @param ticker see the record
-   * @param scheduler see the record
-   * @param random see the record
-   */
+  /** Checks that no component is null. */
   public World {
     Objects.requireNonNull(ticker, "ticker");
     Objects.requireNonNull(scheduler, "scheduler");
