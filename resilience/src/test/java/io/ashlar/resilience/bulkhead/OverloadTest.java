@@ -218,7 +218,6 @@ class OverloadTest {
         100 * run.served(Criticality.CRITICAL));
   }
 
-  @Tag("behaviour")
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void deliversNothingInTimeThroughAPlainQueue(long seed) {
@@ -231,7 +230,6 @@ class OverloadTest {
     assertThat(run.goodput()).isLessThan(0.001);
   }
 
-  @Tag("behaviour")
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   void deliversTheWholeCapacityInTime(long seed) {

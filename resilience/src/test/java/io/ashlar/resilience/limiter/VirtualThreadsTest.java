@@ -13,7 +13,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -26,7 +25,6 @@ class VirtualThreadsTest {
   @TempDir private Path folder;
 
   @Test
-  @Tag("behaviour")
   @EnabledForJreRange(min = JRE.JAVA_21)
   void waitingVirtualThreadsDoNotPinTheirCarriers() throws Exception {
     ExecutorService threads =

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,7 +61,6 @@ class HedgeTailTest {
    * Fails if the delay is learnt from the winning attempts' own times: it is too low, and the
    * budget is spent on calls that are not slow.
    */
-  @Tag("behaviour")
   @Test
   void cutsTheTailToAnEighthWithOneExtraCallInTwenty() {
     Hedge hedge = Hedge.builder(simulation.executor()).ticker(simulation.ticker()).build();

@@ -10,7 +10,6 @@ import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.resilience.timeout.TimeLimiter;
 import java.time.Duration;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,7 +108,6 @@ class MetastabilityTest {
     assertThat(run.goodput(150, 200)).isLessThan(0.01);
   }
 
-  @Tag("behaviour")
   @ParameterizedTest
   @CsvSource({"0.7, 2", "0.85, 5"})
   void recoversWithTheDefaultBudgetAsFastAsWithoutRetries(double load, int workers) {
