@@ -66,14 +66,12 @@
     <!-- JaCoCo writes its agent here; empty so that surefire also runs when JaCoCo is skipped. -->
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
-    <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC -Djava.awt.headless=true</ashlar.test.argLine>
+    <ashlar.test.argLine>-Xmx1g -Djava.awt.headless=true</ashlar.test.argLine>
     <!-- The tier of tests, see docs/testing.md: quick, long (-Plong-tests) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
     <ashlar.excludedGroups>lint,server,long,soak</ashlar.excludedGroups>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
-    <!-- Short tests spend much of their time loading classes. The longer tiers verify the bytecode. -->
-    <ashlar.startup.argLine>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</ashlar.startup.argLine>
     <!-- The test JVMs of a module for which most others wait. With only one, a core would be idle. -->
     <ashlar.criticalPathForks>2</ashlar.criticalPathForks>
     <!-- One name rule, checked by each module's ArchitectureTest: a test class ends in Test. Only scripts narrow it. -->
@@ -589,7 +587,7 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.startup.argLine}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <!-- At its exit, a test JVM deletes the databases of its servers, which can take over 30 s. -->
             <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>
@@ -639,7 +637,6 @@
             <!-- Each module starts a JVM of its own, which ends before the optimizing compiler pays off. -->
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-              <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
             </additionalJOptions>
           </configuration>
         </plugin>
@@ -916,7 +913,6 @@
         <ashlar.excludedGroups>soak</ashlar.excludedGroups>
         <!-- With its default thresholds, the optimizing compiler takes 40 % of the tests' CPU time. Hot code still reaches it. -->
         <ashlar.tier.argLine>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=24000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1600000</ashlar.tier.argLine>
-        <ashlar.startup.argLine/>
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
       </properties>
       <build>
@@ -1072,7 +1068,6 @@
         <ashlar.totalsOnly>false</ashlar.totalsOnly>
         <ashlar.excludedGroups/>
         <ashlar.tier.argLine/>
-        <ashlar.startup.argLine/>
       </properties>
       <dependencies>
         <dependency>

@@ -24,7 +24,7 @@
     <!-- RPC arguments are matched by their parameter names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- LMDB for Java writes the addresses of its pages into buffers of the JDK. -->
-    <ashlar.test.argLine>-Xmx1g -XX:+UseParallelGC --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
+    <ashlar.test.argLine>-Xmx1g --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</ashlar.test.argLine>
     <!-- In all tiers: these tests start servers and processes, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
 

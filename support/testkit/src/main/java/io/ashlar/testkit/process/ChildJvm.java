@@ -1,5 +1,6 @@
 package io.ashlar.testkit.process;
 
+import io.ashlar.testkit.os.JvmEnvironment;
 import io.ashlar.testkit.os.Signals;
 import java.io.File;
 import java.io.IOException;
@@ -424,7 +425,8 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /**
-     * Adds options of the JVM, such as {@code -Xmx64m}; none by default.
+     * Adds options of the JVM, such as {@code -Xmx64m}; none by default. A garbage collector that
+     * is selected here replaces one that the child would inherit from {@code JAVA_TOOL_OPTIONS}.
      *
      * @param options the options
      * @return this builder
@@ -518,6 +520,7 @@ public final class ChildJvm implements AutoCloseable {
         builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
       }
       builder.environment().putAll(environment);
+      JvmEnvironment.removeConflictingCollector(builder);
       // Not as an argument: it may be long, and would drown the command in messages.
       builder.environment().put("CLASSPATH", classPath);
       try {

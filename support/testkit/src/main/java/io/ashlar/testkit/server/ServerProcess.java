@@ -1,5 +1,6 @@
 package io.ashlar.testkit.server;
 
+import io.ashlar.testkit.os.JvmEnvironment;
 import io.ashlar.testkit.os.Signals;
 import io.ashlar.testkit.process.ChildProcessException;
 import java.io.File;
@@ -114,6 +115,7 @@ public final class ServerProcess implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     builder.environment().putAll(launch.environment());
+    JvmEnvironment.removeConflictingCollector(builder);
     Process started = unchecked(builder::start);
     process = started;
     dismissal = guard(started);

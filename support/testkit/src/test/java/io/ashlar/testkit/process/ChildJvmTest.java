@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -258,6 +259,22 @@ class ChildJvmTest {
           .hasMessageContaining("... 10 lines, then\n  line 10\n")
           .hasMessageContaining("it has exited with 3");
       assertThat(child.acknowledged()).hasSize(30).isEqualTo(List.copyOf(child.acknowledged()));
+    }
+  }
+
+  @Test
+  void childWithItsOwnCollectorInheritsEveryOptionExceptTheCollector() {
+    Map<String, String> inherited =
+        Map.of(
+            "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -XX:ActiveProcessorCount=3",
+            "JDK_JAVA_OPTIONS", "-XX:+UseParallelGC -XX:+PrintCommandLineFlags");
+
+    try (ChildJvm child = quick().environment(inherited).start()) {
+      child.send("exit 0");
+      child.awaitSuccess();
+
+      assertThat(child.acknowledged().get(0))
+          .contains("-XX:+UseSerialGC", "-XX:ActiveProcessorCount=3");
     }
   }
 

@@ -56,7 +56,6 @@ public final class Server implements AutoCloseable {
             Stream.of(
                 java,
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
                 "-Xmx512m",
                 "-Duser.language=en",
                 "-Duser.country=US"),
