@@ -1,5 +1,6 @@
 package io.ashlar.raft.generated;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -76,21 +77,33 @@ class LeaderKillTest {
 
   /** Waits until a process has acknowledged some more numbers than now, and returns its name. */
   private String awaitLeader(int numbers) {
-    Map<String, Integer> before = new TreeMap<>();
-    processes.forEach((name, process) -> before.put(name, process.acknowledged().size()));
-    List<String> leaders = new ArrayList<>();
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(20))
-        .until(() -> {
-          processes.forEach((name, process) -> {
-            if (process.acknowledged().size() >= before.get(name) + numbers) {
-              leaders.add(name);
-            }
-          });
-          return !leaders.isEmpty();
-        });
-    return leaders.get(0);
+    Map<String, Integer> before = acknowledgedCounts();
+    Map<String, Integer> counts = before;
+    while (true) {
+      counts = awaitProgress(counts);
+      for (String name : counts.keySet()) {
+        if (counts.get(name) >= before.get(name) + numbers) {
+          return name;
+        }
+      }
+    }
+  }
+
+  /** Waits until any process has acknowledged another number, and returns the new counts. */
+  private Map<String, Integer> awaitProgress(Map<String, Integer> counts) {
+    eventually(() ->
+        assertThat(acknowledgedCounts()).withFailMessage(this::describeStall).isNotEqualTo(counts));
+    return acknowledgedCounts();
+  }
+
+  private Map<String, Integer> acknowledgedCounts() {
+    Map<String, Integer> counts = new TreeMap<>();
+    processes.forEach((name, process) -> counts.put(name, process.acknowledged().size()));
+    return counts;
+  }
+
+  private String describeStall() {
+    return "No member counts: " + processes.values().stream().map(ChildJvm::report).toList();
   }
 
   private void kill(String name) {

@@ -6,9 +6,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** A node in a JVM of its own, with the class path of this one. */
 final class ChildProcess implements Incarnation {
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+
   private final ChildJvm jvm;
   private final Path log;
   private final Path readyFile;
@@ -28,6 +31,7 @@ final class ChildProcess implements Incarnation {
             .environment(settings.asMap())
             .logTo(log)
             .terminateOnShutdown()
+            .timeLimit(SHUTDOWN_TIMEOUT)
             .start();
   }
 

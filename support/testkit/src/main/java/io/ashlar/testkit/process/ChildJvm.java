@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each complete line that the child prints to standard output counts as an
  * <em>acknowledgement</em>. A final line without a line break, which a kill can leave behind, is
  * ignored. Standard output and standard error are drained continuously, so the child never blocks
- * on them. Every wait is bounded by the time limit and, if it times out, throws a {@link
+ * on them. A wait for lines or for the exit continues as long as the child acknowledges new lines,
+ * so that a slow machine fails no test. After the time limit without progress, it throws a {@link
  * ChildProcessException} that names the command and shows the output.
  *
  * <p>No child outlives its test: {@link #close} kills it, this JVM's shutdown kills it, and if this
@@ -207,10 +208,10 @@ public final class ChildJvm implements AutoCloseable {
    *
    * @param count the total number of lines since the child started
    * @return the whole lines so far, at least that many
-   * @throws ChildProcessException if the child exits first, or the time limit passes
+   * @throws ChildProcessException if the child exits first, or is silent for the time limit
    */
   public List<String> awaitAcknowledged(int count) {
-    if (!uninterrupted(() -> output.awaitLines(count, deadline()))) {
+    if (!uninterrupted(() -> output.awaitLines(count, timeLimitNanos))) {
       throw new ChildProcessException(
           describe("acknowledged " + acknowledged().size() + " of " + count + " lines"));
     }
@@ -221,11 +222,16 @@ public final class ChildJvm implements AutoCloseable {
    * Waits until the child has ended by itself.
    *
    * @return its exit code
-   * @throws ChildProcessException if the time limit passes
+   * @throws ChildProcessException if the child keeps running, and is silent for the time limit
    */
   public int awaitExit() {
-    if (!uninterrupted(() -> process.waitFor(timeLimitNanos, TimeUnit.NANOSECONDS))) {
-      throw new ChildProcessException(describe("did not end"));
+    int linesBefore = acknowledged().size();
+    while (!uninterrupted(() -> process.waitFor(timeLimitNanos, TimeUnit.NANOSECONDS))) {
+      int lines = acknowledged().size();
+      if (lines == linesBefore) {
+        throw new ChildProcessException(describe("did not end"));
+      }
+      linesBefore = lines;
     }
     drain();
     return process.exitValue();
@@ -323,6 +329,11 @@ public final class ChildJvm implements AutoCloseable {
     kill();
   }
 
+  /** {@return the child's state, command and last output, for the message of a failing test} */
+  public String report() {
+    return report(Long.toString(pid()));
+  }
+
   private void drain() {
     RUNNING.remove(this);
     if (!uninterrupted(() -> output.awaitEnd(deadline()) && errors.awaitEnd(deadline()))) {
@@ -394,7 +405,7 @@ public final class ChildJvm implements AutoCloseable {
     private final List<String> jvmArguments = new ArrayList<>();
     private final List<String> arguments = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
-    private Duration timeLimit = Duration.ofSeconds(30);
+    private Duration timeLimit = Duration.ofMinutes(2);
     private @Nullable Path log;
     private boolean terminatesOnShutdown;
 
@@ -484,7 +495,7 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /**
-     * Sets how long each wait for the child may take; default 30 s.
+     * Sets how long a wait for the child may last without progress; two minutes by default.
      *
      * @param limit more than zero
      * @return this builder

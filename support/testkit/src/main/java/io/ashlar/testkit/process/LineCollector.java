@@ -88,14 +88,25 @@ final class LineCollector {
   }
 
   /**
-   * Waits for a number of lines.
+   * Waits for a number of lines. Each new line restarts the timeout.
    *
-   * @return whether they came before the stream ended and before the deadline
+   * @return whether they came before the stream ended or fell silent
    */
-  boolean awaitLines(int count, long deadlineNanos) throws InterruptedException {
+  boolean awaitLines(int count, long idleTimeoutNanos) throws InterruptedException {
     synchronized (lines) {
-      while (lines.size() < count && !ended && waitOnce(deadlineNanos)) {}
-      return lines.size() >= count;
+      for (int next = lines.size() + 1; next <= count; next++) {
+        if (!awaitLine(next, System.nanoTime() + idleTimeoutNanos)) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private boolean awaitLine(int number, long deadlineNanos) throws InterruptedException {
+    synchronized (lines) {
+      while (lines.size() < number && !ended && waitOnce(deadlineNanos)) {}
+      return lines.size() >= number;
     }
   }
 
