@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.proxy;
 
+import io.ashlar.testkit.os.JvmEnvironment;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -146,8 +147,10 @@ final class Site implements AutoCloseable {
   /** Starts a server, and waits for up to 30 seconds until it accepts connections. */
   private Process listen(List<String> command, int port) throws IOException, InterruptedException {
     Path log = folder.resolve(port + ".log");
-    Process server =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    JvmEnvironment.removeConflictingCollector(builder);
+    Process server = builder.start();
     processes.add(server);
     for (int i = 0; i < 600 && !server.waitFor(50, TimeUnit.MILLISECONDS); i++) {
       try {

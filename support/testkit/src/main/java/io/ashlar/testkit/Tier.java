@@ -28,7 +28,8 @@ public enum Tier {
     try {
       return valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("ashlar.tier=" + name + ", must be quick, long or soak", e);
+      throw new IllegalArgumentException(
+          "ashlar.tier=" + name + ", must be quick, long or soak", e);
     }
   }
 
