@@ -160,7 +160,7 @@ class ChildJvmTest {
 
       assertThatThrownBy(() -> child.awaitAcknowledged(2))
           .isInstanceOf(ChildProcessException.class)
-          .hasMessageContaining("acknowledged 1 of 2 lines within PT30S")
+          .hasMessageContaining("acknowledged 1 of 2 lines within PT2M")
           .hasMessageContaining(ScriptedChild.class.getName())
           .hasMessageContaining("\n  one\n");
       assertThat(child.awaitExit()).isEqualTo(1);
