@@ -25,4 +25,7 @@ module io.ashlar.storage.log {
   exports io.ashlar.storage.log.record to
       io.ashlar.storage.btree,
       io.ashlar.storage.lsm;
+  exports io.ashlar.storage.log.scan to
+      io.ashlar.storage.btree,
+      io.ashlar.storage.lsm;
 }

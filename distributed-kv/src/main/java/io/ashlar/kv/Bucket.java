@@ -4,9 +4,9 @@ import io.ashlar.storage.log.Entries;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,12 +71,14 @@ public interface Bucket<K, V> {
    * {@return the value of a key, or a default}
    *
    * @param key the key
-   * @param absent the result if the key has no value
+   * @param absent the result if the key has no value, which may be null
    * @throws IllegalArgumentException if the key cannot be stored
    * @throws KvException as {@link #get} does
    */
+  @NullUnmarked // The result is null only if the default is, which no annotation can express.
   default V getOrDefault(K key, V absent) {
-    return Objects.requireNonNullElse(get(key), absent);
+    V value = get(key);
+    return value != null ? value : absent;
   }
 
   /**

@@ -8,26 +8,28 @@ import io.ashlar.storage.btree.Cursor;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 
 /** Ashlar's B+tree store, with serializable transactions. */
 final class AshlarBTreeStore implements MeasuredStore {
-  private static final String TREE = "entries";
-
   private final BTreeStore store;
+  private final Tree<byte[], byte[]> entries;
 
   AshlarBTreeStore(Path folder, boolean sync, long memoryBytes) {
     Durability durability = sync ? Durability.SYNC : Durability.OS_BUFFERED;
     store =
         BTreeStore.open(
             folder, BTreeOptions.builder().memoryBytes(memoryBytes).durability(durability).build());
+    entries = store.tree("entries", StorageCodec.bytes(), StorageCodec.bytes());
   }
 
   @Override
   public void commit(byte[][] keys, byte[][] values) {
     store.useTransaction(transaction -> {
-      Tree<byte[], byte[]> tree = transaction.tree(TREE);
+      TreeWriter<byte[], byte[]> tree = entries.in(transaction);
       for (int i = 0; i < keys.length; i++) {
         tree.put(keys[i], values[i]);
       }
@@ -37,7 +39,7 @@ final class AshlarBTreeStore implements MeasuredStore {
   @Override
   public Reader reader() {
     Snapshot snapshot = store.snapshot();
-    TreeReader<byte[], byte[]> tree = snapshot.tree(TREE);
+    TreeReader<byte[], byte[]> tree = entries.at(snapshot);
     return new Reader() {
       @Override
       public byte[] get(byte[] key) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import java.nio.ByteBuffer;
@@ -58,6 +60,7 @@ class IdsInABTreeTest {
         BTreeStore.open(
             CrashFileSystem.create().getPath("/db"),
             BTreeOptions.builder().pageBytes(4096).build())) {
+      Tree<byte[], byte[]> rows = store.tree("rows", StorageCodec.bytes(), StorageCodec.bytes());
       long before = 0;
       for (int batch = 0; batch < BATCHES; batch++) {
         if (batch == BATCHES - 1) {
@@ -66,8 +69,7 @@ class IdsInABTreeTest {
         }
         List<byte[]> keys =
             IntStream.range(batch * BATCH, (batch + 1) * BATCH).mapToObj(ids).toList();
-        store.useTransaction(
-            transaction -> keys.forEach(key -> transaction.tree("rows").put(key, new byte[8])));
+        store.useTransaction(tx -> keys.forEach(key -> rows.in(tx).put(key, new byte[8])));
       }
       store.checkpoint();
       Cost cost = new Cost(store.stats().pagesWritten() - before, before);

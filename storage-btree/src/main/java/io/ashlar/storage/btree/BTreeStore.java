@@ -2,8 +2,10 @@ package io.ashlar.storage.btree;
 
 import io.ashlar.storage.btree.mvcc.Engine;
 import io.ashlar.storage.btree.mvcc.Repair;
+import io.ashlar.storage.btree.mvcc.SnapshotState;
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.StoreKind;
@@ -22,8 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (BTreeStore store = BTreeStore.open(directory)) {
- *   store.useTransaction(tx -> tx.tree("users", longs(), strings()).put(42L, "Ann"));
- *   String name = store.read(snapshot -> snapshot.tree("users", longs(), strings()).get(42L));
+ *   Tree<String, Long> balances = store.tree("balances", strings(), longs());
+ *   balances.put("Ann", 100L); // a transaction of its own
+ *   store.useTransaction(tx -> {
+ *     balances.in(tx).update("Ann", old -> old - 30);
+ *     balances.in(tx).put("Bob", 30L);
+ *   });
  * }
  * }</pre>
  *
@@ -119,6 +125,29 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   /**
+   * Returns the handle of a named tree, which can be kept for as long as the store is open. This
+   * method reads and registers nothing, so it is cheap, and also works inside a transaction's
+   * function.
+   *
+   * <p>The codecs are not stored. Instead, the handle's first use tries the key codec on the tree's
+   * first key, and throws an {@link IllegalArgumentException} if it cannot read that key. For raw
+   * keys or values, pass {@link StorageCodec#bytes}.
+   *
+   * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
+   * @param keys converts keys. The unsigned order of its bytes is the order of the tree
+   * @param values converts values
+   * @param <K> the type of the keys
+   * @param <V> the type of the values
+   * @return the handle, which is thread-safe and need not be closed
+   * @throws IllegalArgumentException if the name is empty or too long, or the key codec is {@link
+   *     StorageCodec#recordValues}
+   */
+  public <K, V> Tree<K, V> tree(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+    engine.requireOpen();
+    return new Tree<>(this, new KeySpace<>(name, keys, values), keyCodecs);
+  }
+
+  /**
    * Runs a serializable transaction, as {@link #inTransaction(Isolation, CheckedFunction)} does.
    *
    * @param transaction the body of the transaction, which <b>may run up to four times</b>
@@ -164,7 +193,8 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Runs a function in a transaction, and commits it. If the function throws, the transaction is
-   * rolled back, and the exception is rethrown as it is, even a checked one.
+   * rolled back, and the exception is rethrown as it is, even a checked one. The function reaches
+   * each tree through {@link Tree#in}.
    *
    * <p><b>After a conflict the function runs again, so it must have no side effects outside the
    * transaction</b>, such as sending mail. After three conflicts it runs exclusively: other commits
@@ -222,7 +252,17 @@ public final class BTreeStore implements AutoCloseable {
     }
   }
 
-  private void requireOutsideFunction() {
+  /** Throws an exception unless this thread may use a tree without a transaction or snapshot. */
+  void requireDirectAccess(String treeName) {
+    engine.requireOpen();
+    if (isInFunction.get()) {
+      throw new IllegalStateException(
+          "tree '%s' was called directly inside the function of useTransaction, inTransaction or update, so the call would not be part of that transaction; use in(tx), as in tree.in(tx).get(key)"
+              .formatted(treeName));
+    }
+  }
+
+  void requireOutsideFunction() {
     if (isInFunction.get()) {
       throw new IllegalStateException(
           "read, snapshot, commit and further transactions cannot be nested inside useTransaction or inTransaction; use the transaction that was passed in, which commits when the function returns");
@@ -232,6 +272,9 @@ public final class BTreeStore implements AutoCloseable {
   /**
    * Begins a transaction that the caller commits or closes. Conflicts are not retried.
    *
+   * <p><b>The store does not check that you use {@link Tree#in} with this transaction.</b> A direct
+   * call of a {@link Tree} is a transaction of its own, which commits even if this one rolls back.
+   *
    * @param isolation the isolation level
    * @return the transaction, whose snapshot is taken now
    * @throws IllegalStateException if this thread is inside a transaction's function of this store
@@ -239,17 +282,17 @@ public final class BTreeStore implements AutoCloseable {
   public Transaction begin(Isolation isolation) {
     requireOutsideFunction();
     return new Transaction(
-        new TransactionState(engine, isolation),
-        keyCodecs,
-        engine.options().durability(),
-        this::requireOutsideFunction);
+        this, new TransactionState(engine, isolation), engine.options().durability());
   }
 
   /**
    * Runs a function once on a snapshot.
    *
-   * @param reads the function to run. It must not return a tree, a cursor or its entries, because
-   *     the snapshot is closed when the function returns
+   * <p><b>The store does not check that the function uses {@link Tree#at}.</b> A direct call of a
+   * {@link Tree} is a transaction of its own, and sees the latest commit instead of the snapshot.
+   *
+   * @param reads the function to run. It must not return a {@link TreeReader}, its cursors or its
+   *     entries, because the snapshot is closed when the function returns
    * @param <R> the type of the result
    * @param <X> the type of the function's checked exceptions
    * @return the function's result
@@ -271,7 +314,7 @@ public final class BTreeStore implements AutoCloseable {
   public Snapshot snapshot() {
     // A transaction would not notice conflicts with what it has read through another snapshot.
     requireOutsideFunction();
-    return new Snapshot(engine, keyCodecs);
+    return new Snapshot(this, new SnapshotState(engine));
   }
 
   /**

@@ -3,6 +3,8 @@ package io.ashlar.storage.btree;
 import io.ashlar.storage.btree.cow.EntryCursor;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
+import io.ashlar.storage.btree.mvcc.ReadState;
+import io.ashlar.storage.log.scan.ScanOrder;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -19,16 +21,18 @@ import java.util.NoSuchElementException;
  * @param <V> the type of the values
  */
 public final class Cursor<K, V> {
-  private final TreeReader<K, V> tree;
+  private final ReadState state;
+  private final KeySpace<K, V> space;
   private final KeyRange range;
   private final EntryCursor entries;
   private boolean ascending;
   private boolean failed;
 
-  Cursor(TreeReader<K, V> tree, KeyRange range) {
-    this.tree = tree;
+  Cursor(ReadState state, KeySpace<K, V> space, KeyRange range) {
+    this.state = state;
+    this.space = space;
     this.range = range;
-    entries = tree.state.cursor(range);
+    entries = state.cursor(range);
   }
 
   /** Moves to the first entry. */
@@ -47,7 +51,7 @@ public final class Cursor<K, V> {
    * @param key the key to search for, which may be outside the cursor's range
    */
   public void seek(K key) {
-    byte[] stored = tree.stored(key);
+    byte[] stored = space.storedKey(key);
     seekUp(Keys.isBelow(stored, range.from()) ? range.from() : stored);
   }
 
@@ -57,12 +61,12 @@ public final class Cursor<K, V> {
    * @param key the key to search for, which may be outside the cursor's range
    */
   public void seekForPrev(K key) {
-    byte[] above = Keys.successor(tree.stored(key));
+    byte[] above = Keys.successor(space.storedKey(key));
     seekDown(Keys.isBelow(above, range.to()) ? above : range.to());
   }
 
   private void seekUp(byte[] key) {
-    tree.state.requireOpen();
+    state.requireOpen();
     ascending = true;
     failed = true;
     entries.seek(key);
@@ -70,7 +74,7 @@ public final class Cursor<K, V> {
   }
 
   private void seekDown(byte[] key) {
-    tree.state.requireOpen();
+    state.requireOpen();
     ascending = false;
     failed = true;
     entries.seekBelow(key);
@@ -124,7 +128,7 @@ public final class Cursor<K, V> {
    */
   public K key() {
     requireEntry();
-    return tree.decode(tree.keys, entries.key(tree.prefix.length));
+    return space.decodeKey(entries.key(space.prefix.length));
   }
 
   /**
@@ -136,7 +140,7 @@ public final class Cursor<K, V> {
    */
   public int key(byte[] target) {
     requireEntry();
-    return entries.copyKey(tree.prefix.length, target);
+    return entries.copyKey(space.prefix.length, target);
   }
 
   /**
@@ -146,7 +150,7 @@ public final class Cursor<K, V> {
    */
   public V value() {
     requireEntry();
-    return tree.decode(tree.values, entries.value());
+    return space.decodeValue(entries.value());
   }
 
   /**
@@ -162,15 +166,19 @@ public final class Cursor<K, V> {
   }
 
   private void requireEntry() {
-    tree.state.requireOpen();
+    state.requireOpen();
     if (!isValid()) {
       throw new NoSuchElementException("the cursor is not at an entry; seek, and check isValid()");
     }
   }
 
   /** Moves only when the next entry is requested, so that it sees the writes of a loop's body. */
-  Iterator<Map.Entry<K, V>> iterator() {
-    seekToFirst();
+  Iterator<Map.Entry<K, V>> iterator(ScanOrder order) {
+    if (order == ScanOrder.ASCENDING) {
+      seekToFirst();
+    } else {
+      seekToLast();
+    }
     return new Iterator<>() {
       private boolean isConsumed;
 
@@ -178,7 +186,11 @@ public final class Cursor<K, V> {
       public boolean hasNext() {
         if (isConsumed) {
           isConsumed = false;
-          Cursor.this.next();
+          if (order == ScanOrder.ASCENDING) {
+            Cursor.this.next();
+          } else {
+            prev();
+          }
         }
         return isValid();
       }

@@ -6,46 +6,22 @@ import io.ashlar.storage.btree.cow.EntryCursor;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.mvcc.ReadState;
-import io.ashlar.storage.log.StorageCodec;
-import io.ashlar.storage.log.codec.KeyCodecCheck;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Provides read access to the named trees of a store. A view is either a {@link Snapshot} or a
- * {@link Transaction}. A tree exists while it has entries, so you do not have to create it. After
- * the view or its store is closed, its trees and cursors throw an {@link IllegalStateException}.
+ * A consistent state of all trees of a store: either a {@link Snapshot} or a {@link Transaction}.
+ * Pass it to {@link Tree#at} to read a tree. After the view or its store is closed, its readers,
+ * writers and cursors throw an {@link IllegalStateException}.
  */
 public abstract sealed class ReadView implements AutoCloseable permits Snapshot, Transaction {
+  final BTreeStore store;
   final ReadState state;
-  final KeyCodecCheck keyCodecs;
 
-  ReadView(ReadState state, KeyCodecCheck keyCodecs) {
+  ReadView(BTreeStore store, ReadState state) {
+    this.store = store;
     this.state = state;
-    this.keyCodecs = keyCodecs;
   }
-
-  /**
-   * {@return a tree whose keys and values are bytes}
-   *
-   * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
-   */
-  public abstract TreeReader<byte[], byte[]> tree(String name);
-
-  /**
-   * {@return a tree whose keys and values are objects} The codecs are not stored. Instead, the
-   * first call with a key codec tries it on the tree's first committed key.
-   *
-   * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
-   * @param keys converts keys. The unsigned order of its bytes is the order of the tree
-   * @param values converts values
-   * @param <K> the type of the keys
-   * @param <V> the type of the values
-   * @throws IllegalArgumentException if the key codec cannot read that key, or is {@link
-   *     StorageCodec#recordValues}
-   */
-  public abstract <K, V> TreeReader<K, V> tree(
-      String name, StorageCodec<K> keys, StorageCodec<V> values);
 
   /** {@return the sorted names of the trees that have entries} */
   public final List<String> treeNames() {

@@ -4,43 +4,24 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.Durability;
-import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.codec.KeyCodecCheck;
 
 /**
- * A group of reads and writes, on any number of trees, that commits atomically. A transaction sees
- * its own writes, and others see them after its commit. It takes no locks. A transaction is not
- * thread-safe, but it can be handed from one thread to another.
+ * A group of reads and writes, on any number of trees, that commits atomically. Pass it to {@link
+ * Tree#in} for each of them. A transaction sees its own writes, and others see them after its
+ * commit. It takes no locks. A transaction is not thread-safe, but it can be handed from one thread
+ * to another.
  *
  * <p>Once a write has been rejected as too large, the transaction cannot commit.
  */
 public final class Transaction extends ReadView {
-  private final TransactionState transaction;
-  private final Runnable beforeCommit;
+  final TransactionState transaction;
   private Durability durability;
 
-  Transaction(
-      TransactionState transaction,
-      KeyCodecCheck keyCodecs,
-      Durability durability,
-      Runnable beforeCommit) {
-    super(transaction, keyCodecs);
+  Transaction(BTreeStore store, TransactionState transaction, Durability durability) {
+    super(store, transaction);
     this.transaction = transaction;
     this.durability = durability;
-    this.beforeCommit = beforeCommit;
-  }
-
-  @Override
-  public Tree<byte[], byte[]> tree(String name) {
-    return new Tree<>(transaction, name, TreeReader.BYTES, TreeReader.BYTES);
-  }
-
-  @Override
-  public <K, V> Tree<K, V> tree(String name, StorageCodec<K> keys, StorageCodec<V> values) {
-    Tree<K, V> tree = new Tree<>(transaction, name, keys, values);
-    keyCodecs.require(name, keys, tree::firstCommittedKey);
-    return tree;
   }
 
   /**
@@ -66,7 +47,7 @@ public final class Transaction extends ReadView {
    *     {@link BTreeStore#useTransaction} or {@link BTreeStore#inTransaction}
    */
   public long commit() {
-    beforeCommit.run();
+    store.requireOutsideFunction();
     return finish();
   }
 

@@ -1,29 +1,202 @@
 package io.ashlar.storage.btree;
 
-import static java.util.Objects.requireNonNull;
-
-import io.ashlar.storage.btree.mvcc.TransactionState;
+import io.ashlar.storage.btree.cow.KeyRange;
+import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
-import java.util.Arrays;
+import io.ashlar.storage.log.codec.KeyCodecCheck;
+import io.ashlar.storage.log.scan.RangeEntries;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named tree within a {@link Transaction}. Arrays are copied, so the caller can reuse them.
+ * A named, sorted map in a {@link BTreeStore}. This object is a handle without any entries of its
+ * own, so keep it in a field for as long as the store is open. A tree exists while it has entries,
+ * and need not be created or closed. Thread-safe.
  *
- * <p>A write throws an {@link IllegalArgumentException} if the combined length of the key and the
- * tree name, plus one byte, exceeds a quarter of {@link BTreeOptionsBuilder#pageBytes}, or if the
- * transaction exceeds {@link BTreeOptionsBuilder#maxTransactionBytes}.
+ * <p><b>Each direct call is a transaction of its own.</b> A read sees all acknowledged commits, and
+ * a write has the store's durability when it returns. To make several calls atomic, use {@link #in}
+ * with a transaction. To read several entries as of one moment, use {@link #at} with a snapshot.
+ * Those views also have cursors.
+ *
+ * <p>While a thread runs the function of {@link BTreeStore#useTransaction useTransaction}, {@link
+ * BTreeStore#inTransaction inTransaction} or {@link #update}, its direct reads and writes of any
+ * tree of that store throw an {@link IllegalStateException}, because they would not be part of the
+ * transaction.
+ *
+ * <p>Keys and values are never null, and arrays are copied. Entries are sorted by the unsigned
+ * bytes of their encoded keys. A range includes its lower bound and excludes its upper bound, and
+ * is empty if its bounds are reversed. Writes have the size limits of {@link TreeWriter}, and fail
+ * as {@link Transaction#commit} does, except that they never throw a {@link ConflictException}.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public final class Tree<K, V> extends TreeReader<K, V> {
-  private final TransactionState transaction;
+public final class Tree<K, V> {
+  private final BTreeStore store;
+  private final KeySpace<K, V> space;
+  private final KeyCodecCheck keyCodecs;
 
-  Tree(TransactionState transaction, String name, StorageCodec<K> keys, StorageCodec<V> values) {
-    super(transaction, name, keys, values);
-    this.transaction = transaction;
+  Tree(BTreeStore store, KeySpace<K, V> space, KeyCodecCheck keyCodecs) {
+    this.store = store;
+    this.space = space;
+    this.keyCodecs = keyCodecs;
+  }
+
+  /** {@return the name of this tree} */
+  public String name() {
+    return space.name;
+  }
+
+  /**
+   * Returns this tree as a part of a transaction. The call is cheap, so you can repeat it for each
+   * read and write.
+   *
+   * @param tx an open transaction of this tree's store
+   * @return a view, which is valid until the transaction ends
+   * @throws IllegalArgumentException if the transaction belongs to another store, or the key codec
+   *     cannot read the stored keys
+   * @throws IllegalStateException if the transaction has ended
+   */
+  public TreeWriter<K, V> in(Transaction tx) {
+    requireUsable(tx);
+    return new TreeWriter<>(tx.transaction, space);
+  }
+
+  /**
+   * Returns this tree as of a snapshot. All reads of the result, including its scans, see the same
+   * moment.
+   *
+   * @param snapshot an open snapshot of this tree's store. Code that only reads can also pass a
+   *     transaction, which then validates the reads as it does for {@link #in}
+   * @return a view, which is valid until the snapshot is closed
+   * @throws IllegalArgumentException if the snapshot belongs to another store, or the key codec
+   *     cannot read the stored keys
+   * @throws IllegalStateException if the snapshot is closed
+   */
+  public TreeReader<K, V> at(ReadView snapshot) {
+    requireUsable(snapshot);
+    return new TreeReader<>(snapshot.state, space);
+  }
+
+  /**
+   * Returns the value of a key.
+   *
+   * @param key the key
+   * @return the value, or null if there is none
+   */
+  public @Nullable V get(K key) {
+    return this.<@Nullable V>read(reader -> reader.get(key));
+  }
+
+  /**
+   * {@return the value of a key, or a default}
+   *
+   * @param key the key
+   * @param absent the result if the key has no value, which may be null
+   */
+  @NullUnmarked // The result is null only if the default is, which no annotation can express.
+  public V getOrDefault(K key, V absent) {
+    return read(reader -> reader.getOrDefault(key, absent));
+  }
+
+  /**
+   * {@return whether a key has a value}
+   *
+   * @param key the key
+   */
+  public boolean containsKey(K key) {
+    return read(reader -> reader.containsKey(key));
+  }
+
+  /** {@return whether the tree has no entries} */
+  public boolean isEmpty() {
+    return read(TreeReader::isEmpty);
+  }
+
+  /** {@return the number of entries, in O(log n)} */
+  public long size() {
+    return read(TreeReader::size);
+  }
+
+  /**
+   * {@return the number of entries in a range, in O(log n)}
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   */
+  public long countRange(@Nullable K from, @Nullable K to) {
+    return read(reader -> reader.countRange(from, to));
+  }
+
+  /**
+   * {@return the number of entries whose keys begin with some components, in O(log n)}
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   */
+  public long countPrefix(Object... leading) {
+    return read(reader -> reader.countPrefix(leading));
+  }
+
+  /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
+  public SortedEntries<K, V> entries() {
+    return entries(null, null);
+  }
+
+  /**
+   * {@return the entries of a range in ascending order} They are read page by page, and the scan
+   * holds no snapshot in between, so a loop may end early, and its body may write.
+   *
+   * <p>A scan returns each key at most once, and every key that exists from its start to its end.
+   * <b>It is not a snapshot</b>: it may or may not see a write that commits meanwhile, even one of
+   * the loop's own body, and can see a part of a transaction. For a consistent scan, use {@link
+   * #forEach(Object, Object, BiConsumer) forEach} or {@link #at}.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   */
+  public SortedEntries<K, V> entries(@Nullable K from, @Nullable K to) {
+    return pagedEntries(space.range(from, to));
+  }
+
+  /**
+   * {@return the entries whose keys begin with some components, in ascending order} Like {@link
+   * #entries(Object, Object)}, this is not a snapshot.
+   *
+   * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
+   *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
+   */
+  public SortedEntries<K, V> entriesWithPrefix(Object... leading) {
+    return pagedEntries(space.prefixRange(leading));
+  }
+
+  /**
+   * Calls an action for each entry of the tree as it is now, in ascending order.
+   *
+   * @param action receives the key and the value. It may write to the store, but the scan does not
+   *     see those writes
+   */
+  public void forEach(BiConsumer<? super K, ? super V> action) {
+    forEach(null, null, action);
+  }
+
+  /**
+   * Calls an action for each entry of a range as it is now, in ascending order.
+   *
+   * @param from the inclusive lower bound, or null for no lower bound
+   * @param to the exclusive upper bound, or null for no upper bound
+   * @param action receives the key and the value. It may write to the store, but the scan does not
+   *     see those writes
+   */
+  public void forEach(@Nullable K from, @Nullable K to, BiConsumer<? super K, ? super V> action) {
+    try (Snapshot snapshot = openSnapshot()) {
+      at(snapshot)
+          .entries(from, to)
+          .forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
+    }
   }
 
   /**
@@ -33,29 +206,22 @@ public final class Tree<K, V> extends TreeReader<K, V> {
    * @param value the value
    */
   public void put(K key, V value) {
-    transaction.write(stored(key), encode(values, requireNonNull(value, "value")).clone());
+    write(writer -> writer.put(key, value));
   }
 
   /**
-   * Sets the value of a key if it has none. This is atomic at every isolation level, because the
-   * key is read {@linkplain #getForUpdate for update}.
+   * Atomically sets the value of a key if it has none.
    *
    * @param key the key
    * @param value the value
    * @return whether the value was set
    */
   public boolean putIfAbsent(K key, V value) {
-    requireNonNull(value, "value");
-    if (transaction.getForUpdate(stored(key)) != null) {
-      return false;
-    }
-    put(key, value);
-    return true;
+    return writeAndReturn(writer -> writer.putIfAbsent(key, value));
   }
 
   /**
-   * Replaces the value of a key if it is the expected one. This is atomic at every isolation level,
-   * because the key is read {@linkplain #getForUpdate for update}.
+   * Atomically replaces the value of a key if it is the expected one.
    *
    * @param key the key
    * @param expected the value that the key must have; use {@link #putIfAbsent} for none. Two values
@@ -64,36 +230,20 @@ public final class Tree<K, V> extends TreeReader<K, V> {
    * @return whether the value was replaced
    */
   public boolean compareAndSet(K key, V expected, V value) {
-    requireNonNull(expected, "expected");
-    requireNonNull(value, "value");
-    V found = getForUpdate(key);
-    boolean matches =
-        found != null
-            && (found.equals(expected)
-                || Arrays.equals(encode(values, found), encode(values, expected)));
-    if (matches) {
-      put(key, value);
-    }
-    return matches;
+    return writeAndReturn(writer -> writer.compareAndSet(key, expected, value));
   }
 
   /**
-   * Computes a new value for a key from its current value. This is atomic at every isolation level,
-   * because the key is read {@linkplain #getForUpdate for update}.
+   * Atomically computes a new value for a key from its current value.
    *
    * @param key the key
-   * @param function receives the present value or null, and returns the new one, or null to delete
-   *     the key. It is called once for each attempt of the transaction
+   * @param function receives the current value or null, and returns the new one, or null to delete
+   *     the key. It <b>may run up to four times</b>, and must not use the store. If it needs other
+   *     entries, use a transaction
    * @return the new value, or null if the key was deleted
    */
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
-    V value = function.apply(getForUpdate(key));
-    if (value == null) {
-      delete(key);
-    } else {
-      put(key, value);
-    }
-    return value;
+    return this.<@Nullable V>writeAndReturn(writer -> writer.update(key, function));
   }
 
   /**
@@ -102,59 +252,77 @@ public final class Tree<K, V> extends TreeReader<K, V> {
    * @param key the key
    */
   public void delete(K key) {
-    transaction.write(stored(key), null);
+    write(writer -> writer.delete(key));
   }
 
-  /** Deletes all entries, which drops the tree. This counts as one small write. */
+  /** Atomically deletes all entries, which drops the tree. The handle stays usable. */
   public void clear() {
-    deleteRange(null, null);
+    write(TreeWriter::clear);
   }
 
   /**
-   * Deletes all entries in a range. This counts as one small write, regardless of the number of
-   * entries.
+   * Atomically deletes all entries in a range.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
   public void deleteRange(@Nullable K from, @Nullable K to) {
-    transaction.delete(range(from, to));
+    write(writer -> writer.deleteRange(from, to));
   }
 
   /**
-   * Deletes all entries whose keys begin with some components. Like {@link #deleteRange}, this
-   * counts as one small write.
+   * Atomically deletes all entries whose keys begin with some components.
    *
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    */
   public void deletePrefix(Object... leading) {
-    transaction.delete(prefixRange(leading));
+    write(writer -> writer.deletePrefix(leading));
   }
 
-  /**
-   * Returns the value of a key, and validates this read at commit time. If another transaction has
-   * changed the value by then, the commit fails with a conflict, unless this transaction wrote
-   * nothing. This is a non-blocking counterpart of {@code SELECT ... FOR UPDATE}. It is not needed
-   * at {@link Isolation#SERIALIZABLE}, which validates every read.
-   *
-   * @param key the key
-   * @return the value, or null if there is none
-   */
-  public @Nullable V getForUpdate(K key) {
-    return decode(transaction.getForUpdate(stored(key)));
+  private SortedEntries<K, V> pagedEntries(KeyRange range) {
+    requireDirectAccess();
+    return new RangeEntries<>(order -> new PagedEntries<>(this, space, range, order));
   }
 
-  /**
-   * Counts the entries in a range, and validates the count at commit time. If another transaction
-   * has changed the count by then, the commit fails with a conflict, unless this transaction wrote
-   * nothing. Use this method to enforce constraints at every isolation level.
-   *
-   * @param from the inclusive lower bound, or null for no lower bound
-   * @param to the exclusive upper bound, or null for no upper bound
-   * @return the exact number
-   */
-  public long countRangeForUpdate(@Nullable K from, @Nullable K to) {
-    return transaction.countForUpdate(range(from, to));
+  private <R extends @Nullable Object> R read(Function<TreeReader<K, V>, R> reads) {
+    try (Snapshot snapshot = openSnapshot()) {
+      return reads.apply(at(snapshot));
+    }
+  }
+
+  private void write(Consumer<TreeWriter<K, V>> change) {
+    requireDirectAccess();
+    store.useTransaction(tx -> change.accept(in(tx)));
+  }
+
+  private <R extends @Nullable Object> R writeAndReturn(Function<TreeWriter<K, V>, R> change) {
+    requireDirectAccess();
+    return store.inTransaction(tx -> change.apply(in(tx)));
+  }
+
+  Snapshot openSnapshot() {
+    requireDirectAccess();
+    return store.snapshot();
+  }
+
+  void requireDirectAccess() {
+    store.requireDirectAccess(space.name);
+  }
+
+  /** Checks that a view is open, belongs to this store, and has keys that the codec can read. */
+  void requireUsable(ReadView view) {
+    if (!view.store.equals(store)) {
+      throw new IllegalArgumentException(
+          "%s belongs to another store than %s, namely %s; get the tree from that store, also after reopening a directory"
+              .formatted(view, this, view.store));
+    }
+    view.state.requireOpen();
+    keyCodecs.require(space.name, space.keys, () -> space.firstKey(view.state.committed()));
+  }
+
+  @Override
+  public String toString() {
+    return "Tree[" + space.name + ", " + store + "]";
   }
 }

@@ -1,25 +1,22 @@
 package io.ashlar.storage.btree;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ashlar.storage.btree.cow.KeyRange;
-import io.ashlar.storage.btree.cow.Keys;
-import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageShapes;
 import io.ashlar.storage.btree.mvcc.ReadState;
 import io.ashlar.storage.btree.picture.TreeShape;
 import io.ashlar.storage.log.CorruptionException;
-import io.ashlar.storage.log.Entries;
+import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
-import java.util.Objects;
+import io.ashlar.storage.log.scan.RangeEntries;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one named tree, sorted by the unsigned bytes of their keys. Valid until its {@link
- * ReadView} is closed. Keys and values are never null, and can be empty. Returned arrays are
- * copies.
+ * The entries of a {@link Tree} in one snapshot or transaction, as {@link Tree#at} returns them.
+ * Valid until its {@link ReadView} is closed. Keys and values are never null, and can be empty.
+ * Returned arrays are copies.
  *
  * <p>A range includes its lower bound and excludes its upper bound. A null bound leaves that side
  * unbounded, and a range whose bounds are reversed is empty. A read throws a {@link
@@ -28,28 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public sealed class TreeReader<K, V> permits Tree {
-  static final StorageCodec<byte[]> BYTES = StorageCodec.bytes();
+public sealed class TreeReader<K, V> permits TreeWriter {
+  final KeySpace<K, V> space;
+  private final ReadState state;
 
-  private static final StorageCodec<String> NAMES = StorageCodec.strings();
-
-  final ReadState state;
-  final byte[] prefix;
-  final StorageCodec<K> keys;
-  final StorageCodec<V> values;
-  private final String name;
-
-  TreeReader(ReadState state, String name, StorageCodec<K> keys, StorageCodec<V> values) {
-    byte[] bytes = NAMES.encode(name);
-    if (bytes.length == 0 || bytes.length > Keys.MAX_NAME_BYTES) {
-      throw new IllegalArgumentException(
-          "tree name '" + name + "' must have 1 to " + Keys.MAX_NAME_BYTES + " bytes");
-    }
+  TreeReader(ReadState state, KeySpace<K, V> space) {
     this.state = state;
-    this.name = name;
-    this.prefix = Keys.prefix(bytes);
-    this.keys = requireNonNull(keys, "keys");
-    this.values = requireNonNull(values, "values");
+    this.space = space;
   }
 
   /**
@@ -59,17 +41,19 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the value, or null if there is none
    */
   public final @Nullable V get(K key) {
-    return decode(state.get(stored(key)));
+    return space.decodeValueOrNull(state.get(space.storedKey(key)));
   }
 
   /**
    * {@return the value of a key, or a default}
    *
    * @param key the key
-   * @param absent the result if the key has no value
+   * @param absent the result if the key has no value, which may be null
    */
+  @NullUnmarked // The result is null only if the default is, which no annotation can express.
   public final V getOrDefault(K key, V absent) {
-    return Objects.requireNonNullElse(get(key), absent);
+    V value = get(key);
+    return value != null ? value : absent;
   }
 
   /**
@@ -78,7 +62,13 @@ public sealed class TreeReader<K, V> permits Tree {
    * @param key the key
    */
   public final boolean containsKey(K key) {
-    return state.get(stored(key)) != null;
+    return state.get(space.storedKey(key)) != null;
+  }
+
+  /** {@return whether the tree has no entries} */
+  public final boolean isEmpty() {
+    // Unlike a count, this read does not conflict with changes after the first entry.
+    return !entries().iterator().hasNext();
   }
 
   /** {@return the number of entries, in O(log n)} */
@@ -95,7 +85,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the exact number
    */
   public final long countRange(@Nullable K from, @Nullable K to) {
-    return state.count(range(from, to));
+    return state.count(space.range(from, to));
   }
 
   /**
@@ -107,7 +97,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the number
    */
   public final long estimate(@Nullable K from, @Nullable K to) {
-    return state.committed().count(range(from, to));
+    return state.committed().count(space.range(from, to));
   }
 
   /**
@@ -118,7 +108,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the cursor, which does not have to be closed
    */
   public final Cursor<K, V> cursor(@Nullable K from, @Nullable K to) {
-    return new Cursor<>(this, range(from, to));
+    return new Cursor<>(state, space, space.range(from, to));
   }
 
   /**
@@ -131,7 +121,7 @@ public sealed class TreeReader<K, V> permits Tree {
   }
 
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
-  public final Entries<K, V> entries() {
+  public final SortedEntries<K, V> entries() {
     return entries(null, null);
   }
 
@@ -142,9 +132,9 @@ public sealed class TreeReader<K, V> permits Tree {
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public final Entries<K, V> entries(@Nullable K from, @Nullable K to) {
-    KeyRange range = range(from, to);
-    return () -> new Cursor<>(this, range).iterator();
+  public final SortedEntries<K, V> entries(@Nullable K from, @Nullable K to) {
+    KeyRange range = space.range(from, to);
+    return new RangeEntries<>(order -> new Cursor<>(state, space, range).iterator(order));
   }
 
   /**
@@ -155,7 +145,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the exact number
    */
   public final long countPrefix(Object... leading) {
-    return state.count(prefixRange(leading));
+    return state.count(space.prefixRange(leading));
   }
 
   /**
@@ -167,7 +157,7 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the cursor, which does not have to be closed
    */
   public final Cursor<K, V> cursorWithPrefix(Object... leading) {
-    return new Cursor<>(this, prefixRange(leading));
+    return new Cursor<>(state, space, space.prefixRange(leading));
   }
 
   /**
@@ -177,9 +167,9 @@ public sealed class TreeReader<K, V> permits Tree {
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    */
-  public final Entries<K, V> entriesWithPrefix(Object... leading) {
-    KeyRange range = prefixRange(leading);
-    return () -> new Cursor<>(this, range).iterator();
+  public final SortedEntries<K, V> entriesWithPrefix(Object... leading) {
+    KeyRange range = space.prefixRange(leading);
+    return new RangeEntries<>(order -> new Cursor<>(state, space, range).iterator(order));
   }
 
   /**
@@ -191,51 +181,12 @@ public sealed class TreeReader<K, V> permits Tree {
    * @return the pages with their keys. This reads the whole tree
    */
   public final TreeShape shape(Function<? super K, String> labels) {
-    return PageShapes.read(state.committed(), prefix, key -> labels.apply(keys.decode(key)));
-  }
-
-  /** Returns the first key as its codec has encoded it, or null. This read causes no conflict. */
-  final byte @Nullable [] firstCommittedKey() {
-    LeafCursor cursor = new LeafCursor(state.committed(), range(null, null));
-    cursor.seek(prefix);
-    return cursor.isValid() ? cursor.key(prefix.length) : null;
-  }
-
-  final byte[] stored(K key) {
-    return Keys.concat(prefix, encode(keys, requireNonNull(key, "key")));
-  }
-
-  final KeyRange range(@Nullable K from, @Nullable K to) {
-    return new KeyRange(
-        from == null ? prefix : stored(from), to == null ? Keys.end(prefix) : stored(to));
-  }
-
-  final KeyRange prefixRange(Object[] leading) {
-    byte[] first = Keys.concat(prefix, keys.encodePrefix(leading));
-    return new KeyRange(first, Keys.end(first));
-  }
-
-  final @Nullable V decode(byte @Nullable [] value) {
-    return value == null ? null : decode(values, value);
-  }
-
-  final <T> byte[] encode(StorageCodec<T> codec, T object) {
-    return fromCodec(codec.encode(object));
-  }
-
-  final <T> T decode(StorageCodec<T> codec, byte[] bytes) {
-    return fromCodec(codec.decode(bytes));
-  }
-
-  private <T> T fromCodec(@Nullable T result) {
-    if (result == null) {
-      throw new NullPointerException("a codec of tree " + name + " has returned null");
-    }
-    return result;
+    return PageShapes.read(
+        state.committed(), space.prefix, key -> labels.apply(space.decodeKey(key)));
   }
 
   @Override
   public final String toString() {
-    return "Tree[" + name + "]";
+    return getClass().getSimpleName() + "[" + space.name + "]";
   }
 }

@@ -55,7 +55,8 @@ class CommitCostTest {
       IntConsumer commitAHundred =
           commit ->
               large.useTransaction(tx -> {
-                Tree<Long, byte[]> tree = tx.tree("t", StorageCodec.longs(), StorageCodec.bytes());
+                TreeWriter<Long, byte[]> tree =
+                    large.tree("t", StorageCodec.longs(), StorageCodec.bytes()).in(tx);
                 random.longs(100).forEach(key -> tree.put(key, value));
               });
       IntStream.range(0, 180).forEach(commitAHundred);
@@ -74,7 +75,7 @@ class CommitCostTest {
     fill(entries);
     Transaction report = store.begin(Isolation.SERIALIZABLE);
     Stores.tree(report).put(-1, "rows: " + Stores.toMap(Stores.tree(report)).size());
-    store.useTransaction(tx -> tx.tree("u").put(new byte[1], new byte[1]));
+    Stores.raw(store, "u").put(new byte[1], new byte[1]);
     store.checkpoint();
 
     assertThat(pagesReadBy(report::commit)).isLessThan(25);
@@ -123,7 +124,7 @@ class CommitCostTest {
     long pages =
         pagesReadBy(() ->
             store.useTransaction(tx -> {
-              Tree<Integer, String> queue = Stores.tree(tx);
+              TreeWriter<Integer, String> queue = Stores.tree(tx);
               Cursor<Integer, String> cursor = queue.cursor(null, null);
               for (int i = 0; i < entries / 2; i++) {
                 cursor.seekToFirst();

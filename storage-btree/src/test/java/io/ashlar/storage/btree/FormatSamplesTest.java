@@ -28,7 +28,7 @@ class FormatSamplesTest {
     try (BTreeStore store = BTreeStore.open(directory);
         Snapshot snapshot = store.snapshot()) {
       TreeReader<Integer, String> texts =
-          snapshot.tree("texts", StorageCodec.ints(), StorageCodec.strings());
+          store.tree("texts", StorageCodec.ints(), StorageCodec.strings()).at(snapshot);
       for (int i = 0; i < 1_000; i++) {
         assertThat(texts.get(i)).isEqualTo("text " + i);
       }
@@ -67,7 +67,7 @@ class FormatSamplesTest {
     }
   }
 
-  private static Tree<Integer, String> texts(Transaction tx) {
-    return tx.tree("texts", StorageCodec.ints(), StorageCodec.strings());
+  private static TreeWriter<Integer, String> texts(Transaction tx) {
+    return Stores.storeOf(tx).tree("texts", StorageCodec.ints(), StorageCodec.strings()).in(tx);
   }
 }

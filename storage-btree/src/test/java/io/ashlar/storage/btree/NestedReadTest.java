@@ -15,8 +15,7 @@ class NestedReadTest {
   void updateCannotOpenASecondSnapshot(@TempDir Path directory) {
     try (BTreeStore store = BTreeStore.open(directory)) {
       assertThatIllegalStateException()
-          .isThrownBy(
-              () -> store.useTransaction(tx -> store.read(view -> view.tree("accounts").size())))
+          .isThrownBy(() -> store.useTransaction(tx -> store.read(Snapshot::treeNames)))
           .withMessageContaining("use the transaction that was passed in");
       assertThatIllegalStateException()
           .isThrownBy(() -> store.useTransaction(tx -> store.snapshot().close()));

@@ -31,9 +31,7 @@ class PageFillTest {
 
   private static long pagesOf(LongStream keys, int valueBytes) {
     try (BTreeStore store = BTreeStore.open(Stores.directory(CrashFileSystem.create()))) {
-      keys.forEach(key ->
-          store.useTransaction(
-              tx -> tx.tree("t", longs(), bytes()).put(key, new byte[valueBytes])));
+      keys.forEach(key -> store.tree("t", longs(), bytes()).put(key, new byte[valueBytes]));
       store.checkpoint();
       BTreeStats stats = store.stats();
       return (stats.fileBytes() - stats.freeBytes() - stats.oldVersionBytes()) / PAGE_BYTES;

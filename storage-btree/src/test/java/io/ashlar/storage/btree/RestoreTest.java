@@ -44,14 +44,14 @@ class RestoreTest {
   }
 
   private static void put(BTreeStore store, int key) {
-    store.useTransaction(transaction -> transaction.tree("keys").put(bytes(key), bytes(key)));
+    Stores.raw(store, "keys").put(bytes(key), bytes(key));
   }
 
   private static List<Integer> keysIn(Path directory) {
     try (BTreeStore store = BTreeStore.open(directory)) {
       store.verify();
       return Stream.of(1, 2, 3, 4)
-          .filter(key -> store.read(snapshot -> snapshot.tree("keys").get(bytes(key))) != null)
+          .filter(key -> Stores.raw(store, "keys").get(bytes(key)) != null)
           .toList();
     }
   }

@@ -34,9 +34,10 @@ class SmallHeapTest {
           store.useTransaction(tx ->
               random
                   .longs(Integer.parseInt(arguments[3]))
-                  .forEach(key -> tx.tree("rows", longs(), bytes()).put(key, new byte[1_000])));
+                  .forEach(key ->
+                      store.tree("rows", longs(), bytes()).in(tx).put(key, new byte[1_000])));
         }
-        results.println(store.read(view -> view.tree("rows").size()) + " rows");
+        results.println(store.tree("rows", bytes(), bytes()).size() + " rows");
       } catch (StorageException e) {
         results.println(e.getMessage());
       }

@@ -167,7 +167,7 @@ class StorePitfallsTest {
 
   @Test
   void ascendingInsertsFillTheirLeavesEvenBeforeAnotherTree() {
-    store.useTransaction(tx -> tx.tree("u").put(new byte[1], new byte[1]));
+    Stores.raw(store, "u").put(new byte[1], new byte[1]);
     IntStream.range(0, 300).forEach(key -> Stores.put(store, key, key + 1, "x".repeat(38)));
 
     assertThat(store.verify().treePages()).isLessThan(300 / 5 * 3 / 2);

@@ -38,12 +38,24 @@ public final class Stores {
     return open(CrashFileSystem.create());
   }
 
-  public static Tree<Integer, String> tree(Transaction tx) {
-    return tx.tree("t", StorageCodec.ints(), StorageCodec.strings());
+  public static BTreeStore storeOf(ReadView view) {
+    return view.store;
+  }
+
+  public static Tree<Integer, String> handle(BTreeStore store) {
+    return store.tree("t", StorageCodec.ints(), StorageCodec.strings());
+  }
+
+  public static Tree<byte[], byte[]> raw(BTreeStore store, String name) {
+    return store.tree(name, StorageCodec.bytes(), StorageCodec.bytes());
+  }
+
+  public static TreeWriter<Integer, String> tree(Transaction tx) {
+    return handle(tx.store).in(tx);
   }
 
   public static TreeReader<Integer, String> reader(ReadView view) {
-    return view.tree("t", StorageCodec.ints(), StorageCodec.strings());
+    return handle(view.store).at(view);
   }
 
   public static void put(BTreeStore store, int from, int to, String value) {

@@ -87,8 +87,9 @@ class TransactionTest {
         .hasMessageContaining("has ended");
     assertThatThrownBy(() -> store.read(Stores::reader).size())
         .hasMessageContaining("snapshot is closed");
-    assertThatThrownBy(() -> store.read(view -> view.tree(""))).hasMessageContaining("1 to 254");
-    assertThatThrownBy(() -> store.read(view -> view.tree("x".repeat(255))))
+    assertThatThrownBy(() -> store.read(view -> Stores.raw(store, "").at(view)))
+        .hasMessageContaining("1 to 254");
+    assertThatThrownBy(() -> store.read(view -> Stores.raw(store, "x".repeat(255)).at(view)))
         .hasMessageContaining("1 to 254");
     assertThatThrownBy(() -> Stores.open(disk)).hasMessageContaining("is open in this process");
     assertThatThrownBy(() -> store.backup(directory)).isInstanceOf(StorageException.class);
@@ -103,9 +104,8 @@ class TransactionTest {
   void oversizedKeysAndTransactionsAreRejectedWithTheirLimitAndCannotCommit() {
     try (BTreeStore store =
         BTreeStore.open(directory, Stores.tiny().maxTransactionBytes(2_000).build())) {
-      store.useTransaction(tx -> tx.tree("r").put(new byte[62], new byte[0]));
-      assertThatThrownBy(
-              () -> store.useTransaction(tx -> tx.tree("t").put(new byte[63], new byte[0])))
+      Stores.raw(store, "r").put(new byte[62], new byte[0]);
+      assertThatThrownBy(() -> Stores.raw(store, "t").put(new byte[63], new byte[0]))
           .hasMessageContaining("key length 63 exceeds the maximum of 62");
 
       Transaction tx = store.begin(Isolation.SERIALIZABLE);
@@ -134,14 +134,13 @@ class TransactionTest {
     try (BTreeStore store = Stores.open(disk)) {
       store.useTransaction(tx -> {
         byte[] bytes = {1};
-        tx.tree("t").put(bytes, bytes);
+        Stores.raw(store, "t").in(tx).put(bytes, bytes);
         bytes[0] = 2;
-        tx.tree("t").get(new byte[] {1})[0] = 3;
-        tx.tree("t").entries().iterator().next().getValue()[0] = 4;
+        Stores.raw(store, "t").in(tx).get(new byte[] {1})[0] = 3;
+        Stores.raw(store, "t").in(tx).entries().iterator().next().getValue()[0] = 4;
       });
 
-      assertThat(store.<byte[], RuntimeException>read(view -> view.tree("t").get(new byte[] {1})))
-          .containsExactly(1);
+      assertThat(Stores.raw(store, "t").get(new byte[] {1})).containsExactly(1);
     }
   }
 
@@ -164,10 +163,9 @@ class TransactionTest {
     try (BTreeStore store = Stores.open(disk)) {
       Stores.put(store, 0, 1, "value");
 
-      assertThatThrownBy(
-              () -> store.read(view -> view.tree("t", StorageCodec.ints(), broken).get(0)))
+      assertThatThrownBy(() -> store.tree("t", StorageCodec.ints(), broken).get(0))
           .hasMessageContaining("codec of tree t");
-      assertThatThrownBy(() -> store.useTransaction(tx -> tx.tree("u", broken, broken).delete("")))
+      assertThatThrownBy(() -> store.tree("u", broken, broken).delete(""))
           .hasMessageContaining("codec of tree u");
     }
   }

@@ -25,27 +25,24 @@ class UnreadableRecordsTest {
   @Test
   void entrySurvivesAValueBeyondALimitAndAChangedKey(@TempDir Path directory) {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(
-          tx -> tx.tree("accounts", KEYS, VALUES).put(new Id(1), new Account(BigInteger.TEN)));
+      store.tree("accounts", KEYS, VALUES).put(new Id(1), new Account(BigInteger.TEN));
 
       assertThatThrownBy(() ->
-              store.useTransaction(tx ->
-                  tx.tree("accounts", KEYS, VALUES)
-                      .put(new Id(1), new Account(BigInteger.TEN.pow(1_000)))))
+              store
+                  .tree("accounts", KEYS, VALUES)
+                  .put(new Id(1), new Account(BigInteger.TEN.pow(1_000))))
           .hasMessageContaining("1001 characters");
-      assertThatThrownBy(
-              () -> store.read(view -> view.tree("accounts", recordKeys(LongId.class), VALUES)))
+      assertThatThrownBy(() ->
+              store.read(view -> store.tree("accounts", recordKeys(LongId.class), VALUES).at(view)))
           .hasMessageContainingAll("LongId.id", "new name");
       assertThatThrownBy(() ->
-              store.useTransaction(tx -> tx.tree("accounts", recordKeys(LongId.class), VALUES)))
+              store.useTransaction(
+                  tx -> store.tree("accounts", recordKeys(LongId.class), VALUES).in(tx)))
           .hasMessageContainingAll("LongId.id", "new name");
-      assertThatThrownBy(
-              () -> store.read(view -> view.tree("accounts", recordValues(Id.class), VALUES)))
+      assertThatThrownBy(() -> store.tree("accounts", recordValues(Id.class), VALUES))
           .hasMessageContaining("recordKeys");
 
-      assertThat(
-              store.<Account, RuntimeException>read(
-                  view -> view.tree("accounts", KEYS, VALUES).get(new Id(1))))
+      assertThat(store.tree("accounts", KEYS, VALUES).get(new Id(1)))
           .isEqualTo(new Account(BigInteger.TEN));
     }
   }

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.scan.ScanOrder;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -21,16 +22,18 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   private final LsmView source;
   private final KeySpace<K, V> space;
   private final ReadOptions bounds;
+  private final ScanOrder order;
   private final Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>();
 
   /** Where the next page begins, or null after the last page. */
   private byte @Nullable [] nextKey;
 
-  PagedEntries(LsmView source, KeySpace<K, V> space, KeySpace.Range range) {
+  PagedEntries(LsmView source, KeySpace<K, V> space, KeySpace.Range range, ScanOrder order) {
     this.source = source;
     this.space = space;
     bounds = range.readOptions();
-    nextKey = range.from();
+    this.order = order;
+    nextKey = order == ScanOrder.ASCENDING ? range.from() : range.to();
   }
 
   @Override
@@ -47,12 +50,20 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   private void readPage(byte[] from) {
     try (LsmIterator iterator = source.iterator(bounds)) {
       long bytes = 0;
-      iterator.seek(from);
+      if (order == ScanOrder.ASCENDING) {
+        iterator.seek(from);
+      } else {
+        iterator.seekForPrev(from);
+      }
       while (iterator.isValid() && page.size() < PAGE_ENTRIES && bytes < PAGE_BYTES) {
         byte[] value = iterator.value();
         page.add(Map.entry(iterator.key(), value));
         bytes += value.length;
-        iterator.next();
+        if (order == ScanOrder.ASCENDING) {
+          iterator.next();
+        } else {
+          iterator.prev();
+        }
       }
       nextKey = iterator.isValid() ? iterator.key() : null;
     } catch (RuntimeException | Error e) {

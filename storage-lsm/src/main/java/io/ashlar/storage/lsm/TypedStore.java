@@ -1,13 +1,14 @@
 package io.ashlar.storage.lsm;
 
-import io.ashlar.storage.log.Entries;
+import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.scan.RangeEntries;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,10 +71,12 @@ public final class TypedStore<K, V> {
    * {@return the value of a key, or a default}
    *
    * @param key the key
-   * @param absent the result if the key has no value
+   * @param absent the result if the key has no value, which may be null
    */
+  @NullUnmarked // The result is null only if the default is, which no annotation can express.
   public V getOrDefault(K key, V absent) {
-    return Objects.requireNonNullElse(get(key), absent);
+    V value = get(key);
+    return value != null ? value : absent;
   }
 
   /**
@@ -85,8 +88,13 @@ public final class TypedStore<K, V> {
     return store.get(space.rawKey(key)) != null;
   }
 
+  /** {@return whether the view has no entries} This costs as much as a seek to its first key. */
+  public boolean isEmpty() {
+    return space.firstKey(store) == null;
+  }
+
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
-  public Entries<K, V> entries() {
+  public SortedEntries<K, V> entries() {
     return entries(null, null);
   }
 
@@ -100,9 +108,9 @@ public final class TypedStore<K, V> {
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public Entries<K, V> entries(@Nullable K from, @Nullable K to) {
+  public SortedEntries<K, V> entries(@Nullable K from, @Nullable K to) {
     KeySpace.Range range = space.range(from, to);
-    return () -> new PagedEntries<>(store, space, range);
+    return new RangeEntries<>(order -> new PagedEntries<>(store, space, range, order));
   }
 
   /**
@@ -115,9 +123,9 @@ public final class TypedStore<K, V> {
    *     type
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
-  public Entries<K, V> entriesWithPrefix(Object... leading) {
+  public SortedEntries<K, V> entriesWithPrefix(Object... leading) {
     KeySpace.Range range = space.prefixRange(leading);
-    return () -> new PagedEntries<>(store, space, range);
+    return new RangeEntries<>(order -> new PagedEntries<>(store, space, range, order));
   }
 
   /**

@@ -14,6 +14,7 @@ import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.WriteBatch;
@@ -92,7 +93,8 @@ class DirectoryContractTest {
       case BTREE -> {
         BTreeStore store = BTreeStore.open(directory);
         yield new Opened(
-            () -> store.useTransaction(tx -> tx.tree("t").put(BYTES, BYTES)), store::close);
+            () -> store.tree("t", StorageCodec.bytes(), StorageCodec.bytes()).put(BYTES, BYTES),
+            store::close);
       }
       case RAFT -> {
         RaftNode node = RaftNode.builder(alone(directory)).stateMachine(new Echo()).build();

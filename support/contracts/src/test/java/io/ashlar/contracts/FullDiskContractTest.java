@@ -1,11 +1,13 @@
 package io.ashlar.contracts;
 
+import static io.ashlar.storage.log.StorageCodec.bytes;
 import static io.ashlar.storage.log.StorageCodec.ints;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.storage.btree.BTreeStore;
+import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
@@ -122,18 +124,19 @@ class FullDiskContractTest {
     }
 
     static Store of(BTreeStore store) {
+      Tree<Integer, byte[]> tree = store.tree("t", ints(), bytes());
       return new Store(
           changes ->
               store.useTransaction(tx ->
                   changes.forEach((key, value) -> {
                     if (value == null) {
-                      tx.tree("t").delete(ints().encode(key));
+                      tree.in(tx).delete(key);
                     } else {
-                      tx.tree("t").put(ints().encode(key), value);
+                      tree.in(tx).put(key, value);
                     }
                   })),
-          end -> store.useTransaction(tx -> tx.tree("t").deleteRange(null, ints().encode(end))),
-          key -> store.read(view -> view.tree("t").get(ints().encode(key)) != null),
+          end -> tree.deleteRange(null, end),
+          key -> tree.containsKey(key),
           () -> {
             store.compact();
             store.verify();

@@ -123,15 +123,16 @@ class ReadmeExampleTest {
   void btreeCommitsBothSidesOfATransfer() {
     // snippet: btree
     try (BTreeStore store = BTreeStore.open(folder)) {
+      Tree<String, Long> balances = store.tree("balances", strings(), longs());
+      balances.put("Ann", 100L); // a transaction of its own
       store.useTransaction(tx -> {
-        Tree<String, Long> balances = tx.tree("balances", strings(), longs());
-        balances.put("Ann", balances.getOrDefault("Ann", 0L) - 30);
-        balances.put("Bob", balances.getOrDefault("Bob", 0L) + 30);
+        balances.in(tx).update("Ann", old -> old - 30);
+        balances.in(tx).put("Bob", 30L);
       });
     }
     // end
     try (BTreeStore store = BTreeStore.open(folder)) {
-      Long balance = store.read(view -> view.tree("balances", strings(), longs()).get("Bob"));
+      Long balance = store.tree("balances", strings(), longs()).get("Bob");
       assertThat(balance).isEqualTo(30);
     }
   }

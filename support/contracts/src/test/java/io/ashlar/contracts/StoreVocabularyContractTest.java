@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One program runs on all three stores, whose methods have the same names, types and meanings. */
 @Timeout(120)
 class StoreVocabularyContractTest {
-  /** More than one page of the LSM store's and the key-value store's scans. */
+  /** More than one page of each store's scans. */
   private static final int MANY = 300;
 
   /** The methods that {@code docs/stores.md} promises. The stores share no interface. */
@@ -60,8 +60,17 @@ class StoreVocabularyContractTest {
   @Test
   void programRunsOnATreeOfTheBTreeStore() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(
-          tx -> run(tx.tree("a", ints(), strings()), tx.tree("b", ints(), strings())));
+      run(store.tree("a", ints(), strings()), store.tree("b", ints(), strings()));
+    }
+  }
+
+  @Test
+  void programRunsInATransactionOfTheBTreeStore() {
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      store.useTransaction(tx ->
+          run(
+              store.tree("a", ints(), strings()).in(tx),
+              store.tree("b", ints(), strings()).in(tx)));
     }
   }
 
@@ -96,6 +105,7 @@ class StoreVocabularyContractTest {
     assertThat(map.get(1)).isNull();
     assertThat(map.containsKey(1)).isFalse();
     assertThat(map.getOrDefault(1, "none")).isEqualTo("none");
+    assertThat(map.getOrDefault(1, null)).isNull();
 
     assertThat(map.compareAndSet(1, "", "x")).isFalse();
     assertThat(map.putIfAbsent(1, "x")).isTrue();
@@ -155,7 +165,7 @@ class StoreVocabularyContractTest {
             new Class<?>[] {Vocabulary.class},
             (proxy, method, arguments) -> {
               Method own = map.getClass().getMethod(method.getName(), method.getParameterTypes());
-              assertThat(own.getReturnType()).as("%s", own).isEqualTo(method.getReturnType());
+              assertThat(own.getReturnType()).as("%s", own).isAssignableTo(method.getReturnType());
               try {
                 return own.invoke(map, arguments);
               } catch (InvocationTargetException e) {

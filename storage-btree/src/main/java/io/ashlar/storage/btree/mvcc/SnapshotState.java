@@ -49,7 +49,7 @@ public final class SnapshotState implements ReadState {
   public void requireOpen() {
     if (closed.get()) {
       throw new IllegalStateException(
-          "the snapshot is closed; its trees and cursors cannot be used outside of it");
+          "the snapshot is closed; the result of at(snapshot) and its cursors cannot be used outside of it");
     }
     engine.requireOpen();
   }

@@ -204,7 +204,7 @@ public final class TransactionState implements ReadState {
   public void requireOpen() {
     if (closed) {
       throw new IllegalStateException(
-          "the transaction has ended; its trees and cursors cannot be used outside of it");
+          "the transaction has ended; the result of in(tx) and its cursors cannot be used outside of it");
     }
     engine.requireOpen();
   }

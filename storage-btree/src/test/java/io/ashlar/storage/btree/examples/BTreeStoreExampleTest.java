@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.btree.BTreeStore;
-import io.ashlar.storage.btree.Cursor;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.log.StorageCodec;
@@ -30,22 +29,24 @@ class BTreeStoreExampleTest {
     StorageCodec<Stock> values = StorageCodec.recordValues(Stock.class);
     StockKey apples = new StockKey("Oslo", "apple");
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(tx -> tx.tree("stock", keys, values).put(apples, new Stock(3, "A7")));
+      store.tree("stock", keys, values).put(apples, new Stock(3, "A7"));
     }
 
-    try (BTreeStore store = BTreeStore.open(directory);
-        Snapshot snapshot = store.snapshot()) {
-      assertThat(snapshot.tree("stock", keys, values).get(apples)).isEqualTo(new Stock(3, "A7"));
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      assertThat(store.tree("stock", keys, values).get(apples)).isEqualTo(new Stock(3, "A7"));
     }
   }
 
   @Test
   void exceptionRollsBackAllTrees() {
     try (BTreeStore store = BTreeStore.open(directory)) {
+      Tree<Integer, String> orders = store.tree("orders", ints(), strings());
+      Tree<String, Integer> stock = store.tree("stock", strings(), ints());
+
       assertThatThrownBy(() ->
               store.useTransaction(tx -> {
-                tx.tree("orders", ints(), strings()).put(1, "apple");
-                tx.tree("stock", strings(), ints()).put("apple", -1);
+                orders.in(tx).put(1, "apple");
+                stock.in(tx).put("apple", -1);
                 throw new IllegalStateException("sold out");
               }))
           .hasMessage("sold out");
@@ -57,57 +58,49 @@ class BTreeStoreExampleTest {
   @Test
   void rangesAreScannedAndCounted() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(tx -> {
-        // snippet: ranges
-        Tree<Integer, String> finishers = tx.tree("finishers", ints(), strings());
-        finishers.put(310, "Ann"); // seconds
-        finishers.put(290, "Bob");
-        finishers.put(450, "Cem");
+      // snippet: ranges
+      Tree<Integer, String> finishers = store.tree("finishers", ints(), strings());
+      finishers.put(310, "Ann"); // seconds
+      finishers.put(290, "Bob");
+      finishers.put(450, "Cem");
 
-        long before400 = finishers.countRange(0, 400); // 2, without reading the entries
-        for (Map.Entry<Integer, String> finisher : finishers.entries(300, 500)) {
-          System.out.println(finisher); // 310=Ann, 450=Cem
-        }
-        Cursor<Integer, String> cursor = finishers.cursor(null, null);
-        cursor.seekToLast(); // Cem
-        cursor.prev(); // Ann
-        // end
+      long before400 = finishers.countRange(0, 400); // 2, without reading the entries
+      for (Map.Entry<Integer, String> finisher : finishers.entries(300, 500)) {
+        System.out.println(finisher); // 310=Ann, 450=Cem
+      }
+      var slowest = finishers.entries().descending().stream().findFirst(); // 450=Cem
+      // end
 
-        assertThat(before400).isEqualTo(2);
-        assertThat(cursor.value()).isEqualTo("Ann");
-      });
+      assertThat(before400).isEqualTo(2);
+      assertThat(slowest).contains(Map.entry(450, "Cem"));
     }
   }
 
   @Test
   void concurrentIncrementsAreRetriedAndNeverLost() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      IntStream.range(0, 100)
-          .parallel()
-          .forEach(i ->
-              store.useTransaction(tx -> {
-                Tree<String, Integer> counters = tx.tree("counters", strings(), ints());
-                counters.put("visits", counters.getOrDefault("visits", 0) + 1);
-              }));
+      Tree<String, Integer> counters = store.tree("counters", strings(), ints());
+      counters.put("visits", 0);
 
-      Integer visits = store.read(view -> view.tree("counters", strings(), ints()).get("visits"));
-      assertThat(visits).isEqualTo(100);
+      IntStream.range(0, 100).parallel().forEach(i -> counters.update("visits", old -> old + 1));
+
+      assertThat(counters.get("visits")).isEqualTo(100);
     }
   }
 
   @Test
   void backupRestoresAnEarlierState(@TempDir Path backup) {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(tx -> tx.tree("stock", strings(), ints()).put("apple", 3));
+      Tree<String, Integer> stock = store.tree("stock", strings(), ints());
+      stock.put("apple", 3);
       store.backup(backup);
-      store.useTransaction(tx -> tx.tree("stock").clear());
+      stock.clear();
     }
 
     BTreeStore.restore(backup, directory); // The store must be closed.
 
-    try (BTreeStore store = BTreeStore.open(directory);
-        Snapshot snapshot = store.snapshot()) {
-      assertThat(snapshot.tree("stock", strings(), ints()).get("apple")).isEqualTo(3);
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      assertThat(store.tree("stock", strings(), ints()).get("apple")).isEqualTo(3);
     }
   }
 }

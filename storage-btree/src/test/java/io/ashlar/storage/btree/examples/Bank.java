@@ -1,9 +1,11 @@
 package io.ashlar.storage.btree.examples;
 
 // snippet: bank
+import static io.ashlar.storage.log.StorageCodec.recordKeys;
+import static io.ashlar.storage.log.StorageCodec.recordValues;
+
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Tree;
-import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 
 class Bank {
@@ -15,26 +17,31 @@ class Bank {
     }
   }
 
-  static final StorageCodec<AccountKey> KEYS = StorageCodec.recordKeys(AccountKey.class);
-  static final StorageCodec<Account> VALUES = StorageCodec.recordValues(Account.class);
+  private final BTreeStore store;
+  private final Tree<AccountKey, Account> accounts; // thread-safe, and valid until the store closes
+
+  Bank(BTreeStore store) {
+    this.store = store;
+    accounts = store.tree("accounts", recordKeys(AccountKey.class), recordValues(Account.class));
+  }
+
+  void transfer(AccountKey from, AccountKey to, long amount) {
+    store.useTransaction(tx -> { // serializable, durable, and run again after a conflict
+      accounts.in(tx).update(from, account -> account.plus(-amount));
+      accounts.in(tx).update(to, account -> account.plus(amount));
+    });
+  }
 
   public static void main(String[] arguments) {
     AccountKey checking = new AccountKey("Ann", 1);
     AccountKey savings = new AccountKey("Ann", 2);
     try (BTreeStore store = BTreeStore.open(Path.of(arguments[0]))) {
-      store.useTransaction(tx -> {
-        tx.tree("accounts", KEYS, VALUES).put(checking, new Account("checking", 100));
-        tx.tree("accounts", KEYS, VALUES).put(savings, new Account("savings", 0));
-      });
-      store.useTransaction(tx -> { // serializable, durable, and run again after a conflict
-        Tree<AccountKey, Account> accounts = tx.tree("accounts", KEYS, VALUES);
-        accounts.put(checking, accounts.get(checking).plus(-30));
-        accounts.put(savings, accounts.get(savings).plus(30));
-      });
-      try (var snapshot = store.snapshot()) {
-        for (var entry : snapshot.tree("accounts", KEYS, VALUES).entriesWithPrefix("Ann")) {
-          System.out.println(entry.getValue().balance()); // 70, then 30
-        }
+      Bank bank = new Bank(store);
+      bank.accounts.put(checking, new Account("checking", 100)); // a transaction of its own
+      bank.accounts.put(savings, new Account("savings", 0));
+      bank.transfer(checking, savings, 30);
+      for (var entry : bank.accounts.entriesWithPrefix("Ann")) {
+        System.out.println(entry.getValue().balance()); // 70, then 30
       }
     }
   }

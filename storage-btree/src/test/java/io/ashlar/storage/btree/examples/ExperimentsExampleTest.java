@@ -10,7 +10,7 @@ import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.ReadView;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Transaction;
-import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -45,11 +45,11 @@ class ExperimentsExampleTest {
   }
 
   private void setBalance(int cents) {
-    store.useTransaction(tx -> tx.tree("accounts", strings(), ints()).put("Ann", cents));
+    store.tree("accounts", strings(), ints()).put("Ann", cents);
   }
 
-  private static int balance(ReadView view) {
-    return view.tree("accounts", strings(), ints()).get("Ann");
+  private int balance(ReadView view) {
+    return store.tree("accounts", strings(), ints()).at(view).get("Ann");
   }
 
   @Test
@@ -58,7 +58,7 @@ class ExperimentsExampleTest {
     try (Snapshot reader = store.snapshot()) {
       System.out.println("before the commit: " + balance(reader));
       setBalance(70);
-      int latest = store.read(ExperimentsExampleTest::balance);
+      int latest = store.read(this::balance);
       System.out.println("the open snapshot still reads " + balance(reader));
       System.out.println("a new snapshot reads " + latest);
 
@@ -97,7 +97,7 @@ class ExperimentsExampleTest {
     disk.onOperation(operations::add);
 
     try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
-      tx.tree("accounts", strings(), ints()).put("Ann", 70);
+      store.tree("accounts", strings(), ints()).in(tx).put("Ann", 70);
       System.out.println("put, in memory only: " + operations);
       assertThat(operations).isEmpty();
 
@@ -128,7 +128,8 @@ class ExperimentsExampleTest {
   private long recoverFromPowerLoss(String situation, int expectedBalance) {
     CrashFileSystem image = disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(1));
     try (BTreeStore recovered = BTreeStore.open(image.getPath("/bank"))) {
-      assertThat(recovered.read(ExperimentsExampleTest::balance)).isEqualTo(expectedBalance);
+      assertThat(recovered.tree("accounts", strings(), ints()).get("Ann"))
+          .isEqualTo(expectedBalance);
       System.out.println(situation + ", recovery replays " + recovered.stats().recoveredCommits());
       return recovered.stats().recoveredCommits();
     }
@@ -152,18 +153,18 @@ class ExperimentsExampleTest {
     store.useTransaction(tx -> {
       for (int id = 1; id <= 12; id++) {
         String city = cities.get(id % 4);
-        tx.tree("users", ints(), strings()).put(id, city + ", " + "x".repeat(40));
-        tx.tree("users by city", BY_CITY, strings()).put(new CityEntry(city, id), "");
+        rows(store).in(tx).put(id, city + ", " + "x".repeat(40));
+        cities(store).in(tx).put(new CityEntry(city, id), "");
       }
     });
   }
 
-  static TreeReader<Integer, String> rows(ReadView view) {
-    return view.tree("users", ints(), strings());
+  static Tree<Integer, String> rows(BTreeStore store) {
+    return store.tree("users", ints(), strings());
   }
 
-  static TreeReader<CityEntry, String> cities(ReadView view) {
-    return view.tree("users by city", BY_CITY, strings());
+  static Tree<CityEntry, String> cities(BTreeStore store) {
+    return store.tree("users by city", BY_CITY, strings());
   }
 
   @Test
@@ -172,12 +173,13 @@ class ExperimentsExampleTest {
       createUsers(small);
 
       try (Snapshot view = small.snapshot()) {
-        System.out.println(rows(view).shape(String::valueOf).toText());
-        System.out.println(cities(view).shape(String::valueOf).toText());
+        System.out.println(rows(small).at(view).shape(String::valueOf).toText());
+        System.out.println(cities(small).at(view).shape(String::valueOf).toText());
         List<String> inOslo = new ArrayList<>();
-        for (Map.Entry<CityEntry, String> match : cities(view).entriesWithPrefix("Oslo")) {
+        for (Map.Entry<CityEntry, String> match :
+            cities(small).at(view).entriesWithPrefix("Oslo")) {
           // Each match costs a lookup in the clustered index.
-          inOslo.add(rows(view).get(match.getKey().id()));
+          inOslo.add(rows(small).at(view).get(match.getKey().id()));
         }
         assertThat(inOslo).hasSize(3).allMatch(row -> row.startsWith("Oslo"));
       }

@@ -8,6 +8,7 @@ import io.ashlar.storage.btree.ConflictException;
 import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.Connection;
@@ -137,20 +138,20 @@ class IsolationExampleTest {
     String[] results = {"", "", ""};
     Transaction[] transactions = new Transaction[3];
     try (BTreeStore store = BTreeStore.open(CrashFileSystem.create().getPath("/store"))) {
-      store.useTransaction(
-          tx -> Map.of(1, 10, 2, 20).forEach(tx.tree("test", ints(), ints())::put));
+      Tree<Integer, Integer> test = store.tree("test", ints(), ints());
+      store.useTransaction(tx -> Map.of(1, 10, 2, 20).forEach(test.in(tx)::put));
       for (String step : steps) {
         int i = step.charAt(0) - '1';
         transactions[i] =
             transactions[i] != null ? transactions[i] : store.begin(Isolation.valueOf(isolation));
-        results[i] += onStore(transactions[i], step);
+        results[i] += onStore(test, transactions[i], step);
       }
     }
     return List.of(results);
   }
 
-  private static String onStore(Transaction tx, String step) {
-    Tree<Integer, Integer> rows = tx.tree("test", ints(), ints());
+  private static String onStore(Tree<Integer, Integer> test, Transaction tx, String step) {
+    TreeWriter<Integer, Integer> rows = test.in(tx);
     switch (step.charAt(1)) {
       case 'r' -> {
         return rows.get(step.charAt(2) - '0') + " ";

@@ -8,6 +8,7 @@ import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Cursor;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -41,10 +42,10 @@ class MigrationExampleTest {
     CrashFileSystem disk = CrashFileSystem.create();
     CrashFileSystem afterKill;
     try (BTreeStore store = BTreeStore.open(disk.getPath("/shop"))) {
+      Tree<OldKey, OldOrder> oldOrders = store.tree("orders", OLD_KEYS, OLD_ORDERS);
       store.useTransaction(tx -> {
         for (int id = 0; id < 250; id++) {
-          tx.tree("orders", OLD_KEYS, OLD_ORDERS)
-              .put(new OldKey(id), new OldOrder("ann", 100L * id));
+          oldOrders.in(tx).put(new OldKey(id), new OldOrder("ann", 100L * id));
         }
       });
       migrateSome(store);
@@ -60,13 +61,8 @@ class MigrationExampleTest {
 
       assertThat(steps).isEqualTo(2);
       Map<OrderKey, Order> orders = new HashMap<>();
-      try (Snapshot snapshot = store.snapshot()) {
-        assertThat(snapshot.treeNames()).containsExactly("orders-2");
-        snapshot
-            .tree("orders-2", KEYS, ORDERS)
-            .entries()
-            .forEach(entry -> orders.put(entry.getKey(), entry.getValue()));
-      }
+      assertThat(store.read(Snapshot::treeNames)).containsExactly("orders-2");
+      store.tree("orders-2", KEYS, ORDERS).forEach(orders::put);
       assertThat(orders)
           .hasSize(250)
           .containsEntry(new OrderKey("ann", 7), new Order(700))
@@ -77,8 +73,8 @@ class MigrationExampleTest {
   /** Moves the next orders, and returns false if none were left. */
   private static boolean migrateSome(BTreeStore store) {
     return store.inTransaction(tx -> {
-      Tree<OldKey, OldOrder> source = tx.tree("orders", OLD_KEYS, OLD_ORDERS);
-      Tree<OrderKey, Order> target = tx.tree("orders-2", KEYS, ORDERS);
+      TreeWriter<OldKey, OldOrder> source = store.tree("orders", OLD_KEYS, OLD_ORDERS).in(tx);
+      TreeWriter<OrderKey, Order> target = store.tree("orders-2", KEYS, ORDERS).in(tx);
       Cursor<OldKey, OldOrder> cursor = source.cursor(null, null);
       int moved = 0;
       for (cursor.seekToFirst(); cursor.isValid() && moved < ORDERS_PER_STEP; cursor.next()) {

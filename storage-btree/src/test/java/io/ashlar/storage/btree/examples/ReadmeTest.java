@@ -62,8 +62,10 @@ class ReadmeTest {
             CrashFileSystem.create().getPath("/users"), ExperimentsExampleTest.TINY_PAGES)) {
       ExperimentsExampleTest.createUsers(store);
       try (Snapshot view = store.snapshot()) {
-        assertPicture("users_pkey", ExperimentsExampleTest.rows(view).shape(String::valueOf));
-        assertPicture("users_city_idx", ExperimentsExampleTest.cities(view).shape(String::valueOf));
+        assertPicture(
+            "users_pkey", ExperimentsExampleTest.rows(store).at(view).shape(String::valueOf));
+        assertPicture(
+            "users_city_idx", ExperimentsExampleTest.cities(store).at(view).shape(String::valueOf));
       }
     }
   }

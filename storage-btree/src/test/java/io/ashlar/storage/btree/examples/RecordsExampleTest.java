@@ -13,6 +13,7 @@ import io.ashlar.storage.btree.ReadView;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,15 +40,15 @@ class RecordsExampleTest {
 
   // snippet: due
   static List<Job> takeDueJobs(BTreeStore store, Instant now) {
+    Tree<JobKey, Job> jobs = store.tree("jobs", JOB_KEYS, JOBS);
     return store.inTransaction(tx -> {
-      Tree<JobKey, Job> jobs = tx.tree("jobs", JOB_KEYS, JOBS);
       List<Job> due = new ArrayList<>();
-      for (Map.Entry<JobKey, Job> entry : jobs.entries()) {
+      for (Map.Entry<JobKey, Job> entry : jobs.in(tx).entries()) {
         if (entry.getKey().dueAt().isAfter(now)) {
           break; // all remaining jobs are due later
         }
         due.add(entry.getValue());
-        jobs.delete(entry.getKey());
+        jobs.in(tx).delete(entry.getKey());
       }
       return due;
     });
@@ -58,25 +59,29 @@ class RecordsExampleTest {
   // snippet: by city
   record CityEntry(String city, long userId) {}
 
-  static final StorageCodec<CityEntry> BY_CITY = StorageCodec.recordKeys(CityEntry.class);
+  static class Residents {
+    private final Tree<Long, String> cities;
+    private final Tree<CityEntry, byte[]> index;
 
-  static void setCity(Transaction tx, long userId, String city) {
-    Tree<Long, String> cities = tx.tree("cities", longs(), strings());
-    Tree<CityEntry, byte[]> index = tx.tree("users by city", BY_CITY, bytes());
-    String previous = cities.get(userId);
-    if (previous != null) {
-      index.delete(new CityEntry(previous, userId));
+    Residents(BTreeStore store) {
+      cities = store.tree("cities", longs(), strings());
+      index = store.tree("users by city", StorageCodec.recordKeys(CityEntry.class), bytes());
     }
-    cities.put(userId, city);
-    index.put(new CityEntry(city, userId), new byte[0]); // the key says everything
-  }
 
-  static List<Long> usersIn(ReadView view, String city) {
-    List<Long> userIds = new ArrayList<>();
-    for (var entry : view.tree("users by city", BY_CITY, bytes()).entriesWithPrefix(city)) {
-      userIds.add(entry.getKey().userId());
+    void setCity(Transaction tx, long userId, String city) {
+      String previous = cities.in(tx).get(userId);
+      if (previous != null) {
+        index.in(tx).delete(new CityEntry(previous, userId));
+      }
+      cities.in(tx).put(userId, city);
+      index.in(tx).put(new CityEntry(city, userId), new byte[0]); // the key says everything
     }
-    return userIds;
+
+    List<Long> usersIn(ReadView view, String city) {
+      return index.at(view).entriesWithPrefix(city).stream()
+          .map(entry -> entry.getKey().userId())
+          .toList();
+    }
   }
 
   // end
@@ -99,7 +104,7 @@ class RecordsExampleTest {
     store.useTransaction(tx -> {
       for (long id = 1; id <= 400; id++) {
         Instant dueAt = now.plusMillis(1_500 * (id - 200));
-        tx.tree("jobs", JOB_KEYS, JOBS).put(new JobKey(dueAt, id), new Job("job " + id));
+        store.tree("jobs", JOB_KEYS, JOBS).in(tx).put(new JobKey(dueAt, id), new Job("job " + id));
       }
     });
 
@@ -112,13 +117,10 @@ class RecordsExampleTest {
   void valueSurvivesReorderedFieldsAndANewFieldWithADefault() {
     record Product(int price, int stock) {}
     record LaterProduct(int stock, int price, @Default("EUR") String currency) {}
-    store.useTransaction(tx ->
-        tx.tree("products", strings(), recordValues(Product.class))
-            .put("tea", new Product(450, 3)));
+    store.tree("products", strings(), recordValues(Product.class)).put("tea", new Product(450, 3));
 
     LaterProduct tea =
-        store.read(
-            view -> view.tree("products", strings(), recordValues(LaterProduct.class)).get("tea"));
+        store.tree("products", strings(), recordValues(LaterProduct.class)).get("tea");
 
     assertThat(tea.price()).isEqualTo(450);
     assertThat(tea.stock()).isEqualTo(3);
@@ -127,16 +129,17 @@ class RecordsExampleTest {
 
   @Test
   void secondaryIndexMatchesWholeComponents() {
+    Residents residents = new Residents(store);
     store.useTransaction(tx -> {
-      setCity(tx, 1, "Bern");
-      setCity(tx, 2, "Bernau");
-      setCity(tx, 3, "Oslo");
-      setCity(tx, 3, "Bern");
+      residents.setCity(tx, 1, "Bern");
+      residents.setCity(tx, 2, "Bernau");
+      residents.setCity(tx, 3, "Oslo");
+      residents.setCity(tx, 3, "Bern");
     });
 
     try (Snapshot snapshot = store.snapshot()) {
-      assertThat(usersIn(snapshot, "Bern")).containsExactly(1L, 3L);
-      assertThat(usersIn(snapshot, "Oslo")).isEmpty();
+      assertThat(residents.usersIn(snapshot, "Bern")).containsExactly(1L, 3L);
+      assertThat(residents.usersIn(snapshot, "Oslo")).isEmpty();
     }
   }
 
@@ -146,7 +149,7 @@ class RecordsExampleTest {
     StorageCodec<OrderKey> keys = StorageCodec.recordKeys(OrderKey.class);
 
     store.useTransaction(tx -> {
-      Tree<OrderKey, String> orders = tx.tree("orders", keys, strings());
+      TreeWriter<OrderKey, String> orders = store.tree("orders", keys, strings()).in(tx);
       orders.put(new OrderKey(254, 1), "tea");
       orders.put(new OrderKey(255, 1), "milk");
       orders.put(new OrderKey(255, 2), "bread");

@@ -262,7 +262,7 @@ class UndoLogExampleTest {
     CrashFileSystem disk = CrashFileSystem.create();
     try (BTreeStore store = BTreeStore.open(disk.getPath("/bank"));
         Transaction uncommitted = store.begin(Isolation.SERIALIZABLE)) {
-      uncommitted.tree("accounts", strings(), ints()).put("Ann", 70);
+      store.tree("accounts", strings(), ints()).in(uncommitted).put("Ann", 70);
       assertThat(store.stats().dirtyBytes() + store.stats().logBytes()).isZero();
 
       store.checkpoint();

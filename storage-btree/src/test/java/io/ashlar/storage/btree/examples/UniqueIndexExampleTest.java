@@ -19,36 +19,45 @@ class UniqueIndexExampleTest {
   @TempDir Path directory;
 
   // snippet: index
-  static void setEmail(Transaction tx, long id, String email) {
-    Tree<Long, String> users = tx.tree("users", longs(), strings());
-    Tree<String, Long> byEmail = tx.tree("users by email", strings(), longs());
-    Long owner = byEmail.get(email); // validated at the commit, even if there is none
-    if (owner != null && owner != id) {
-      throw new IllegalArgumentException(email + " belongs to user " + owner);
+  static class Users {
+    private final Tree<Long, String> emails;
+    private final Tree<String, Long> byEmail;
+
+    Users(BTreeStore store) {
+      emails = store.tree("emails", longs(), strings());
+      byEmail = store.tree("users by email", strings(), longs());
     }
-    String previous = users.get(id);
-    if (previous != null) {
-      byEmail.delete(previous);
+
+    void setEmail(Transaction tx, long id, String email) {
+      Long owner = byEmail.in(tx).get(email); // validated at the commit, even if there is none
+      if (owner != null && owner != id) {
+        throw new IllegalArgumentException(email + " belongs to user " + owner);
+      }
+      String previous = emails.in(tx).get(id);
+      if (previous != null) {
+        byEmail.in(tx).delete(previous);
+      }
+      emails.in(tx).put(id, email);
+      byEmail.in(tx).put(email, id);
     }
-    users.put(id, email);
-    byEmail.put(email, id);
+
+    Long findByEmail(String email) {
+      return byEmail.get(email);
+    }
   }
 
   // end
 
-  static Long findByEmail(BTreeStore store, String email) {
-    return store.read(view -> view.tree("users by email", strings(), longs()).get(email));
-  }
-
   @Test
   void indexFollowsAChangeAndRejectsADuplicate() {
     try (BTreeStore store = BTreeStore.open(directory)) {
-      store.useTransaction(tx -> setEmail(tx, 1, "ann@example.com"));
-      store.useTransaction(tx -> setEmail(tx, 1, "ann@example.org"));
+      Users users = new Users(store);
+      store.useTransaction(tx -> users.setEmail(tx, 1, "ann@example.com"));
+      store.useTransaction(tx -> users.setEmail(tx, 1, "ann@example.org"));
 
-      assertThat(findByEmail(store, "ann@example.com")).isNull();
-      assertThat(findByEmail(store, "ann@example.org")).isEqualTo(1);
-      assertThatThrownBy(() -> store.useTransaction(tx -> setEmail(tx, 2, "ann@example.org")))
+      assertThat(users.findByEmail("ann@example.com")).isNull();
+      assertThat(users.findByEmail("ann@example.org")).isEqualTo(1);
+      assertThatThrownBy(() -> store.useTransaction(tx -> users.setEmail(tx, 2, "ann@example.org")))
           .hasMessage("ann@example.org belongs to user 1");
     }
   }
@@ -58,13 +67,14 @@ class UniqueIndexExampleTest {
     try (BTreeStore store = BTreeStore.open(directory);
         Transaction first = store.begin(Isolation.SERIALIZABLE);
         Transaction second = store.begin(Isolation.SERIALIZABLE)) {
-      setEmail(first, 1, "ann@example.com");
-      setEmail(second, 2, "ann@example.com");
+      Users users = new Users(store);
+      users.setEmail(first, 1, "ann@example.com");
+      users.setEmail(second, 2, "ann@example.com");
 
       first.commit();
 
       assertThatThrownBy(second::commit).isInstanceOf(ConflictException.class);
-      assertThat(findByEmail(store, "ann@example.com")).isEqualTo(1);
+      assertThat(users.findByEmail("ann@example.com")).isEqualTo(1);
     }
   }
 }

@@ -12,6 +12,7 @@ import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
@@ -24,6 +25,7 @@ import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
 import io.ashlar.testkit.recovery.ConcurrentWritesContract;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
@@ -39,8 +41,8 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
     require("conflict");
   }
 
-  private static Tree<Integer, Integer> counters(Transaction tx) {
-    return tx.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+  private static TreeWriter<Integer, Integer> counters(Transaction tx) {
+    return Stores.storeOf(tx).tree("counters", StorageCodec.ints(), StorageCodec.ints()).in(tx);
   }
 
   @Override
@@ -70,7 +72,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
         count % 2 == 0 ? Isolation.SERIALIZABLE : Isolation.REPEATABLE_READ,
         tx -> {
           tx.setDurability(isSynced ? Durability.SYNC : Durability.OS_BUFFERED);
-          Tree<Integer, Integer> counters = counters(tx);
+          TreeWriter<Integer, Integer> counters = counters(tx);
           assertThat(counters.getOrDefault(writer, 0)).isEqualTo(count - 1);
           counters.put(writer, count);
           if (writer < 2) {
@@ -85,7 +87,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
   protected int[] read(BTreeStore store) {
     return store.read(view -> {
       TreeReader<Integer, Integer> counters =
-          view.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+          store.tree("counters", StorageCodec.ints(), StorageCodec.ints()).at(view);
       int[] counts = IntStream.range(0, WRITERS).map(i -> counters.getOrDefault(i, 0)).toArray();
       assertThat(Stores.toMap(Stores.reader(view))).hasSize(IntStream.of(counts).sum());
       assertThat(counters.getOrDefault(TOTAL, 0)).isEqualTo(counts[0] + counts[1]);
@@ -190,6 +192,59 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
     }
   }
 
+  private enum Increment {
+    UPDATE,
+    COMPARE_AND_SET,
+    TRANSACTION
+  }
+
+  /**
+   * Threads share one handle. Its atomic writes compete with transactions for the same counters,
+   * and its scans run while commits free the pages that they have read.
+   */
+  @Seeds(value = 10, quick = 1)
+  void handleLosesNoIncrementBesideTransactions(SeededRandom seeded) {
+    int keys = 150;
+    int increments = Tier.select(60, 300, 10_000);
+    try (BTreeStore store = open(Stores.directory(CrashFileSystem.create()), seeded)) {
+      Tree<Integer, Integer> tree =
+          store.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+      AtomicInteger created = new AtomicInteger();
+      Stores.inParallel(
+          WRITERS,
+          thread -> {
+            SeededRandom random = SeededRandom.of(seeded.seed() * WRITERS + thread);
+            for (int key = 0; key < keys; key++) {
+              created.addAndGet(tree.putIfAbsent(key, 0) ? 1 : 0);
+            }
+            for (int i = 0; i < increments; i++) {
+              increment(store, tree, random.nextInt(2), Choices.sample(random, Increment.class));
+              assertThat(tree.entries().descending().stream().map(Map.Entry::getKey).toList())
+                  .isEqualTo(IntStream.range(0, keys).mapToObj(rank -> keys - 1 - rank).toList());
+            }
+          });
+
+      assertThat(created).hasValue(keys);
+      assertThat(tree.get(0) + tree.get(1)).isEqualTo(WRITERS * increments);
+      assertThat(store.stats().openReaders()).isZero();
+    }
+  }
+
+  private static void increment(
+      BTreeStore store, Tree<Integer, Integer> tree, int key, Increment kind) {
+    switch (kind) {
+      case UPDATE -> tree.update(key, old -> old + 1);
+      case TRANSACTION ->
+          store.useTransaction(tx -> tree.in(tx).put(key, tree.at(tx).get(key) + 1));
+      case COMPARE_AND_SET -> {
+        int seen;
+        do {
+          seen = tree.get(key);
+        } while (!tree.compareAndSet(key, seen, seen + 1));
+      }
+    }
+  }
+
   private static void writePair(BTreeStore store, int writer, int count) {
     store.useTransaction(tx -> {
       counters(tx).put(writer, count);
@@ -200,7 +255,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
   private static void readPair(BTreeStore store, int writer, int acknowledged, int turn) {
     try (Snapshot snapshot = store.snapshot()) {
       TreeReader<Integer, Integer> counters =
-          snapshot.tree("counters", StorageCodec.ints(), StorageCodec.ints());
+          store.tree("counters", StorageCodec.ints(), StorageCodec.ints()).at(snapshot);
       int count = counters.getOrDefault(writer, 0);
       if (turn % 100 == 0) {
         LockSupport.parkNanos(100_000); // Waking up preempts another thread at a random point.

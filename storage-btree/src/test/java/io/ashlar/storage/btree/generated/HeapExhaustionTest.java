@@ -44,8 +44,8 @@ class HeapExhaustionTest {
         for (String ending : new String[] {"killed", "closed"}) {
           try (BTreeStore store =
               BTreeStore.open(folder.resolve(nameAndOrders[0]).resolve(ending))) {
-            long orders = store.read(view -> view.tree("orders").size());
-            long archived = store.read(view -> view.tree("archive").size());
+            long orders = store.tree("orders", bytes(), bytes()).size();
+            long archived = store.tree("archive", bytes(), bytes()).size();
             assertThat(orders).isEqualTo(Long.parseLong(nameAndOrders[1]));
             assertThat(archived).isIn(0L, 5_000L);
           }
@@ -100,7 +100,7 @@ class HeapExhaustionTest {
 
     private static boolean deleteArchive(BTreeStore store, int freeBytes) {
       try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
-        tx.tree("archive").clear();
+        store.tree("archive", bytes(), bytes()).in(tx).clear();
         try {
           fillHeapExcept(freeBytes);
           tx.commit();
@@ -132,7 +132,7 @@ class HeapExhaustionTest {
     private static void put(BTreeStore store, String tree, int first, int count) {
       store.useTransaction(tx ->
           IntStream.range(first, first + count)
-              .forEach(key -> tx.tree(tree, ints(), bytes()).put(key, new byte[1_500])));
+              .forEach(key -> store.tree(tree, ints(), bytes()).in(tx).put(key, new byte[1_500])));
     }
   }
 }

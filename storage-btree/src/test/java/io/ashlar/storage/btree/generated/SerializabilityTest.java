@@ -10,9 +10,11 @@ import io.ashlar.storage.btree.CheckedFunction;
 import io.ashlar.storage.btree.ConflictException;
 import io.ashlar.storage.btree.Cursor;
 import io.ashlar.storage.btree.Isolation;
+import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.Choices;
@@ -35,6 +37,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -63,6 +66,8 @@ class SerializabilityTest {
     @Weight(2)
     SCAN,
     ABANDONED_SCAN,
+    ABANDONED_DESCENDING_SCAN,
+    IS_EMPTY,
     @Weight(3)
     MOVE_CURSOR,
     @Weight(5)
@@ -79,7 +84,7 @@ class SerializabilityTest {
     Step forUpdate() {
       return switch (this) {
         case CONTAINS_KEY, SCAN -> GET;
-        case ABANDONED_SCAN, MOVE_CURSOR -> COUNT;
+        case ABANDONED_SCAN, ABANDONED_DESCENDING_SCAN, IS_EMPTY, MOVE_CURSOR -> COUNT;
         default -> this;
       };
     }
@@ -140,7 +145,7 @@ class SerializabilityTest {
     }
 
     void perform(Step step, int key, int to, RandomGenerator random) {
-      Tree<Integer, String> tree = Stores.tree(tx);
+      TreeWriter<Integer, String> tree = Stores.tree(tx);
       String value = "v".repeat(step == Step.PUT_LARGE ? 300 : 10) + random.nextInt(3);
       switch (step) {
         case GET -> {
@@ -166,6 +171,19 @@ class SerializabilityTest {
           steps.add(model ->
               assertThat(model.subMap(key, to).entrySet().stream().limit(2).toList())
                   .isEqualTo(first));
+        }
+        case ABANDONED_DESCENDING_SCAN -> {
+          var last = tree.entries(key, to).descending().stream().limit(2).toList();
+          steps.add(model ->
+              assertThat(
+                      model.subMap(key, true, to, false).descendingMap().entrySet().stream()
+                          .limit(2)
+                          .toList())
+                  .isEqualTo(last));
+        }
+        case IS_EMPTY -> {
+          boolean isEmpty = tree.isEmpty();
+          steps.add(model -> assertThat(model.isEmpty()).isEqualTo(isEmpty));
         }
         case MOVE_CURSOR -> {
           if (random.nextInt(3) == 0) {
@@ -212,7 +230,7 @@ class SerializabilityTest {
       }
     }
 
-    void beforeOverwriting(Tree<Integer, String> tree, int from, int to) {
+    void beforeOverwriting(TreeWriter<Integer, String> tree, int from, int to) {
       wrote = true;
       if (readsForUpdate) {
         // The first committer wins, so what is overwritten has not changed since the snapshot.
@@ -220,12 +238,12 @@ class SerializabilityTest {
       }
     }
 
-    void count(Tree<Integer, String> tree, int from, int to) {
+    void count(TreeWriter<Integer, String> tree, int from, int to) {
       long count = readsForUpdate ? tree.countRangeForUpdate(from, to) : tree.countRange(from, to);
       steps.add(model -> assertThat((long) model.subMap(from, to).size()).isEqualTo(count));
     }
 
-    void scan(Tree<Integer, String> tree, int from, int to) {
+    void scan(TreeWriter<Integer, String> tree, int from, int to) {
       List<Map.Entry<Integer, String>> entries = new ArrayList<>();
       tree.entries(from, to).forEach(entries::add);
       steps.add(
@@ -233,7 +251,7 @@ class SerializabilityTest {
     }
 
     /** The transaction then remembers its reads less precisely. */
-    void readMoreThanFits(Tree<Integer, String> tree, RandomGenerator random) {
+    void readMoreThanFits(TreeWriter<Integer, String> tree, RandomGenerator random) {
       int first = random.nextBoolean() ? KEYS + 40 : -200;
       boolean counts = random.nextBoolean();
       for (int key = first; key < first + 160; key += 2) {
@@ -385,6 +403,9 @@ class SerializabilityTest {
       for (int step = 0; step < 2_000; step++) {
         int i = random.nextInt(clients.length);
         clients[i].step(random);
+        if (random.nextInt(10) == 0) {
+          history.add(callHandle(store, random));
+        }
         if (random.nextInt(4) == 0) {
           clients[i].commit(history);
           clients[i] = new Client(store.begin(isolation), readsForUpdate);
@@ -395,6 +416,62 @@ class SerializabilityTest {
       assertThat(store.stats().commits()).isGreaterThan(store.stats().conflicts());
       replay(history, store);
     }
+  }
+
+  private enum DirectCall {
+    GET,
+    CONTAINS_KEY,
+    COUNT,
+    @Weight(3)
+    PUT,
+    PUT_IF_ABSENT,
+    COMPARE_AND_SET,
+    UPDATE,
+    DELETE,
+    DELETE_RANGE
+  }
+
+  /** A direct call is a whole transaction, which commits while those of the clients are open. */
+  private static Committed callHandle(BTreeStore store, RandomGenerator random) {
+    Tree<Integer, String> tree = Stores.handle(store);
+    int key = random.nextInt(KEYS);
+    String value = "v".repeat(10) + random.nextInt(3);
+    long before = store.read(Snapshot::version);
+    Consumer<TreeMap<Integer, String>> step =
+        switch (Choices.sample(random, DirectCall.class)) {
+          case GET -> expect(tree.get(key), model -> model.get(key));
+          case CONTAINS_KEY -> expect(tree.containsKey(key), model -> model.containsKey(key));
+          case COUNT ->
+              expect(tree.countRange(key, null), model -> (long) model.tailMap(key).size());
+          case PUT_IF_ABSENT ->
+              expect(tree.putIfAbsent(key, value), model -> model.putIfAbsent(key, value) == null);
+          case COMPARE_AND_SET ->
+              expect(
+                  tree.compareAndSet(key, value, "set"), model -> model.replace(key, value, "set"));
+          case UPDATE ->
+              expect(
+                  tree.update(key, old -> old == null ? value : null),
+                  model -> model.compute(key, (same, old) -> old == null ? value : null));
+          case PUT -> {
+            tree.put(key, value);
+            yield model -> model.put(key, value);
+          }
+          case DELETE -> {
+            tree.delete(key);
+            yield model -> model.remove(key);
+          }
+          case DELETE_RANGE -> {
+            tree.deleteRange(key, key + 3);
+            yield model -> model.subMap(key, key + 3).clear();
+          }
+        };
+    long after = store.read(Snapshot::version);
+    return new Committed(after, after != before, List.of(step));
+  }
+
+  private static Consumer<TreeMap<Integer, String>> expect(
+      Object result, Function<TreeMap<Integer, String>, Object> sameCall) {
+    return model -> assertThat(result).isEqualTo(sameCall.apply(model));
   }
 
   @Seeds(value = 10, quick = 2)

@@ -10,7 +10,7 @@ import io.ashlar.storage.btree.BTreeMetrics;
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Snapshot;
-import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -57,7 +57,8 @@ class SteadyStateTest {
       write(store, 0, LIVE_ROWS, LIVE_ROWS);
       try (Snapshot frozen = store.snapshot()) {
         assertSteady(store, LIVE_ROWS, random);
-        assertThat(frozen.tree("rows", longs(), bytes()).get(scatter(0))).hasSize(VALUE_BYTES);
+        assertThat(store.tree("rows", longs(), bytes()).at(frozen).get(scatter(0)))
+            .hasSize(VALUE_BYTES);
       }
     }
   }
@@ -75,9 +76,8 @@ class SteadyStateTest {
           ThreadFactory threads =
               random.nextBoolean() ? VirtualThreads.factoryIfAvailable() : Thread::new;
           Thread cancelled =
-              threads.newThread(() ->
-                  catchThrowable(() ->
-                      store.useTransaction(tx -> tx.tree("rounds", ints(), ints()).put(0, round))));
+              threads.newThread(
+                  () -> catchThrowable(() -> store.tree("rounds", ints(), ints()).put(0, round)));
           CompletableFuture<Void> writer =
               CompletableFuture.runAsync(
                   () -> write(store, from, from + LIVE_ROWS / 2, LIVE_ROWS),
@@ -88,8 +88,7 @@ class SteadyStateTest {
           cancelled.join();
         });
 
-    assertThat(store.<Long, RuntimeException>read(view -> view.tree("rows").size()))
-        .isEqualTo(LIVE_ROWS);
+    assertThat(store.tree("rows", bytes(), bytes()).size()).isEqualTo(LIVE_ROWS);
     VirtualThreads.assertSchedulable();
   }
 
@@ -118,10 +117,7 @@ class SteadyStateTest {
       new SplittableRandom(1)
           .longs(LIVE_ROWS, 0, rows)
           .forEach(row ->
-              assertThat(
-                      store.<byte[], RuntimeException>read(
-                          view -> view.tree("rows", longs(), bytes()).get(scatter(row))))
-                  .isNotNull());
+              assertThat(store.tree("rows", longs(), bytes()).get(scatter(row))).isNotNull());
       long afterGets = pages(store);
       write(store, rows, rows + LIVE_ROWS, rows);
       return new Cost(
@@ -146,8 +142,8 @@ class SteadyStateTest {
     for (long next = from; next < to; next += ROWS_PER_COMMIT) {
       long first = next;
       store.useTransaction(tx -> {
-        Tree<Long, byte[]> rows = tx.tree("rows", longs(), bytes());
-        Tree<Long, Long> queue = tx.tree("queue", longs(), longs());
+        TreeWriter<Long, byte[]> rows = store.tree("rows", longs(), bytes()).in(tx);
+        TreeWriter<Long, Long> queue = store.tree("queue", longs(), longs()).in(tx);
         for (long row = first; row < first + ROWS_PER_COMMIT; row++) {
           rows.put(scatter(row), new byte[VALUE_BYTES]);
           queue.put(row, scatter(row));

@@ -10,7 +10,7 @@ import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.btree.Transaction;
-import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.btree.VerificationReport;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
@@ -118,7 +118,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     DELETE_RANGE
   }
 
-  private Consumer<Tree<Integer, String>> change(NavigableMap<Integer, String> model) {
+  private Consumer<TreeWriter<Integer, String>> change(NavigableMap<Integer, String> model) {
     int key = random().nextInt(KEYS);
     Write kind = Choices.sample(random(), Write.class);
     if (kind == Write.PUT || kind == Write.PUT_LARGE) {
@@ -138,7 +138,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
 
   private void commit(BTreeStore store, int size) {
     NavigableMap<Integer, String> next = new TreeMap<>(state());
-    List<Consumer<Tree<Integer, String>>> changes =
+    List<Consumer<TreeWriter<Integer, String>>> changes =
         IntStream.range(0, size).mapToObj(i -> change(next)).toList();
     boolean overrides = random().nextInt(3) == 0;
     boolean isSynced = (durability == Durability.SYNC) != overrides;
@@ -163,7 +163,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     boolean isForUpdate = random().nextBoolean();
     try (Transaction loser =
         store.begin(isForUpdate ? Isolation.REPEATABLE_READ : Isolation.SERIALIZABLE)) {
-      Tree<Integer, String> tree = Stores.tree(loser);
+      TreeWriter<Integer, String> tree = Stores.tree(loser);
       int reads = random().nextInt(5) == 0 ? 2_000 : 1;
       int firstOther = random().nextBoolean() ? KEYS : -2 * reads;
       int decisive = random().nextInt(reads);
@@ -216,7 +216,8 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         .isSameAs(failure);
     try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
       change(new TreeMap<>()).accept(Stores.tree(tx));
-      assertThatThrownBy(() -> tx.tree("t").put(new byte[pageBytes / 4], new byte[0]))
+      assertThatThrownBy(
+              () -> Stores.raw(store, "t").in(tx).put(new byte[pageBytes / 4], new byte[0]))
           .isInstanceOf(IllegalArgumentException.class);
       assertThatThrownBy(tx::commit).isInstanceOf(IllegalStateException.class);
     }

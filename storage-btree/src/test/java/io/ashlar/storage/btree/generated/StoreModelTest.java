@@ -11,7 +11,9 @@ import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.TreeReader;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.btree.VerificationReport;
+import io.ashlar.storage.log.Entries;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -19,13 +21,17 @@ import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 
@@ -38,6 +44,9 @@ class StoreModelTest {
   /** Keys and values in hexadecimal, whose order is that of the bytes. */
   private static final StorageCodec<String> CODEC = StorageCodec.of(HEX::parseHex, HEX::formatHex);
 
+  /** More entries than two pages of a handle's scan hold. */
+  private static final int SEVERAL_PAGES = 150;
+
   private SeededRandom random;
 
   private enum Maintenance {
@@ -46,6 +55,8 @@ class StoreModelTest {
     @Weight(2)
     OPEN_SNAPSHOT,
     CLOSE_SNAPSHOT,
+    @Weight(2)
+    SCAN_WHILE_WRITING,
     @Weight(20)
     NONE
   }
@@ -69,6 +80,7 @@ class StoreModelTest {
               snapshots.keySet().stream()
                   .findFirst()
                   .ifPresent(old -> finish(old, snapshots.remove(old)));
+          case SCAN_WHILE_WRITING -> model = scanWhileWriting(store, model);
           case NONE -> {}
         }
         assertThat(store.stats().cleanBytes() + store.stats().dirtyBytes())
@@ -98,9 +110,9 @@ class StoreModelTest {
     try (Transaction tx = store.begin(Isolation.values()[random.nextInt(2)])) {
       for (int i = random.nextInt(10) == 0 ? 150 : random.nextInt(1, 8); i > 0; i--) {
         String name = TREES.get(random.nextInt(3));
-        write(tx.tree(name, CODEC, CODEC), after.get(name));
+        write(store.tree(name, CODEC, CODEC).in(tx), after.get(name));
         if (random.nextInt(5) == 0) {
-          read(tx.tree(name, CODEC, CODEC), after.get(name));
+          read(store.tree(name, CODEC, CODEC).in(tx), after.get(name));
         }
       }
       if (random.nextInt(10) == 0) {
@@ -109,6 +121,63 @@ class StoreModelTest {
       tx.commit();
       return after;
     }
+  }
+
+  /** Scans several pages through the handle, first undisturbed and then from loops that write. */
+  private Map<String, NavigableMap<String, String>> scanWhileWriting(
+      BTreeStore store, Map<String, NavigableMap<String, String>> before) {
+    Map<String, NavigableMap<String, String>> after = copy(before);
+    Tree<String, String> tree = store.tree(TREES.get(random.nextInt(3)), CODEC, CODEC);
+    NavigableMap<String, String> model = after.get(tree.name());
+    while (model.size() < SEVERAL_PAGES) {
+      model.put(key(), "");
+    }
+    store.useTransaction(tx -> model.forEach(tree.in(tx)::put));
+    Runnable maybeWrite =
+        () -> {
+          if (random.nextInt(20) == 0) {
+            store.useTransaction(tx -> write(tree.in(tx), model));
+          }
+        };
+    String from = bound();
+    String to = bound();
+    NavigableMap<String, String> range = range(model, from, to);
+
+    long readers = store.stats().openReaders();
+    assertThat(tree.entries().iterator().next()).isEqualTo(model.firstEntry());
+    assertThat(tree.entries().descending().iterator().next()).isEqualTo(model.lastEntry());
+    assertThat(store.stats().openReaders()).as("after abandoned scans").isEqualTo(readers);
+
+    scanInPages(tree.entries(from, to), range, maybeWrite);
+    scanInPages(tree.entries(from, to).descending(), range.descendingMap(), maybeWrite);
+
+    Map<String, String> atStart = new TreeMap<>(range);
+    Map<String, String> seen = new TreeMap<>();
+    tree.forEach(
+        from,
+        to,
+        (key, value) -> {
+          seen.put(key, value);
+          maybeWrite.run();
+        });
+    assertThat(seen).isEqualTo(atStart);
+    return after;
+  }
+
+  /** A scan keeps its order, and returns every key that exists from its start to its end. */
+  private static void scanInPages(
+      Entries<String, String> entries, NavigableMap<String, String> model, Runnable body) {
+    assertThat(entries.stream().toList()).isEqualTo(List.copyOf(model.entrySet()));
+    Set<String> missed = new HashSet<>(model.keySet());
+    NavigableSet<String> seen = new TreeSet<>(model.comparator());
+    for (Map.Entry<String, String> entry : entries) {
+      assertThat(seen.ceiling(entry.getKey())).as("a key that came too early").isNull();
+      seen.add(entry.getKey());
+      missed.remove(entry.getKey());
+      body.run();
+      missed.retainAll(model.keySet());
+    }
+    assertThat(missed).isEmpty();
   }
 
   private enum Write {
@@ -122,7 +191,7 @@ class StoreModelTest {
     DELETE_RANGE
   }
 
-  private void write(Tree<String, String> tree, NavigableMap<String, String> model) {
+  private void write(TreeWriter<String, String> tree, NavigableMap<String, String> model) {
     String key = key();
     Write kind = Choices.sample(random, Write.class);
     if (kind == Write.PUT || kind == Write.PUT_LARGE) {
@@ -180,6 +249,9 @@ class StoreModelTest {
     String to = bound();
     NavigableMap<String, String> range = new TreeMap<>(range(model, from, to));
     assertThat(tree.countRange(from, to)).isEqualTo(range.size());
+    assertThat(tree.isEmpty()).isEqualTo(model.isEmpty());
+    assertThat(tree.entries(from, to).descending().stream().toList())
+        .isEqualTo(List.copyOf(range.descendingMap().entrySet()));
 
     Cursor<String, String> cursor = tree.cursor(from, to);
     String expected = null;
@@ -233,7 +305,8 @@ class StoreModelTest {
   private void finish(Snapshot snapshot, Map<String, NavigableMap<String, String>> model) {
     try (snapshot) {
       model.forEach((name, entries) -> {
-        TreeReader<String, String> tree = snapshot.tree(name, CODEC, CODEC);
+        TreeReader<String, String> tree =
+            Stores.storeOf(snapshot).tree(name, CODEC, CODEC).at(snapshot);
         assertThat(List.copyOf(Stores.toMap(tree).entrySet()))
             .isEqualTo(List.copyOf(entries.entrySet()));
         read(tree, entries);

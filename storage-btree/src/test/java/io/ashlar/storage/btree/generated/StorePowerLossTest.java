@@ -6,7 +6,7 @@ import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Stores;
 import io.ashlar.storage.btree.Transaction;
-import io.ashlar.storage.btree.Tree;
+import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.recovery.DurableStore;
@@ -60,9 +60,9 @@ class StorePowerLossTest extends DurableStoreContract {
       this.store = store;
     }
 
-    private Tree<byte[], byte[]> tree() {
+    private TreeWriter<byte[], byte[]> tree() {
       tx = tx != null ? tx : store.begin(Isolation.SERIALIZABLE);
-      return tx.tree("c");
+      return Stores.raw(store, "c").in(tx);
     }
 
     @Override
@@ -96,7 +96,8 @@ class StorePowerLossTest extends DurableStoreContract {
 
     @Override
     public List<Map.Entry<byte[], byte[]>> scan() {
-      return store.read(view -> List.copyOf(Stores.toMap(view.tree("c")).entrySet()));
+      return store.read(
+          view -> List.copyOf(Stores.toMap(Stores.raw(store, "c").at(view)).entrySet()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.within;
 
+import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.CountingOrder;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -133,19 +134,23 @@ class TypedViewModelTest {
     }
   }
 
-  /** A live scan ascends, and returns every key that exists from its start to its end. */
+  /** A live scan is sorted, and returns every key that exists from its start to its end. */
   private void scanWhileWriting(LsmStore store, TypedStore<Key, String> view) {
     NavigableMap<Key, String> expected = model.get(view.name());
     List<Key> lasting = new ArrayList<>(expected.keySet());
     List<Key> seen = new ArrayList<>();
-    for (Map.Entry<Key, String> entry : view.entries()) {
+    boolean ascends = random.nextBoolean();
+    for (Map.Entry<Key, String> entry : ascends ? view.entries() : view.entries().descending()) {
       seen.add(entry.getKey());
       if (random.nextInt(40) == 0) {
         writeOne(store, view);
         lasting.retainAll(expected.keySet());
       }
     }
-    assertThat(seen).isSortedAccordingTo(ORDER).doesNotHaveDuplicates().containsAll(lasting);
+    assertThat(seen)
+        .isSortedAccordingTo(ascends ? ORDER : ORDER.reversed())
+        .doesNotHaveDuplicates()
+        .containsAll(lasting);
   }
 
   private void writeBatch(LsmStore store) {
@@ -242,10 +247,10 @@ class TypedViewModelTest {
     Key to = bound();
     assertThat(view.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
     assertThat(view.containsKey(key)).isEqualTo(expected.containsKey(key));
-    assertThat(view.entries(from, to))
-        .containsExactlyElementsOf(filter(expected, within(from, to)).entrySet());
-    assertThat(view.entriesWithPrefix(key.group))
-        .containsExactlyElementsOf(filter(expected, inGroupOf(key)).entrySet());
+    assertThat(view.getOrDefault(key, null)).isEqualTo(expected.get(key));
+    assertThat(view.isEmpty()).isEqualTo(expected.isEmpty());
+    verify(view.entries(from, to), filter(expected, within(from, to)));
+    verify(view.entriesWithPrefix(key.group), filter(expected, inGroupOf(key)));
     assertThat(view.entries().stream().findFirst()) // An abandoned scan.
         .isEqualTo(expected.entrySet().stream().findFirst());
     verify(view.cursor(from, to), filter(expected, within(from, to)));
@@ -263,9 +268,11 @@ class TypedViewModelTest {
     NavigableMap<Key, String> group = filter(expected, inGroupOf(key));
     assertThat(reader.getOrDefault(key, "none")).isEqualTo(expected.getOrDefault(key, "none"));
     assertThat(reader.containsKey(key)).isEqualTo(expected.containsKey(key));
-    assertThat(reader.entries()).containsExactlyElementsOf(expected.entrySet());
-    assertThat(reader.entries(from, to)).containsExactlyElementsOf(range.entrySet());
-    assertThat(reader.entriesWithPrefix(key.group)).containsExactlyElementsOf(group.entrySet());
+    assertThat(reader.getOrDefault(key, null)).isEqualTo(expected.get(key));
+    assertThat(reader.isEmpty()).isEqualTo(expected.isEmpty());
+    verify(reader.entries(), expected);
+    verify(reader.entries(from, to), range);
+    verify(reader.entriesWithPrefix(key.group), group);
     assertThat(reader.entries().iterator().hasNext()) // An abandoned loop.
         .isEqualTo(!expected.isEmpty());
     Map<Key, String> all = new HashMap<>();
@@ -273,6 +280,15 @@ class TypedViewModelTest {
     assertThat(all).isEqualTo(new HashMap<>(expected));
     verify(reader.cursor(from, to), range);
     verify(reader.cursorWithPrefix(key.group), group);
+  }
+
+  private static void verify(
+      SortedEntries<Key, String> entries, NavigableMap<Key, String> expected) {
+    assertThat(entries.stream().toList()).isEqualTo(List.copyOf(expected.entrySet()));
+    assertThat(entries.descending().stream().toList())
+        .isEqualTo(List.copyOf(expected.descendingMap().entrySet()));
+    assertThat(entries.descending().stream().findFirst().orElse(null))
+        .isEqualTo(expected.lastEntry());
   }
 
   private void verify(TypedCursor<Key, String> cursor, NavigableMap<Key, String> expected) {

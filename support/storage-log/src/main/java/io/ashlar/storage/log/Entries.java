@@ -21,10 +21,12 @@ import java.util.stream.StreamSupport;
  * specifies the order, and what a scan sees of concurrent writes. Iterators are not thread-safe,
  * and neither they nor the entries can change the store.
  *
+ * <p>Only the stores implement this interface. Do not implement it yourself, because any release
+ * may add methods.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-@FunctionalInterface
 public interface Entries<K, V> extends Iterable<Map.Entry<K, V>> {
   /** {@return a sequential stream, whose terminal operation begins the scan} */
   default Stream<Map.Entry<K, V>> stream() {

@@ -2,6 +2,9 @@ package io.ashlar.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.log.scan.RangeEntries;
+import io.ashlar.storage.log.scan.ScanOrder;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -23,5 +26,14 @@ class EntriesTest {
 
     assertThat(keys).containsExactly(1, 2);
     assertThat(reads).hasValue(2);
+  }
+
+  @Test
+  void rangeIsScannedInTheRequestedOrder() {
+    SortedEntries<ScanOrder, String> entries =
+        new RangeEntries<>(order -> List.of(Map.entry(order, "")).iterator());
+
+    assertThat(entries).containsExactly(Map.entry(ScanOrder.ASCENDING, ""));
+    assertThat(entries.descending()).containsExactly(Map.entry(ScanOrder.DESCENDING, ""));
   }
 }

@@ -165,7 +165,7 @@ final class ModuleWorkload implements AutoCloseable {
     new LsmMetrics(lsm).bindTo(meters);
     new BTreeMetrics(btree).bindTo(meters);
     work.add(() -> lsm.put(new byte[1], new byte[1]));
-    work.add(() -> btree.useTransaction(tx -> tx.tree("a", strings(), longs()).put("a", 1L)));
+    work.add(() -> btree.tree("a", strings(), longs()).put("a", 1L));
   }
 
   private void addDatabases() throws SQLException {

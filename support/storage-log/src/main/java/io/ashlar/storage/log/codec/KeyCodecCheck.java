@@ -31,11 +31,7 @@ public final class KeyCodecCheck {
     if (keys.equals(accepted.get(name))) {
       return;
     }
-    if (keys instanceof RecordValueCodec) {
-      throw new IllegalArgumentException(
-          "%s cannot encode the keys of '%s', because its bytes are not ordered; use StorageCodec.recordKeys"
-              .formatted(keys, name));
-    }
+    requireOrdered(name, keys);
     byte[] stored;
     try {
       stored = firstKey.get();
@@ -49,6 +45,15 @@ public final class KeyCodecCheck {
       accepted.clear();
     }
     accepted.put(name, keys);
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a codec is known to be unfit for any keys. */
+  public static void requireOrdered(String name, StorageCodec<?> keys) {
+    if (keys instanceof RecordValueCodec) {
+      throw new IllegalArgumentException(
+          "%s cannot encode the keys of '%s', because its bytes are not ordered; use StorageCodec.recordKeys"
+              .formatted(keys, name));
+    }
   }
 
   private static <K> void requireRoundTrip(String name, StorageCodec<K> keys, byte[] stored) {

@@ -1,0 +1,121 @@
+package io.ashlar.storage.btree;
+
+import static io.ashlar.storage.log.StorageCodec.longs;
+import static io.ashlar.storage.log.StorageCodec.recordKeys;
+import static io.ashlar.storage.log.StorageCodec.strings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.testkit.files.CrashFileSystem;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TreeTest {
+  private record Key(String owner, int number) {}
+
+  private static final Key KEY = new Key("ann", 1);
+
+  private final BTreeStore store = BTreeStore.open(CrashFileSystem.create().getPath("/store"));
+  private final Tree<Key, String> tree = store.tree("notes", recordKeys(Key.class), strings());
+  private final List<Runnable> directCalls =
+      List.of(
+          () -> tree.get(KEY),
+          () -> tree.getOrDefault(KEY, ""),
+          () -> tree.containsKey(KEY),
+          tree::isEmpty,
+          tree::size,
+          () -> tree.countRange(null, null),
+          () -> tree.countPrefix("ann"),
+          () -> tree.entries().iterator().hasNext(),
+          () -> tree.entriesWithPrefix("ann").descending().iterator().hasNext(),
+          () -> tree.forEach((key, value) -> {}),
+          () -> tree.put(KEY, ""),
+          () -> tree.putIfAbsent(KEY, ""),
+          () -> tree.compareAndSet(KEY, "", ""),
+          () -> tree.update(KEY, old -> ""),
+          () -> tree.delete(KEY),
+          tree::clear,
+          () -> tree.deleteRange(null, null),
+          () -> tree.deletePrefix("ann"));
+
+  @AfterEach
+  void close() {
+    assertThat(store.stats().openReaders()).isZero();
+    store.close();
+  }
+
+  @Test
+  void directCallInsideATransactionThrowsAndNamesTheRemedy() {
+    for (Runnable call : directCalls) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> store.useTransaction(tx -> call.run()))
+          .withMessageContainingAll("notes", "in(tx)");
+    }
+    assertThat(tree.isEmpty()).isTrue();
+  }
+
+  @Test
+  void scanThatBeganOutsideATransactionCannotContinueInside() {
+    tree.put(KEY, "a");
+    Iterator<Map.Entry<Key, String>> scan = tree.entries().iterator();
+    assertThat(scan.hasNext()).isTrue();
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> store.useTransaction(tx -> scan.next()))
+        .withMessageContaining("in(tx)");
+
+    assertThat(scan.next()).isEqualTo(Map.entry(KEY, "a"));
+    assertThatThrownBy(scan::next).isInstanceOf(NoSuchElementException.class);
+  }
+
+  @Test
+  void firstUseNoticesAChangedKeyCodec() {
+    store.tree("notes", longs(), strings()).put(1L, "written with other keys");
+
+    for (Runnable call : directCalls) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(call::run)
+          .withMessageContaining("does not match its codec");
+    }
+  }
+
+  @Test
+  void handleEndsWithItsStore() {
+    store.close();
+
+    for (Runnable call : directCalls) {
+      assertThatIllegalStateException().isThrownBy(call::run).withMessageContaining("is closed");
+    }
+  }
+
+  @Test
+  void viewOfAnotherStoreIsRejected() {
+    try (BTreeStore other = Stores.inMemory()) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> other.useTransaction(tree::in))
+          .withMessageContaining("another store");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> other.read(tree::at))
+          .withMessageContaining("another store");
+    }
+  }
+
+  @Test
+  void prefixIsScannedCountedAndDeleted() {
+    String fillsAPage = "x".repeat(300_000);
+    List.of(KEY, new Key("ann", 2), new Key("anna", 1)).forEach(key -> tree.put(key, fillsAPage));
+
+    assertThat(tree.entriesWithPrefix("ann").descending())
+        .extracting(Map.Entry::getKey)
+        .containsExactly(new Key("ann", 2), KEY);
+    assertThat(tree.countPrefix("ann")).isEqualTo(2);
+    tree.deletePrefix("ann");
+    assertThat(tree.entries()).extracting(Map.Entry::getKey).containsExactly(new Key("anna", 1));
+  }
+}

@@ -1,0 +1,7 @@
+package io.ashlar.storage.log.scan;
+
+/** The order in which a scan returns its keys. */
+public enum ScanOrder {
+  ASCENDING,
+  DESCENDING
+}
