@@ -128,9 +128,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @param <K1> the key type of the returned builder
    * @param <V1> the value type of the returned builder
    * @return this builder
+   * @throws IllegalStateException if this listener was already set
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> removalListener(
       RemovalListener<? super K1, ? super @NonNull V1> removalListener) {
+    requireNoListener("removalListener", this.removalListener);
     CacheBuilder<K1, V1> self = narrowed();
     self.removalListener = Objects.requireNonNull(removalListener, "removalListener");
     return self;
@@ -157,12 +159,21 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @param <K1> the key type of the returned builder
    * @param <V1> the value type of the returned builder
    * @return this builder
+   * @throws IllegalStateException if this listener was already set
    */
   public <K1 extends K, V1 extends V> CacheBuilder<K1, V1> evictionListener(
       RemovalListener<? super K1, ? super @NonNull V1> evictionListener) {
+    requireNoListener("evictionListener", this.evictionListener);
     CacheBuilder<K1, V1> self = narrowed();
     self.evictionListener = Objects.requireNonNull(evictionListener, "evictionListener");
     return self;
+  }
+
+  private static void requireNoListener(String option, @Nullable Object listener) {
+    if (listener != null) {
+      throw new IllegalStateException(
+          option + " is already set; pass one listener that calls both");
+    }
   }
 
   /**

@@ -22,6 +22,20 @@ class CacheBuilderTest {
   }
 
   @Test
+  void rejectsASecondListenerOfOneKind() {
+    RemovalListener<Object, Object> listener = (key, value, cause) -> {};
+    CacheBuilder<Object, Object> builder =
+        Cache.builder().removalListener(listener).evictionListener(listener);
+
+    assertThatThrownBy(() -> builder.removalListener(listener))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageStartingWith("removalListener is already set");
+    assertThatThrownBy(() -> builder.evictionListener(listener))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageStartingWith("evictionListener is already set");
+  }
+
+  @Test
   void rejectsNull() {
     assertThatThrownBy(() -> Cache.builder().name(null))
         .isInstanceOf(NullPointerException.class)
