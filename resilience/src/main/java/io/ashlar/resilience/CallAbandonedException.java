@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when the caller stops waiting for a call, because the calling thread was interrupted, or
- * the caller's {@link Deadline} passed. The call may still have taken effect.
+ * the caller's {@link Deadline} passed. It is also thrown if a call has used up its own limit by
+ * waiting for a permit. The call may still have taken effect.
  *
  * <p>It says nothing about the service, so no guard counts it as a failure. It has no stack trace.
  */

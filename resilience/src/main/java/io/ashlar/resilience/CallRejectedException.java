@@ -45,7 +45,7 @@ public class CallRejectedException extends ResilienceException {
 
   CallRejectedException(
       String name, String message, long retryAfterNanos, @Nullable Throwable cause) {
-    super(message, cause, false);
+    super(message, cause);
     this.name = Objects.requireNonNull(name, "name");
     this.retryAfterNanos = retryAfterNanos;
   }

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * after the deadline. Other code can pass {@link #leftNanos} on to another process. A deadline does
  * not interrupt a call by itself.
  *
- * <p><b>In a cache's loader</b>, use a time limiter instead. A deadline always stands for the
- * caller, so a cache does not share its expiry with the other callers, but lets them load again.
+ * <p><b>In a cache's loader</b>, use a time limiter or a pipeline's deadline instead. A bare
+ * deadline always stands for the caller, so a cache does not share its expiry with the other
+ * callers, but lets them load again.
  *
  * <p><b>Threads.</b> The current deadline belongs to the thread. The guards of this module carry it
  * to the threads in which they make calls. So it also binds asynchronous work that outlives {@link

@@ -161,4 +161,26 @@ class FailureListenersTest {
     assertThat(retry.stats().failedCallbacks()).isOne();
     assertThat(breaker.stats().failedCallbacks()).isEqualTo(3);
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void listenersOfARetryAddUpEvenIfOneThrows(Style style) {
+    List<String> heard = new CopyOnWriteArrayList<>();
+    Retry retry =
+        Retry.builder()
+            .maxAttempts(2)
+            .backoff(Backoff.none())
+            .onRetry(event -> heard.add("first retry"))
+            .onRetry(event -> {
+              throw FATAL;
+            })
+            .onRetry(event -> heard.add("last retry"))
+            .onGiveUp(event -> heard.add("first give-up"))
+            .onGiveUp(event -> heard.add("last give-up"))
+            .build();
+
+    style.call(retry, DOWN, DOWN);
+
+    assertThat(heard).containsExactly("first retry", "last retry", "first give-up", "last give-up");
+  }
 }

@@ -1,8 +1,10 @@
 package io.ashlar.spring;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.breaker.CircuitOpenException;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.SynchronousQueue;
@@ -106,6 +108,24 @@ class GuardCombinationsTest {
               .isSameAs(failure);
 
           assertThat(attempts).hasValue(expected);
+        });
+  }
+
+  /** The breaker was once inside the deadline, where its expiry is a caller that gave up. */
+  @Test
+  void hangingMethodOpensTheCircuitIfTheDeadlineEndsIt() {
+    retrying(GuardedTest.Stock.class)
+        .withPropertyValues(
+            "ashlar.guards.stock.deadline=20ms",
+            "ashlar.guards.stock.time-limit=1m",
+            "ashlar.guards.stock.breaker.enabled=true")
+        .run(context -> {
+          GuardedTest.Stock stock = context.getBean(GuardedTest.Stock.class);
+
+          eventually(() ->
+              assertThatThrownBy(() -> stock.run(new SynchronousQueue<>()::take))
+                  .isInstanceOf(CircuitOpenException.class));
+          assertThat(stock.calls()).isEqualTo(10);
         });
   }
 }

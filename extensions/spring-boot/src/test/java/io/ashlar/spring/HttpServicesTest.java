@@ -1,18 +1,23 @@
 package io.ashlar.spring;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.breaker.CircuitOpenException;
 import io.ashlar.spring.config.Discovery;
 import io.ashlar.spring.guard.Guards;
 import io.ashlar.spring.http.HttpServices;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.util.Base64;
 import java.util.List;
@@ -95,6 +100,33 @@ class HttpServicesTest {
           });
     } finally {
       server.stop(0);
+    }
+  }
+
+  @Test
+  void hangingServerOpensTheCircuitIfTheDeadlineEndsItsCalls() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+      Applications.runner()
+          .withPropertyValues(
+              "ashlar.guards.stock.deadline=50ms",
+              "ashlar.guards.stock.time-limit=1m",
+              "ashlar.guards.stock.breaker.enabled=true",
+              "ashlar.http.services.stock.guard=stock",
+              "ashlar.http.services.stock.addresses=localhost:" + silent.getLocalPort())
+          .run(context -> {
+            RestClient client =
+                RestClient.builder()
+                    .requestFactory(
+                        context
+                            .getBean(HttpServices.class)
+                            .around(new JdkClientHttpRequestFactory()))
+                    .build();
+
+            eventually(() ->
+                assertThatThrownBy(
+                        () -> client.get().uri("lb://stock/").retrieve().toBodilessEntity())
+                    .isInstanceOf(CircuitOpenException.class));
+          });
     }
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.resilience.call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.ResilienceException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,7 +23,9 @@ public final class Attempt {
   private final @Nullable Attempt outer;
   private final Deadline limit;
   private final long limitNanos;
-  private final Supplier<ResilienceException> timeout;
+
+  /** Creates the exception that stops the call at its limit. Null if the limit stops no call. */
+  private final @Nullable Supplier<ResilienceException> timeout;
 
   /** Null while the call runs, and then {@link #ENDED} or the exception that stopped it. */
   private final AtomicReference<@Nullable Object> state = new AtomicReference<>();
@@ -38,20 +41,34 @@ public final class Attempt {
   /** The thread that was interrupted to stop the call, if the call runs in its caller's thread. */
   private volatile @Nullable Thread interrupted;
 
+  private Attempt(
+      CallContext context,
+      Deadline limit,
+      long limitNanos,
+      @Nullable Supplier<ResilienceException> timeout) {
+    this.outer = context.attempt();
+    this.limit = limit;
+    this.limitNanos = limitNanos;
+    this.timeout = timeout;
+  }
+
   /**
-   * Begins an attempt.
+   * Begins an attempt that a time limiter stops at its limit.
    *
    * @param timeout creates the exception for an attempt that takes too long
    */
-  public Attempt(
+  public static Attempt ofTimeLimiter(
       CallContext context,
       long limitNanos,
       LongSupplier ticker,
       Supplier<ResilienceException> timeout) {
-    this.outer = context.attempt();
-    this.limit = Deadline.at(ticker.getAsLong() + limitNanos, ticker);
-    this.limitNanos = limitNanos;
-    this.timeout = timeout;
+    return new Attempt(
+        context, Deadline.at(ticker.getAsLong() + limitNanos, ticker), limitNanos, timeout);
+  }
+
+  /** Begins an attempt under a pipeline's deadline, which lets a running call go on. */
+  public static Attempt ofPipeline(CallContext context, Deadline deadline, long limitNanos) {
+    return new Attempt(context, deadline, limitNanos, null);
   }
 
   @Nullable Attempt outer() {
@@ -92,7 +109,10 @@ public final class Attempt {
     return now == null ? limit.hasPassed() : now != ENDED;
   }
 
-  /** Returns why the attempt was stopped, or why it would be if its limit expired now. */
+  /**
+   * Returns why the attempt was stopped, or why it would be if its limit expired now. Only an
+   * attempt that {@linkplain #stopsItsCall stops its call} has a reason.
+   */
   public ResilienceException reason() {
     if (state.get() instanceof ResilienceException reason) {
       return reason;
@@ -100,7 +120,7 @@ public final class Attempt {
     return waiting.get() > 0
         ? new CallAbandonedException(
             "the time limit expired while the call waited for a permit", null)
-        : timeout.get();
+        : Objects.requireNonNull(timeout).get();
   }
 
   /** Interrupts the thread that makes the call, after the attempt was stopped. */
@@ -117,7 +137,7 @@ public final class Attempt {
 
   /** Returns false for the deadline of a pipeline, which lets a running call go on. */
   boolean stopsItsCall() {
-    return !(timeout.get() instanceof CallAbandonedException);
+    return timeout != null;
   }
 
   boolean hasHalfOfItsTime() {

@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  *     Deadline#callAsync}
  * @param attempt the innermost time-limited attempt
  * @param tried the endpoints that the attempts of an enclosing retry or hedge have used
+ * @param queueTime measures the waits under the innermost deadline of a pipeline
  */
 public record CallContext(
-    @Nullable Deadline deadline, @Nullable Attempt attempt, @Nullable TriedEndpoints tried) {
-  private static final CallContext EMPTY = new CallContext(null, null, null);
+    @Nullable Deadline deadline,
+    @Nullable Attempt attempt,
+    @Nullable TriedEndpoints tried,
+    @Nullable QueueTime queueTime) {
+  private static final CallContext EMPTY = new CallContext(null, null, null, null);
 
   /** Null between calls, so that a pooled thread keeps no class loader alive. */
   private static final ThreadLocal<@Nullable CallContext> CURRENT = new ThreadLocal<>();
@@ -71,22 +75,27 @@ public record CallContext(
 
   /** Returns this context with another deadline, unless its own is earlier. */
   public CallContext with(Deadline other) {
-    return new CallContext(other.orEarlier(deadline), attempt, tried);
+    return new CallContext(other.orEarlier(deadline), attempt, tried, queueTime);
   }
 
   /** Returns this context within an attempt. */
   public CallContext with(Attempt inner) {
-    return new CallContext(deadline, inner, tried);
+    return new CallContext(deadline, inner, tried, queueTime);
+  }
+
+  /** Returns this context with its waits measured for one more pipeline. */
+  public CallContext with(QueueTime inner) {
+    return new CallContext(deadline, attempt, tried, inner);
   }
 
   /** Returns this context for the first attempt of a retry or a hedge. */
   public CallContext trackingEndpoints() {
-    return new CallContext(deadline, attempt, new TriedEndpoints(tried, null));
+    return new CallContext(deadline, attempt, new TriedEndpoints(tried, null), queueTime);
   }
 
   /** Returns the context of the attempt after this one, which avoids the endpoints used so far. */
   public CallContext repeated() {
-    return new CallContext(deadline, attempt, Objects.requireNonNull(tried).next());
+    return new CallContext(deadline, attempt, Objects.requireNonNull(tried).next(), queueTime);
   }
 
   /** Returns whether a deadline or a time limit may apply. Does not read a clock. */
@@ -139,6 +148,16 @@ public record CallContext(
   /** Notes that a call begins (1) or ceases (-1) to wait for a permit. */
   public void addWaiting(int change) {
     for (Attempt each = attempt; each != null; each = each.outer()) {
+      each.addWaiting(change);
+    }
+    addQueued(change);
+  }
+
+  /**
+   * Notes that a call enters (1) or leaves (-1) any queue of its caller, for a permit or a thread.
+   */
+  public void addQueued(int change) {
+    for (QueueTime each = queueTime; each != null; each = each.outer()) {
       each.addWaiting(change);
     }
   }

@@ -80,14 +80,11 @@ public final class Calls {
     return inner;
   }
 
-  /**
-   * Returns whether a call has failed because a deadline that it inherited has passed, or because
-   * it was cancelled. Clients report both with a {@link CancellationException} among the causes.
-   */
-  public static boolean isCausedByCancellation(Throwable failure) {
+  /** Returns whether an exception or one of its causes has a type. */
+  public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(MAX_CAUSES)
-        .anyMatch(CancellationException.class::isInstance);
+        .anyMatch(type::isInstance);
   }
 
   /**

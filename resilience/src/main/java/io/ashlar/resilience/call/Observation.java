@@ -79,7 +79,7 @@ public final class Observation {
       finish(result, failure);
     } else if (!answerableFor.contains(expired)) {
       finish(null, excuse());
-    } else if (expired.reason().outcome() == Outcome.TIMEOUT) {
+    } else if (expired.stopsItsCall() && expired.reason().outcome() == Outcome.TIMEOUT) {
       blame(expired);
     } else {
       finish(result, failure); // A deadline ends no call, so this failure is the call's own.

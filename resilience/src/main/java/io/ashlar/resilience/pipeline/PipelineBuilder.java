@@ -39,6 +39,14 @@ public final class PipelineBuilder {
    * Limits the total time of all attempts by setting a {@link Deadline} for the other guards.
    * Without a time limiter, it does not end a call that hangs.
    *
+   * <p>If a time limiter or a client inside gives up at this deadline, the caller gets a {@link
+   * io.ashlar.resilience.timeout.TimeLimitExceededException}. A breaker around the pipeline counts
+   * it, and a retry around the pipeline does not retry it by default. A call that has spent more
+   * than half of this time waiting for permits is {@linkplain
+   * io.ashlar.resilience.CallAbandonedException abandoned} instead. A late result, a rejection and
+   * any other exception of the call pass unchanged. The pipeline's own breaker is inside the
+   * deadline, so it needs a shorter time limiter to notice a hanging call.
+   *
    * <p>The deadline of an asynchronous call binds all work that begins under it. That of a blocking
    * call ends with the call, so it does not shorten the waits of asynchronous guards inside it.
    *

@@ -9,12 +9,14 @@ import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,9 +42,13 @@ import org.slf4j.LoggerFactory;
  * that. To wait for a permit, use the option {@code maxWait} of the guard that rejects.
  *
  * <p>A call is <b>not retried by default</b> if its exception indicates that a retry is unsafe, as
- * for a remote call that timed out and is not idempotent: see {@link
- * io.ashlar.resilience.FailureKind}. A load balancer inside sends each retry to an endpoint that
- * the call has not tried yet.
+ * an rpc client's own timeout does for a method that is not idempotent: see {@link
+ * io.ashlar.resilience.FailureKind}. Nor is a call that has exceeded a pipeline's deadline. <b>A
+ * time limiter's timeout is retried</b>, because the limiter knows nothing about the call. A retry
+ * around a time limiter therefore runs a hanging rpc method again even if that method is not
+ * idempotent.
+ *
+ * <p>A load balancer inside sends each retry to an endpoint that the call has not tried yet.
  *
  * <p><b>Waiting.</b> The retry gives up if its next wait would end after {@link
  * RetryBuilder#maxElapsed} or after the caller's {@link Deadline}. An interrupt ends a wait: the
@@ -177,6 +183,10 @@ public final class Retry implements Guard {
   /** The result or the exception of an attempt. */
   record AttemptResult<T extends @Nullable Object>(
       @Nullable T result, @Nullable Throwable failure) {
+    @Nullable Throwable unwrappedFailure() {
+      return failure == null ? null : Calls.cause(failure);
+    }
+
     boolean maybeExecuted() {
       return failure == null || FailureKind.of(failure).maybeExecuted();
     }
@@ -240,7 +250,12 @@ public final class Retry implements Guard {
       return GIVES_UP;
     }
     retries.increment();
-    notifyListener(attempt, delay, last);
+    if (!options.retryListeners().isEmpty()) {
+      notify(
+          options.retryListeners(),
+          new RetryEvent(
+              name(), attempt, Duration.ofNanos(delay), last.result(), last.unwrappedFailure()));
+    }
     return delay;
   }
 
@@ -341,34 +356,22 @@ public final class Retry implements Guard {
     return maxElapsedNanos > 0 && delay >= maxElapsedNanos - (options.ticker().getAsLong() - begin);
   }
 
-  private void notifyListener(int attempt, long delay, AttemptResult<?> last) {
-    if (options.onRetry() == null) {
-      return;
-    }
-    try {
-      options
-          .onRetry()
-          .accept(
-              new RetryEvent(
-                  options.name(),
-                  attempt,
-                  Duration.ofNanos(delay),
-                  last.result(),
-                  last.failure() == null ? null : Calls.cause(last.failure())));
-    } catch (Throwable broken) {
-      failedCallbacks.add("the listener failed", broken);
+  private <E> void notify(List<Consumer<? super E>> listeners, E event) {
+    for (Consumer<? super E> listener : listeners) {
+      try {
+        listener.accept(event);
+      } catch (Throwable broken) {
+        failedCallbacks.add("a listener failed", broken);
+      }
     }
   }
 
   /** Reports the outcome of a call that has failed for good, and returns it. */
   <T extends @Nullable Object> AttemptResult<T> giveUp(int attempts, AttemptResult<T> outcome) {
-    if (options.onGiveUp() != null) {
-      Throwable failure = outcome.failure() == null ? null : Calls.cause(outcome.failure());
-      try {
-        options.onGiveUp().accept(new GiveUpEvent(name(), attempts, outcome.result(), failure));
-      } catch (Throwable broken) {
-        failedCallbacks.add("the listener failed", broken);
-      }
+    if (!options.giveUpListeners().isEmpty()) {
+      notify(
+          options.giveUpListeners(),
+          new GiveUpEvent(name(), attempts, outcome.result(), outcome.unwrappedFailure()));
     }
     return outcome;
   }

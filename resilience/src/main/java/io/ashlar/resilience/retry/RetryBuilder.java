@@ -4,6 +4,8 @@ import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.call.SharedThreads;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,8 +36,8 @@ public final class RetryBuilder {
       @Nullable Predicate<? super @Nullable Object> retryIfResult,
       Function<? super Throwable, ? extends @Nullable Duration> retryAfter,
       @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration> retryAfterResult,
-      @Nullable Consumer<? super RetryEvent> onRetry,
-      @Nullable Consumer<? super GiveUpEvent> onGiveUp,
+      List<Consumer<? super RetryEvent>> retryListeners,
+      List<Consumer<? super GiveUpEvent>> giveUpListeners,
       LongSupplier ticker,
       RandomGenerator random,
       LongConsumer park,
@@ -53,8 +55,8 @@ public final class RetryBuilder {
   private Function<? super Throwable, ? extends @Nullable Duration> retryAfter = failure -> null;
   private @Nullable Function<? super @Nullable Object, ? extends @Nullable Duration>
       retryAfterResult;
-  private @Nullable Consumer<? super RetryEvent> onRetry;
-  private @Nullable Consumer<? super GiveUpEvent> onGiveUp;
+  private final List<Consumer<? super RetryEvent>> retryListeners = new ArrayList<>();
+  private final List<Consumer<? super GiveUpEvent>> giveUpListeners = new ArrayList<>();
   private LongSupplier ticker = System::nanoTime;
   private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
   private LongConsumer park = LockSupport::parkNanos;
@@ -200,28 +202,28 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets a listener for retries. Default: none.
+   * Adds a listener for retries. Listeners are called in the order in which they were added.
    *
    * @param listener called before each wait by the thread that noticed the failure; its exceptions
    *     are logged
    * @return this builder
    */
   public RetryBuilder onRetry(Consumer<? super RetryEvent> listener) {
-    this.onRetry = Objects.requireNonNull(listener, "listener");
+    retryListeners.add(Objects.requireNonNull(listener, "listener"));
     return this;
   }
 
   /**
-   * Sets a listener for calls that the retry gives up, whatever the reason: the attempts, the time
-   * or the budget are exhausted, the exception is not retried, or the caller has left. Default:
-   * none.
+   * Adds a listener for calls that the retry gives up, whatever the reason: the attempts, the time
+   * or the budget are exhausted, the exception is not retried, or the caller has left. Listeners
+   * are called in the order in which they were added.
    *
    * @param listener called once for each such call, before the caller gets the outcome; its
    *     exceptions are logged
    * @return this builder
    */
   public RetryBuilder onGiveUp(Consumer<? super GiveUpEvent> listener) {
-    this.onGiveUp = Objects.requireNonNull(listener, "listener");
+    giveUpListeners.add(Objects.requireNonNull(listener, "listener"));
     return this;
   }
 
@@ -296,8 +298,8 @@ public final class RetryBuilder {
             retryIfResult,
             retryAfter,
             retryAfterResult,
-            onRetry,
-            onGiveUp,
+            List.copyOf(retryListeners),
+            List.copyOf(giveUpListeners),
             ticker,
             random,
             park,

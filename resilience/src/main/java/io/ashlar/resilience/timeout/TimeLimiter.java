@@ -12,7 +12,7 @@ import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.CarriedContext;
-import io.ashlar.resilience.call.DeadlineCancellation;
+import io.ashlar.resilience.call.ExpiredLimits;
 import io.ashlar.resilience.call.GuardFuture;
 import io.ashlar.resilience.call.NestedGuards;
 import io.ashlar.resilience.concurrent.Waits;
@@ -168,16 +168,16 @@ public final class TimeLimiter implements Guard {
 
   /** One call under this limit. */
   private final class LimitedCall {
+    private final CallContext callers = CallContext.current();
     private final Attempt attempt;
     private final CallContext context;
 
     LimitedCall() {
-      CallContext callers = CallContext.current();
       if (callers.hasExpired()) {
         throw new DeadlineExceededException(name);
       }
       attempt =
-          new Attempt(
+          Attempt.ofTimeLimiter(
               callers, limitNanos, ticker, () -> new TimeLimitExceededException(name, limit));
       context = callers.with(attempt);
     }
@@ -189,10 +189,7 @@ public final class TimeLimiter implements Guard {
      */
     private boolean expire(long nanos) {
       ResilienceException reason =
-          nanos < limitNanos
-              ? new CallAbandonedException(
-                  "the deadline passed during the call", new DeadlineCancellation())
-              : attempt.reason();
+          nanos < limitNanos ? ExpiredLimits.cutShort(null) : attempt.reason();
       boolean stopped = attempt.stop(reason);
       if (stopped && reason instanceof TimeLimitExceededException) {
         exceeded.increment();
@@ -206,8 +203,23 @@ public final class TimeLimiter implements Guard {
      */
     private boolean isExpiry(@Nullable Throwable failure) {
       return failure != null
-          && (failure instanceof CallAbandonedException || Calls.isCausedByCancellation(failure))
-          && attempt.hasExpired();
+          && attempt.hasExpired()
+          && ExpiredLimits.saysThatTheCallerGaveUp(failure);
+    }
+
+    /**
+     * Returns why the call was stopped, together with its own exception. The interrupt that has
+     * stopped it is not worth reporting.
+     */
+    private ResilienceException reasonWith(@Nullable Throwable failure) {
+      ResilienceException reason = attempt.reason();
+      if (failure == null || Calls.isCausedBy(failure, InterruptedException.class)) {
+        return reason;
+      }
+      return reason instanceof TimeLimitExceededException timeout
+          ? timeout.withFailure(failure)
+          : ExpiredLimits.abandoned(
+              String.valueOf(reason.getMessage()), reason.getCause(), failure);
     }
 
     <T extends @Nullable Object, X extends Exception> T callInWorker(
@@ -217,21 +229,20 @@ public final class TimeLimiter implements Guard {
       AtomicBoolean claimed = new AtomicBoolean();
       FutureTask<T> task =
           new FutureTask<>(() -> {
-            if (claimed.getAndSet(true)) {
+            if (!tryClaim(claimed)) {
               throw new CancellationException();
             }
             return carried.call(() -> Calls.make(call));
           });
+      callers.addQueued(1);
       try {
         workers.execute(() -> runAndClearInterrupt(task));
+        return task.get(nanos, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException full) {
         throw new CallRejectedException(
             name, "the executor of time limiter " + name + " is full", 0);
-      }
-      try {
-        return task.get(nanos, TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        if (!claimed.getAndSet(true)) {
+        if (tryClaim(claimed)) {
           throw notBegun(nanos);
         }
         expire(nanos);
@@ -241,12 +252,25 @@ public final class TimeLimiter implements Guard {
         attempt.stop(reason);
         throw reason;
       } catch (ExecutionException e) {
+        Throwable failure = Objects.requireNonNull(e.getCause());
         throw Calls.<X>rethrow(
-            isExpiry(e.getCause()) && expire(nanos) ? attempt.reason() : e.getCause());
+            isExpiry(failure) && expire(nanos)
+                ? reasonWith(failure)
+                : ExpiredLimits.abandonedIfCutShort(failure, callers));
       } finally {
+        tryClaim(claimed);
         attempt.end();
         task.cancel(true);
       }
+    }
+
+    /** Ends the wait for a worker. Returns false if the other thread has already ended it. */
+    private boolean tryClaim(AtomicBoolean claimed) {
+      if (claimed.getAndSet(true)) {
+        return false;
+      }
+      callers.addQueued(-1);
+      return true;
     }
 
     private CallRejectedException notBegun(long nanos) {
@@ -279,9 +303,9 @@ public final class TimeLimiter implements Guard {
         // A rejection inside says more than a timeout: the call has not begun.
         if (endHere(timer, interruptSent, wasInterrupted)
             || failure instanceof CallRejectedException) {
-          throw failure;
+          throw Calls.<X>rethrow(ExpiredLimits.abandonedIfCutShort(failure, callers));
         }
-        throw attempt.reason();
+        throw reasonWith(failure);
       }
       if (!endHere(timer, interruptSent, wasInterrupted)) {
         throw attempt.reason();
@@ -315,7 +339,7 @@ public final class TimeLimiter implements Guard {
         attempt.end();
         return stage.toCompletableFuture();
       }
-      return new LimitedFuture<T>().start(stage, nanos);
+      return new LimitedFuture<T>(nanos).start(stage);
     }
 
     /**
@@ -323,13 +347,20 @@ public final class TimeLimiter implements Guard {
      * because the guards outside must still notice a service that never responds.
      */
     private final class LimitedFuture<T extends @Nullable Object> extends GuardFuture<T> {
+      /** The time that the call has, which is below the limit if a deadline is closer. */
+      private final long nanos;
+
       private volatile @Nullable Future<?> timer;
 
-      CompletableFuture<T> start(CompletionStage<T> stage, long nanos) {
+      LimitedFuture(long nanos) {
+        this.nanos = nanos;
+      }
+
+      CompletableFuture<T> start(CompletionStage<T> stage) {
         var unused = follow(stage);
         if (!attempt.hasEnded()) {
           try {
-            timer = scheduler.schedule(() -> onTimer(nanos), nanos, TimeUnit.NANOSECONDS);
+            timer = scheduler.schedule(() -> onExpiry(null), nanos, TimeUnit.NANOSECONDS);
           } catch (RuntimeException noTimer) {
             completeExceptionally(noTimer);
           }
@@ -340,20 +371,21 @@ public final class TimeLimiter implements Guard {
         return this;
       }
 
-      private void onTimer(long nanos) {
+      private void onExpiry(@Nullable Throwable failure) {
         if (expire(nanos)) {
           abandon(this); // first, so that cancelled work has freed its permit for a retry
-          deliver(null, attempt.reason());
+          deliver(null, reasonWith(failure));
         }
       }
 
       @Override
       protected void onResult(@Nullable T result, @Nullable Throwable failure) {
         if (isExpiry(failure)) {
-          onTimer(limitNanos);
+          onExpiry(failure);
         } else if (attempt.end()) {
           stopTimer();
-          deliver(result, failure);
+          deliver(
+              result, failure == null ? null : ExpiredLimits.abandonedIfCutShort(failure, callers));
         }
       }
 

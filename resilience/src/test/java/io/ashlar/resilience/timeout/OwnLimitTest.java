@@ -3,7 +3,6 @@ package io.ashlar.resilience.timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.pipeline.Pipeline;
@@ -35,9 +34,11 @@ class OwnLimitTest {
 
   @ParameterizedTest
   @EnumSource
-  void expiryOfTheOwnLimitIsNoCancellation(Limit limit) {
+  void expiryOfTheOwnLimitIsATimeoutThatKeepsTheCallsException(Limit limit) {
     assertThat(failureAfter(LIMIT, limit))
-        .isInstanceOfAny(TimeLimitExceededException.class, CallAbandonedException.class)
+        .isInstanceOf(TimeLimitExceededException.class)
+        .hasMessageContaining(callerGaveUp.toString())
+        .hasSuppressedException(callerGaveUp)
         .hasNoCause();
   }
 
@@ -48,12 +49,21 @@ class OwnLimitTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"TIME_LIMITER", "PIPELINE_DEADLINE", "ASYNC_PIPELINE_DEADLINE"})
+  @EnumSource
   void expiryOfTheCallersDeadlineStaysACancellation(Limit limit) {
     Deadline callers = Deadline.after(LIMIT.dividedBy(2), now::get);
 
     assertThat(callers.call(() -> failureAfter(LIMIT, limit)))
         .hasCauseInstanceOf(CancellationException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void callThatHadItsWholeLimitTimesOutAlthoughItsCallerHasLeftSince(Limit limit) {
+    Deadline callers = Deadline.after(LIMIT.multipliedBy(2), now::get);
+
+    assertThat(callers.call(() -> failureAfter(LIMIT.multipliedBy(3), limit)))
+        .isInstanceOf(TimeLimitExceededException.class);
   }
 
   private Throwable failureAfter(Duration time, Limit limit) {

@@ -164,17 +164,21 @@ public final class ClientEngine {
       return stream(method, arguments == null ? new Object[0] : arguments, metadata, parent);
     }
     ByteOutput message = method.encode(arguments);
+    long timeout = timeoutOf(method);
     long start = dispatcher.now();
-    long deadline = deadlineOf(method, start);
+    long deadline = start + timeout;
     return method.isAsync()
         ? start(new FutureCall(dispatcher, attempts, method, message, metadata, start, deadline))
         : await(new BlockingCall(dispatcher, method, message, metadata, start, deadline));
   }
 
-  private static long deadlineOf(RemoteMethod method, long start) {
+  /**
+   * Returns the time that a call has. Call this before reading its start time, so that it never
+   * gives up before an inherited deadline, whose guard would not recognize that as its own expiry.
+   */
+  private static long timeoutOf(RemoteMethod method) {
     Deadline outer = Deadline.current();
-    return start
-        + Math.min(method.timeoutNanos(), outer == null ? Long.MAX_VALUE : outer.leftNanos());
+    return Math.min(method.timeoutNanos(), outer == null ? Long.MAX_VALUE : outer.leftNanos());
   }
 
   private void requireBlockingThread(RemoteMethod method) {
@@ -254,6 +258,7 @@ public final class ClientEngine {
   }
 
   private StreamCall intercepted(StreamCall.Invocation invocation) {
+    long timeout = timeoutOf(invocation.method());
     long start = dispatcher.now();
     Executor executor = callbacks == null ? transport.executor() : callbacks;
     StreamCall call =
@@ -264,7 +269,7 @@ public final class ClientEngine {
             invocation,
             settings.maxMessageBytes(),
             start,
-            deadlineOf(invocation.method(), start));
+            start + timeout);
     call.intercept(interceptors);
     return call;
   }

@@ -12,6 +12,7 @@ import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.MethodFormats;
 import java.lang.reflect.Type;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +38,11 @@ final class HandlerExceptions {
       if (cause instanceof RpcException exception) {
         return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
       }
+      if (isPassedDeadline(cause)) {
+        return Failure.of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
+      }
       if (cause instanceof CallAbandonedException || cause instanceof InterruptedException) {
         return Failure.of(StatusCode.CANCELLED, method + " was interrupted", thrown);
-      }
-      if (cause instanceof DeadlineExceededException) {
-        return Failure.of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
       }
       if (cause instanceof ResilienceException) {
         break;
@@ -61,6 +62,16 @@ final class HandlerExceptions {
         ? Failure.of(StatusCode.UNAVAILABLE, method + " is unavailable; try again later", thrown)
         : Failure.of(
             StatusCode.UNKNOWN, method + " failed; the server's log has the cause", thrown);
+  }
+
+  /**
+   * Returns whether a guard has given up at a deadline, which is usually that of the remote caller.
+   * That caller must get the same code whichever side notices the expiry first.
+   */
+  private static boolean isPassedDeadline(Throwable failure) {
+    return failure instanceof DeadlineExceededException
+        || (failure instanceof CallAbandonedException
+            && failure.getCause() instanceof CancellationException);
   }
 
   private static Failure ofHandler(RpcException exception, Throwable cause) {

@@ -44,6 +44,7 @@ import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitOpenException;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
+import io.ashlar.resilience.call.ExpiredLimits;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
@@ -66,6 +67,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -241,6 +243,13 @@ class FailureTableTest {
               failure,
               new Attempt("Bank.pay", row.contains("Idempotent"), false, null, 1, 0, -1),
               false);
+    }
+    if (row.endsWith("of a pipeline's deadline")) {
+      return TimeLimitExceededException.ofPipeline(
+          Duration.ofSeconds(1), new CancellationException());
+    }
+    if (row.endsWith("the caller's deadline has passed")) {
+      return ExpiredLimits.cutShort(null);
     }
     if (row.equals("UnknownOutcomeException: of distributed-kv")) {
       return new io.ashlar.kv.UnknownOutcomeException(1, 2, "no quorum");

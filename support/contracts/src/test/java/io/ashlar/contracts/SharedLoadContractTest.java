@@ -100,7 +100,10 @@ class SharedLoadContractTest {
   @EnumSource(names = {"SHORT_TIME_LIMIT", "SHORT_PIPELINE_DEADLINE"})
   void expiryOfTheLoadersOwnGuardIsShared(Loader loader) {
     assertThat(callersThatWait(loader, Ending.LIMIT_IN_THE_LOADER))
-        .allSatisfy(call -> assertThatThrownBy(call::join).hasCauseInstanceOf(RpcException.class));
+        .allSatisfy(call ->
+            assertThatThrownBy(call::join)
+                .hasCauseInstanceOf(RpcException.class)
+                .hasMessageContaining("DEADLINE_EXCEEDED"));
     assertThat(loads).hasValue(1);
   }
 

@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of one guard, below {@code ashlar.guards.NAME}. The parts apply in this order.
  *
- * @param deadline Time for the call with all its retries. Remote calls inside obey it.
  * @param breaker Circuit breaker. It counts a call once, after its last attempt.
+ * @param deadline Time for the call with all its retries. Remote calls inside obey it.
  * @param retry Retries of failed calls.
  * @param rateLimit Rate limit.
  * @param timeLimit Time for one attempt, after which its thread is interrupted.
@@ -24,8 +24,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     all but the caller's mistakes.
  */
 record GuardProperties(
-    @Nullable Duration deadline,
     @Nullable BreakerSettings breaker,
+    @Nullable Duration deadline,
     @Nullable RetrySettings retry,
     @Nullable RateLimitSettings rateLimit,
     @Nullable Duration timeLimit,

@@ -80,21 +80,21 @@ final class NamedGuard {
 
   /**
    * The breaker is outside of the retry, so that it judges whole calls. Otherwise the attempts that
-   * one dead server of a balanced service fails would open the circuit of the whole service.
+   * one dead server of a balanced service fails would open the circuit of the whole service. It is
+   * outside of the deadline too, because only there is its expiry a timeout.
    */
   private Guard pipeline(@Nullable Duration deadline, @Nullable Retry withRetry) {
-    PipelineBuilder call = Pipeline.builder();
-    section.set("deadline", deadline, call::deadline);
-    section.set("breaker", breaker, call::breaker);
     PipelineBuilder attempts = Pipeline.builder();
+    section.set("deadline", deadline, attempts::deadline);
     section.set("retry", withRetry, attempts::retry);
     section.set("rate-limit", rateLimiter, attempts::rateLimiter);
     section.set("time-limit", timeLimiter, attempts::timeLimiter);
     section.<Bulkhead>set("bulkhead", bulkhead, attempts::bulkhead);
-    Guard outer = deadline == null && breaker == null ? Guard.none() : call.build();
-    return Stream.of(withRetry, rateLimiter, timeLimiter, bulkhead).allMatch(Objects::isNull)
-        ? outer
-        : outer.around(attempts.build());
+    if (Stream.of(deadline, withRetry, rateLimiter, timeLimiter, bulkhead)
+        .allMatch(Objects::isNull)) {
+      return breaker == null ? Guard.none() : Pipeline.builder().breaker(breaker).build();
+    }
+    return breaker == null ? attempts.build() : breaker.around(attempts.build());
   }
 
   private @Nullable Retry retry(@Nullable RetrySettings settings, Section at) {

@@ -4,6 +4,7 @@ import io.ashlar.resilience.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +42,9 @@ record CompleteResponse(HttpStatusCode status, String text, HttpHeaders headers,
     } catch (ExecutionException e) {
       throw new IOException("cannot read the body of the response", e.getCause());
     } catch (TimeoutException e) {
+      // As with rpc, the cancellation tells the guard that owns the deadline to classify its
+      // expiry.
+      e.initCause(new CancellationException("the caller's deadline has passed"));
       throw new IOException("the body of the response did not arrive in time", e);
     } finally {
       if (!reading.isDone()) {
