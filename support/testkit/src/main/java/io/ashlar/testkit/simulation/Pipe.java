@@ -2,6 +2,7 @@ package io.ashlar.testkit.simulation;
 
 import io.ashlar.testkit.random.SeededRandom;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ final class Pipe extends Event {
   private static final long MAX_RETRY_NANOS = 3_200_000_000L;
   private static final int MAX_CONNECT_RETRIES = 3;
   private static final int MAX_RETRIES = 9;
+  private static final int MAX_SEGMENT_BYTES = 1 << 14;
   private static final byte[] NONE = {};
 
   /** How long a client waits for a response: as long as a request and its retries take. */
@@ -82,8 +84,19 @@ final class Pipe extends Event {
     add(kind, NONE, 0);
   }
 
+  /** Over a link with limited bandwidth, a long write arrives gradually, as it does with TCP. */
   void send(Kind kind, byte[] bytes) {
-    add(kind, bytes, 0);
+    if (bytes.length <= MAX_SEGMENT_BYTES
+        || simulation.network().effective(link).bytesPerSecond() == 0) {
+      add(kind, bytes, 0);
+      return;
+    }
+    for (int from = 0; from < bytes.length; from += MAX_SEGMENT_BYTES) {
+      add(
+          kind,
+          Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + MAX_SEGMENT_BYTES)),
+          0);
+    }
   }
 
   /** Drops all segments and resets the other side. */
