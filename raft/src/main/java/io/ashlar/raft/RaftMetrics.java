@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code download.restarts}</td><td>downloads that this member had to start again. Alert on
  *   it</td></tr>
  *   <tr><td>{@code catchups.abandoned}</td><td>times that this leader has stopped keeping its log for
- *   a member that is down or too slow. Alert on it</td></tr>
+ *   a member that is down or too slow, or has waited 30 seconds in vain for a future voter to get
+ *   closer. Alert on it</td></tr>
  * </table>
  *
  * <p>All meters have the tags {@code name}, the member, and {@code cluster}. They are removed when
@@ -136,7 +137,7 @@ public final class RaftMetrics implements MeterBinder {
         meters,
         "catchups.abandoned",
         tags,
-        "Times that this leader has stopped keeping its log for a member",
+        "Times that this leader has found that a member does not catch up",
         n -> n.snapshotCounters().abandonedCatchUps());
     String remaining = PREFIX + "download.remaining";
     meters.add(

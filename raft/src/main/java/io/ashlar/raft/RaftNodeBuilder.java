@@ -153,7 +153,8 @@ public final class RaftNodeBuilder {
   /**
    * Names the group, so that several groups can share connections and a directory. The member's
    * files are then in a subdirectory of this name. Clients outside the group reach only the unnamed
-   * group.
+   * group. One {@link Peers} carries at most 32 groups. Each group takes one of its channels, and
+   * {@link #serveClients} takes two more.
    *
    * @param name the same on all members; 1 to 200 characters without spaces, {@code =}, {@code ,}
    *     or {@code #}

@@ -136,6 +136,11 @@ class KvSimulationTest {
   }
 
   @Test
+  void everyOperationFinishesAcrossRegionsWhileWritesContinue() {
+    sweep(DistantOperations.check(), SweepPlan.ofProperties(0, Tier.select(2, 4, 500)));
+  }
+
+  @Test
   void sameSeedGivesTheSameTrace() {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }

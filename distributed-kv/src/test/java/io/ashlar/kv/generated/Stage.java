@@ -177,7 +177,7 @@ final class Stage {
     int number = Integer.parseInt(name.substring(1));
     return new Host(
         name,
-        zones.isEmpty() ? "" : zones.substring(number, number + 1),
+        zones.isEmpty() ? "" : String.valueOf(zones.charAt(number % zones.length())),
         hasWeights ? 1 + number % 3 : 1);
   }
 

@@ -8,9 +8,12 @@ package io.ashlar.raft.core;
 record HeapLimit(long bytes) {
   static final HeapLimit NONE = new HeapLimit(Long.MAX_VALUE);
 
-  /** Returns the limit for the newest entries of the log. */
-  long tailBytes() {
-    return bytes / 2;
+  /**
+   * Returns the limit for the newest entries of the log. They are only a cache, so they give way to
+   * the entries that are on their way to followers.
+   */
+  long tailBytes(long replicationBytes) {
+    return Math.min(bytes / 2, bytes - applyBytes() - replicationBytes);
   }
 
   /** Returns the limit for the entries that wait for the state machine. */

@@ -25,6 +25,9 @@ final class LogCursor {
   private @Nullable LogRead pending;
   private List<Entry> loaded = List.of();
 
+  /** The size limit of the last read. */
+  private long readBytes;
+
   LogCursor(RaftLog log, Outbox outbox) {
     this.log = log;
     this.outbox = outbox;
@@ -41,6 +44,13 @@ final class LogCursor {
         && index < loaded.get(0).index() + loaded.size();
   }
 
+  /**
+   * Returns the heap that is reserved for a read, from its request until its last entry is taken.
+   */
+  long reservedBytes() {
+    return isReading() || !loaded.isEmpty() ? readBytes : 0;
+  }
+
   boolean isReading() {
     return pending != null;
   }
@@ -48,6 +58,7 @@ final class LogCursor {
   /** Requests the beginning of a range, whose first entry has left the heap. */
   void read(long first, long last, long maxBytes) {
     loaded = List.of();
+    readBytes = maxBytes;
     pending = outbox.requestEntries(first, Math.min(last, log.evictedIndex()), maxBytes);
   }
 

@@ -275,11 +275,12 @@ final class MemberState {
    * oldest ones beyond the limit. An entry that is not durable always stays.
    *
    * @param replicated the last entry that no follower is about to need
+   * @param replicationBytes the size of the entries that are on their way to followers
    */
-  void limitHeap(HeapLimit limit, long replicated) {
+  void limitHeap(HeapLimit limit, long replicated, long replicationBytes) {
     heapLimit = limit;
     log.evict(Math.min(replicated, committed.handedOut()));
-    log.evictBeyond(limit.tailBytes(), disk.durableIndex());
+    log.evictBeyond(limit.tailBytes(replicationBytes), disk.durableIndex());
   }
 
   boolean hasOutput() {

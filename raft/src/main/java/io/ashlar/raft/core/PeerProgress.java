@@ -106,15 +106,18 @@ final class PeerProgress {
     return true;
   }
 
-  boolean canSend() {
+  long inflightBytes() {
+    return inflight.bytes();
+  }
+
+  /** Returns whether there are entries to send, given how many bytes may be in flight. */
+  boolean canSend(long windowBytes) {
     if (next > log.lastIndex()) {
       return false;
     }
     return phase == Phase.PROBE
         ? !waiting
-        : next - 1 - match < window
-            && inflight.bytes() < options.maxInflightBytes()
-            && cursor.has(next);
+        : next - 1 - match < window && inflight.bytes() < windowBytes && cursor.has(next);
   }
 
   /** Returns the entries of the next request, and counts them as sent. */
@@ -201,6 +204,7 @@ final class PeerProgress {
   /** Starts again after the last confirmed entry: what was on its way may be lost. */
   void onUnreachable() {
     isReachable = false;
+    cursor.reset(); // A follower that is down must not occupy the heap.
     probe(phase == Phase.PIPELINE ? match + 1 : next);
     waiting = true;
   }

@@ -340,7 +340,17 @@ public final class RaftCore {
    */
   public void limitHeap(long bytes) {
     long replicated = state.isLeader() ? replication.replicatedIndex() : Long.MAX_VALUE;
-    state.limitHeap(new HeapLimit(bytes), replicated);
+    state.limitHeap(new HeapLimit(bytes), replicated, replicationBytes());
+  }
+
+  /**
+   * Limits the entries in flight to all followers together, because their messages can wait on the
+   * heap.
+   *
+   * @param bytes the approximate limit; positive
+   */
+  public void limitInflight(long bytes) {
+    replication.limitInflight(bytes);
   }
 
   /**
@@ -470,14 +480,27 @@ public final class RaftCore {
     return state.log.lastIndex();
   }
 
+  /**
+   * {@return the ticks since the last message from a member, or -1 if none has arrived}
+   *
+   * @param member another member
+   */
+  public long silentTicks(int member) {
+    return state.silentTicks(member);
+  }
+
   /** {@return the index after which this member's log begins} */
   public long startIndex() {
     return state.log.startIndex();
   }
 
-  /** {@return the heap size of the entries in the log, and of those that are being applied} */
+  /** {@return the heap size of the entries in the log, and of those being applied or replicated} */
   public long heapBytes() {
-    return state.log.heapBytes() + state.committed.outstandingBytes();
+    return state.log.heapBytes() + state.committed.outstandingBytes() + replicationBytes();
+  }
+
+  private long replicationBytes() {
+    return state.isLeader() ? replication.heapBytes() : 0;
   }
 
   /** {@return the size of the entries that this leader has not applied; 0 on other members} */

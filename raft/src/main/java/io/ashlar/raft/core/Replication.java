@@ -33,6 +33,9 @@ final class Replication {
   private long applied;
   private long membershipChangedAt;
 
+  /** The limit for the bytes in flight to all followers together. */
+  private long inflightLimit = Long.MAX_VALUE;
+
   Replication(MemberState state) {
     this.state = state;
     this.handover = new LeadershipTransfer(state);
@@ -164,6 +167,39 @@ final class Replication {
     }
   }
 
+  void limitInflight(long bytes) {
+    inflightLimit = bytes;
+  }
+
+  /** Returns the size of the entries that are in flight to followers, or being read for them. */
+  long heapBytes() {
+    long bytes = inflightBytes();
+    for (int i = 0; i < peers.size(); i++) {
+      bytes += peers.get(i).cursor.reservedBytes();
+    }
+    return bytes;
+  }
+
+  private long inflightBytes() {
+    long bytes = 0;
+    for (int i = 0; i < peers.size(); i++) {
+      bytes += peers.get(i).inflightBytes();
+    }
+    return bytes;
+  }
+
+  /**
+   * Returns how many bytes may be in flight to a follower. A distant follower can use the part of
+   * the limit that the others do not need. Each follower gets at least an equal share, so that a
+   * slow one cannot starve the majority.
+   */
+  private long windowBytes(PeerProgress peer) {
+    long usedByOthers = inflightBytes() - peer.inflightBytes();
+    long equalShare = Math.max(1, inflightLimit / peers.size());
+    return Math.min(
+        state.options.maxInflightBytes(), Math.max(equalShare, inflightLimit - usedByOthers));
+  }
+
   long unappliedBytes() {
     return unapplied.bytes();
   }
@@ -258,7 +294,11 @@ final class Replication {
     } else {
       peer.onRejected(response);
     }
-    pending |= peer.canSend() || peer.needsRead() || peer.needsSnapshot() || isTransferring();
+    pending |=
+        peer.canSend(windowBytes(peer))
+            || peer.needsRead()
+            || peer.needsSnapshot()
+            || isTransferring();
   }
 
   /**
@@ -367,7 +407,7 @@ final class Replication {
 
   private void sendEntries(PeerProgress peer, long round) {
     boolean silent = true;
-    while (peer.canSend()) {
+    while (peer.canSend(windowBytes(peer))) {
       long previous = peer.next() - 1;
       send(peer, previous, peer.takeBatch());
       silent = false;

@@ -19,9 +19,10 @@ final class Forwarding {
   /** So many bytes may wait for leaders. A leader accepts no more either. */
   private static final long MAX_BYTES = 64L << 20;
 
-  /** A leader that has handed over has sent all its replies, which may still be in flight. */
-  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  /** The minimum time for which a former leader's replies are awaited. */
+  private static final long MIN_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+  private final RaftSettings settings;
   private final RaftCore core;
   private final Network network;
   private final PendingRequests outstanding;
@@ -30,11 +31,13 @@ final class Forwarding {
   private final Map<String, Long> former = new TreeMap<>();
 
   private @Nullable String lastLeader;
+  private int lastLeaderId;
 
-  Forwarding(RaftCore core, Network network, long firstNumber) {
+  Forwarding(RaftSettings settings, RaftCore core, Network network) {
+    this.settings = settings;
     this.core = core;
     this.network = network;
-    this.outstanding = new PendingRequests(firstNumber);
+    this.outstanding = new PendingRequests(settings.random().nextLong());
   }
 
   void forward(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
@@ -52,11 +55,22 @@ final class Forwarding {
   private void noteLeader(@Nullable String leader) {
     if (!Objects.equals(leader, lastLeader)) {
       if (lastLeader != null) {
-        former.put(lastLeader, GRACE_NANOS);
+        former.put(lastLeader, graceNanos(lastLeaderId));
       }
       former.keySet().removeIf(name -> name.equals(leader));
       lastLeader = leader;
     }
+    lastLeaderId = core.leader();
+  }
+
+  /**
+   * Returns how long to wait for a former leader. After a leadership transfer, it still replies to
+   * every request, which takes a round trip. A leader that has been silent for an election timeout
+   * has probably failed, and its requests should soon be retried elsewhere.
+   */
+  private long graceNanos(int formerLeader) {
+    long silentNanos = Math.max(0, core.silentTicks(formerLeader)) * settings.tickNanos();
+    return Math.max(MIN_GRACE_NANOS, settings.electionTimeout().toNanos() - silentNanos);
   }
 
   /** Stops waiting for a leader that was replaced. */

@@ -34,8 +34,9 @@ final class LogLimits {
     this.share = heap.newShare();
   }
 
-  /** Evicts entries that exceed this member's share of the heap. Called before each iteration. */
+  /** Keeps the core within this member's share of the heap. Called before each iteration. */
   void enforce(RaftCore core) {
+    core.limitInflight(Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 2));
     if (!isInMemory) {
       core.limitHeap(Math.min(MAX_CACHE_BYTES, share.bytes()));
     }
@@ -83,6 +84,11 @@ final class LogLimits {
    */
   long unwrittenBytes() {
     return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 4);
+  }
+
+  /** Returns the size of the next piece of a snapshot, which is on the heap until it is sent. */
+  int pieceBytes() {
+    return (int) Math.min(tuning.pieceBytes(), unwrittenBytes());
   }
 
   private double withinShare(double bytes, double fraction) {

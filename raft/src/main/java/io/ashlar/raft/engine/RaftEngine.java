@@ -26,6 +26,7 @@ import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.Response;
+import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.resilience.concurrent.CallbackExecutor;
 import io.ashlar.storage.log.StorageException;
 import java.util.List;
@@ -90,6 +91,7 @@ final class RaftEngine implements Network.Inputs {
   private final AddressBook addresses;
   private final GroupBootstrap founding;
   private final Reconfiguration reconfiguration;
+  private final LearnerMonitor learners;
   private final Description description;
   private final RoleReporter roles;
   private final LeaderListeners listeners;
@@ -200,11 +202,11 @@ final class RaftEngine implements Network.Inputs {
             settings, peers, core, rollbacks, directory.mayFound() && !state.isOrphaned(), this);
     addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, rollbacks);
     founding = new GroupBootstrap(settings, core, network);
-    reconfiguration = new Reconfiguration(settings.label(), core, network);
+    reconfiguration = new Reconfiguration(settings, core, network);
     description = new Description(name, core, network, founding);
     roles = new RoleReporter(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
-    forwarding = new Forwarding(core, network, settings.random().nextLong());
+    forwarding = new Forwarding(settings, core, network);
     admission =
         new Admission(
             core, schedule, limits, settings, settings.coreOptions(id).maxInflightEntries());
@@ -233,6 +235,7 @@ final class RaftEngine implements Network.Inputs {
             this::arrived,
             () -> clock.advance(0),
             this::fail);
+    learners = new LearnerMonitor(settings.label(), settings.ticker(), snapshots.counters());
     requests =
         new Requests(
             new Requests.Parts(
@@ -332,6 +335,11 @@ final class RaftEngine implements Network.Inputs {
     applier.check();
     checkProgress();
     publishMembers();
+    if (core.role() == Role.LEADER) {
+      learners.check(roles.members());
+    } else {
+      learners.reset();
+    }
     if (roles.lacksLeader()) {
       LOG.warn("{}", describe());
     }
@@ -438,7 +446,7 @@ final class RaftEngine implements Network.Inputs {
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
-      limits.use(end == null ? core.heapBytes() : 0);
+      limits.use(end == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
       noteMembership();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
@@ -559,6 +567,9 @@ final class RaftEngine implements Network.Inputs {
       requests.serve(
           request.type(), request.bytes(), false, reply -> network.respond(from, request, reply));
     } else {
+      if (message instanceof SnapshotFetch fetch) {
+        learners.onFetch(from, fetch);
+      }
       snapshots.received(from, message);
     }
   }

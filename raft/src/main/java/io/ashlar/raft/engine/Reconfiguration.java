@@ -5,7 +5,6 @@ import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.MemberStatus;
 import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
-import io.ashlar.raft.core.Role;
 import io.ashlar.raft.wire.Change;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.Reply;
@@ -32,15 +31,14 @@ final class Reconfiguration {
   private final String label;
   private final RaftCore core;
   private final Network network;
+  private final CatchUpRounds rounds;
 
   /** Whether there may be something to do. */
   private boolean isDue;
 
-  /** A learner with this entry has caught up: it was the commit index a moment ago. */
-  private long goal = Long.MAX_VALUE;
-
-  Reconfiguration(String label, RaftCore core, Network network) {
-    this.label = label;
+  Reconfiguration(RaftSettings settings, RaftCore core, Network network) {
+    this.label = settings.label();
+    this.rounds = new CatchUpRounds(settings.ticker(), settings.electionTimeout());
     this.core = core;
     this.network = network;
   }
@@ -56,15 +54,17 @@ final class Reconfiguration {
 
   /** Appends the next membership, if one is due. Called at each tick. */
   void tick() {
-    if (core.role() != Role.LEADER) {
-      goal = Long.MAX_VALUE; // That of an earlier leadership would promote a learner too early.
-    } else if (isDue && core.canChangeMembership()) {
+    if (isDue && core.canChangeMembership()) {
       Membership present = core.membership();
+      List<Integer> learners =
+          present.members().stream()
+              .filter(member -> member.status() == Member.Status.STAGING)
+              .map(Member::id)
+              .toList();
+      rounds.advance(learners, core.term(), core.commitIndex());
       Membership next = promote(present);
       next = next.equals(present) ? admit(present) : next;
-      isDue =
-          present.members().stream().anyMatch(member -> member.status() == Member.Status.STAGING);
-      goal = core.commitIndex();
+      isDue = !learners.isEmpty();
       if (!next.equals(present)) {
         append(next);
       }
@@ -72,7 +72,6 @@ final class Reconfiguration {
   }
 
   private void append(Membership next) {
-    goal = core.commitIndex();
     long index = core.changeMembership(next);
     LOG.info(
         "{} changes the membership at entry {} to version {} with {}",
@@ -85,7 +84,7 @@ final class Reconfiguration {
   private Membership promote(Membership present) {
     for (MemberStatus peer : core.status().peers()) {
       Member learner = Objects.requireNonNull(present.find(peer.member()));
-      if (learner.status() == Member.Status.STAGING && peer.matchIndex() >= goal) {
+      if (rounds.hasCaughtUp(learner.id(), peer.matchIndex())) {
         Membership next =
             without(
                 present,

@@ -27,7 +27,9 @@ public final class SnapshotCounters {
     return restartedDownloads.sum();
   }
 
-  /** Returns how often this member, as the leader, has stopped keeping its log for another one. */
+  /**
+   * Returns how often this member, as the leader, has found that another member does not catch up.
+   */
   public long abandonedCatchUps() {
     return abandonedCatchUps.sum();
   }

@@ -40,7 +40,7 @@ final class SnapshotUploads {
   private static final int BACKUP_PIECE_BYTES = 1 << 19;
 
   private final String name;
-  private final int pieceBytes;
+  private final LogLimits limits;
   private final RaftCore core;
   private final Network network;
   private final SnapshotStore store;
@@ -72,12 +72,13 @@ final class SnapshotUploads {
   SnapshotUploads(
       RaftSettings settings,
       RaftCore core,
+      LogLimits limits,
       Network network,
       SnapshotStore store,
       SnapshotThreads threads,
       Runnable replaceSnapshot) {
     this.name = settings.label();
-    this.pieceBytes = settings.tuning().pieceBytes();
+    this.limits = limits;
     this.core = core;
     this.network = network;
     this.store = store;
@@ -97,6 +98,11 @@ final class SnapshotUploads {
   long indexSentTo(int member) {
     Snapshot pinned = pins.get(member);
     return pinned == null ? 0 : pinned.mark().index();
+  }
+
+  /** Returns the size of one piece for each follower that is downloading. */
+  long inflightBytes() {
+    return (long) pins.size() * limits.pieceBytes();
   }
 
   /** Lets a follower start again with the newest snapshot. */
@@ -153,7 +159,7 @@ final class SnapshotUploads {
         deleteUnused();
       }
       reading.add(member);
-      read(snapshot, fetch, pieceBytes, piece -> send(member, piece));
+      read(snapshot, fetch, limits.pieceBytes(), piece -> send(member, piece));
     }
   }
 

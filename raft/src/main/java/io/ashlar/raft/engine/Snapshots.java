@@ -99,7 +99,7 @@ final class Snapshots implements SnapshotDownload.Owner {
             counters,
             this::made,
             onFailure);
-    uploads = new SnapshotUploads(settings, core, network, store, threads, this::replace);
+    uploads = new SnapshotUploads(settings, core, limits, network, store, threads, this::replace);
     download = new SnapshotDownload(name, store, threads, counters, this);
     retention =
         new LogRetention(name, core, directory.storage(), disk, network, uploads, limits, counters);
@@ -124,6 +124,11 @@ final class Snapshots implements SnapshotDownload.Owner {
   /** Called by any thread. */
   SnapshotCounters counters() {
     return counters;
+  }
+
+  /** Returns an upper bound for the size of the pieces that are in flight to followers. */
+  long inflightBytes() {
+    return uploads.inflightBytes();
   }
 
   /** Makes a snapshot, and returns the last entry that it covers. */

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * buffer: the message ends with their {@linkplain #encode shared bytes}.
  */
 public final class MessageWriter {
-  /** A larger buffer is not kept for the next message. */
-  private static final int MAX_KEPT = 1 << 20;
+  /** A larger buffer is not kept for the next message, because no heap budget counts it. */
+  private static final int MAX_KEPT = 1 << 17;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 

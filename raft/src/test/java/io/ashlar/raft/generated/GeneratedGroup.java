@@ -6,6 +6,7 @@ import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.Internals;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.RaftNodeBuilder;
+import io.ashlar.raft.core.CoreOptions;
 import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.RaftCore;
@@ -41,6 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Six simulated machines, some of which run the members of a group with a {@link Ledger}. */
@@ -74,26 +76,32 @@ final class GeneratedGroup {
   private final TreeMap<Long, String> leaders = new TreeMap<>();
   private final List<MemberStorage> logs = new ArrayList<>();
 
-  GeneratedGroup(Simulation simulation, GroupOptions options) {
+  GeneratedGroup(
+      Simulation simulation, GroupOptions options, Function<SeededRandom, Tuning> sizes) {
     this.simulation = simulation;
     this.options = options;
     random = simulation.random("group");
     ledger = new Ledger(options.machine());
     voters = new ArrayList<>(NAMES.subList(0, options.founders()));
-    window = 4 << random.nextInt(3);
-    tuning =
-        new Tuning(
-            core -> core.withMaxInflightEntries(window),
-            1 << 14,
-            random.nextInt(2_000),
-            16_000,
-            1 << 9,
-            Long.MAX_VALUE);
+    tuning = sizes.apply(random);
+    window = tuning.core().apply(CoreOptions.of(1)).maxInflightEntries();
     for (String name : NAMES) {
       hosts.put(name, new Host(name));
       host(name).isEnabled = voters.contains(name);
       simulation.addNode(name, host(name));
     }
+  }
+
+  /** Returns sizes at which a light load fills windows and rolls segments. */
+  static Tuning smallSizes(SeededRandom random) {
+    int window = 4 << random.nextInt(3);
+    return new Tuning(
+        core -> core.withMaxInflightEntries(window),
+        1 << 14,
+        random.nextInt(2_000),
+        16_000,
+        1 << 9,
+        Long.MAX_VALUE);
   }
 
   static String address(String name) {

@@ -32,6 +32,18 @@ record GroupOptions(
     return ALL_PAIRS.get(Math.floorMod(seed, ALL_PAIRS.size()));
   }
 
+  GroupOptions withDefaultTimeouts() {
+    return new GroupOptions(
+        machine,
+        connections,
+        founders,
+        isInMemory,
+        servesClients,
+        hasSmallLog,
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(10));
+  }
+
   private static List<GroupOptions> coverAllPairs() {
     SeededRandom random = SeededRandom.of(1);
     List<GroupOptions> candidates = Stream.generate(() -> draw(random)).limit(500).toList();

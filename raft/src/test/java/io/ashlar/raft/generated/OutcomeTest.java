@@ -2,6 +2,7 @@ package io.ashlar.raft.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.network.simulation.Regions;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.Simulation;
@@ -24,22 +25,9 @@ import org.junit.jupiter.api.Test;
 class OutcomeTest {
   @Test
   void committedCommandsAreExecutedOnceAndRejectedOnesNever() {
-    SimulationCheck check =
-        SimulationCheck.of(OutcomeTest::run)
-            .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
     int combinations = GroupOptions.ALL_PAIRS.size();
     SweepPlan plan = Sweeps.seeds(Tier.select(1, combinations, 1_000));
-    Map<String, Integer> reached = new TreeMap<>();
-
-    for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
-      SimulationResult result = check.run(seed);
-      if (!result.passed()) {
-        throw new AssertionError(
-            "seed " + seed + ": " + result.failure() + "\n" + String.join("\n", result.notes()),
-            result.failure());
-      }
-      result.reached().forEach((name, count) -> reached.merge(name, count, Integer::sum));
-    }
+    Map<String, Integer> reached = sweep(SimulationCheck.of(OutcomeTest::run), plan);
 
     System.out.println(plan.seeds() + " seeds, " + combinations + " combinations: " + reached);
     assertThat(reached)
@@ -67,9 +55,38 @@ class OutcomeTest {
     }
   }
 
+  @Test
+  void everyOperationFinishesAcrossRegionsWhileWritesContinue() {
+    SweepPlan plan = Sweeps.seeds(Tier.select(2, 6, 500));
+
+    Map<String, Integer> reached = sweep(SimulationCheck.of(DistantOperations::run), plan);
+
+    System.out.println(plan.seeds() + " seeds across regions: " + reached);
+    if (plan.seeds() >= Regions.Layout.values().length) {
+      assertThat(reached.keySet()).containsAll(DistantOperations.situations());
+    }
+  }
+
+  /** Returns how often each situation was reached. */
+  private static Map<String, Integer> sweep(SimulationCheck script, SweepPlan plan) {
+    SimulationCheck check =
+        script.withOptions(options -> options.disk(node -> CrashFileSystem.create()));
+    Map<String, Integer> reached = new TreeMap<>();
+    for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
+      SimulationResult result = check.run(seed);
+      if (!result.passed()) {
+        throw new AssertionError(
+            "seed " + seed + ": " + result.failure() + "\n" + String.join("\n", result.notes()),
+            result.failure());
+      }
+      result.reached().forEach((name, count) -> reached.merge(name, count, Integer::sum));
+    }
+    return reached;
+  }
+
   private static void run(Simulation simulation) throws IOException {
     GroupOptions options = GroupOptions.of(simulation.seed());
-    GeneratedGroup group = new GeneratedGroup(simulation, options);
+    GeneratedGroup group = new GeneratedGroup(simulation, options, GeneratedGroup::smallSizes);
     try {
       new Troubles(group).run();
     } catch (AssertionError | RuntimeException e) {

@@ -78,7 +78,7 @@ final class Troubles {
   private final Simulation simulation;
   private final GeneratedGroup group;
   private final Ledger ledger;
-  private final Callers callers;
+  final Callers callers;
   private final Backups backups;
   private final SeededRandom random;
   private final List<Disturbance> cuts = new ArrayList<>();
@@ -554,7 +554,7 @@ final class Troubles {
 
   // Administration
 
-  private Host startSpare() {
+  Host startSpare() {
     List<String> spares = new ArrayList<>(GeneratedGroup.NAMES);
     spares.removeAll(group.voters);
     Host spare = group.host(any(spares));
@@ -565,7 +565,7 @@ final class Troubles {
     return spare;
   }
 
-  private void retire(Host host) {
+  void retire(Host host) {
     group.voters.remove(host.name);
     host.isEnabled = false;
     host.crash();
