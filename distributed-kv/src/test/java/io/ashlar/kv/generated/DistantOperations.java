@@ -10,7 +10,10 @@ import io.ashlar.kv.generated.Ledger.Change;
 import io.ashlar.kv.generated.Ledger.Key;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.kv.protocol.Entries;
+import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Model;
+import io.ashlar.kv.topology.Request;
+import io.ashlar.kv.topology.StoredType;
 import io.ashlar.network.simulation.Regions;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -19,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -40,6 +44,10 @@ final class DistantOperations {
 
   private static final int WRITE_INTERVAL_MILLIS = 10;
   private static final int INITIAL_KEYS = 200;
+  private static final int METADATA_INTERVAL_MILLIS = 10;
+  private static final StoredType BYTES = new StoredType("byte[]", 0, "");
+  private static final Request.Define SCRATCH_BUCKET =
+      new Request.Define("scratch", Model.LINEARIZABLE, null, 0, BYTES, BYTES);
 
   /** The default timeout, plus the time that the client needs to learn of a change. */
   private static final int WRITE_TIMEOUT_MILLIS = 4_000;
@@ -57,6 +65,8 @@ final class DistantOperations {
 
   /** Whether a node is leaving the cluster, or has crashed. */
   private boolean isNodeDeparting;
+
+  private Future<?> metadataWrite = CompletableFuture.completedFuture(null);
 
   private DistantOperations(Stage stage) {
     this.stage = stage;
@@ -158,9 +168,30 @@ final class DistantOperations {
   }
 
   private void heal(String member) {
+    String survivor = stage.any(Stage.without(stage.nodes.members(), List.of(member)));
+    Future<?> metadataWrites =
+        stage
+            .simulation
+            .executor()
+            .scheduleAtFixedRate(
+                () -> createOrDropBucket(survivor),
+                0,
+                METADATA_INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
     stage.restart(member, CrashKind.DISK_LOSS);
     stage.nodes.awaitHealthy();
+    metadataWrites.cancel(false);
     stage.run(WRITE_TIMEOUT_MILLIS);
+  }
+
+  /** Writes of values bypass the metadata group, so only such requests keep its log growing. */
+  private void createOrDropBucket(String node) {
+    if (!metadataWrite.isDone()) {
+      return;
+    }
+    BucketDefinition existing = stage.nodes.topology().bucket(SCRATCH_BUCKET.name());
+    Request request = existing == null ? SCRATCH_BUCKET : new Request.Drop(existing.id());
+    metadataWrite = stage.nodes.begin(node, at -> at.runtime().requestAsync(request));
   }
 
   private void backUp(String process) {
