@@ -15,6 +15,7 @@ import io.ashlar.storage.lsm.version.ManifestState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.ProviderMismatchException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class Backup {
   private static void link(Path table, Path name) {
     try {
       Files.createLink(name, table);
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException | ProviderMismatchException e) {
       copy(table, name); // On another file system, or one without hard links.
     }
   }

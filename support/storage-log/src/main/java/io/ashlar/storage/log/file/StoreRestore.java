@@ -6,6 +6,7 @@ import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.ProviderMismatchException;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -103,7 +104,7 @@ public final class StoreRestore {
   private static void linkOrCopy(Path table, Path name) throws IOException {
     try {
       Files.createLink(name, table);
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException | ProviderMismatchException e) {
       copy(table, name); // On another file system, or one without hard links.
       return;
     }
