@@ -92,7 +92,7 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
       check(order.equals(orders().get(number)), "kv has lost " + order);
     }
     // The next snapshot transfer or restart then reads a snapshot that this build has written.
-    raft.snapshot().join();
+    raft.snapshotAsync().join();
   }
 
   private Bucket<Integer, Order> orders() {

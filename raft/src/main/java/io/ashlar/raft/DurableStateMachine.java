@@ -8,8 +8,8 @@ import java.io.IOException;
  *
  * <p>It stores the index of each command atomically with the command's effect. It need not fsync:
  * after a crash it may return to any earlier index, and the member applies the rest from its log.
- * Its {@link #snapshot} includes that index, and {@link #restore} replaces state and index
- * atomically.
+ * Its {@link #snapshot} includes that index, and both {@link #restore} and {@link #clear} change
+ * the state and the index atomically.
  *
  * <p>A {@link SnapshotTask} may save a later state than the one at which the snapshot began, as
  * {@code () -> store.backup(folder)} does. A member that restores it skips the commands that it
@@ -27,8 +27,12 @@ public interface DurableStateMachine extends StateMachine {
   long appliedIndex();
 
   /**
-   * Deletes the whole state. Called if the member has lost its log, when the group begins to send
-   * the commands again from the first one.
+   * Deletes the whole state and its applied index <b>atomically</b>, for example in one write
+   * batch. Called if the member has lost its log, when the group begins to send the commands again
+   * from the first one.
+   *
+   * <p>If a crash or a failure left only the index, the member would skip commands whose effects
+   * are gone. If it left only the state, the member would apply commands twice.
    *
    * @throws IOException if that fails, which stops this member
    */

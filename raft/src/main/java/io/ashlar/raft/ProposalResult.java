@@ -7,7 +7,7 @@ import java.util.Optional;
  * applied.
  *
  * <pre>{@code
- * ProposalResult result = node.propose(command).join();
+ * ProposalResult result = node.proposeAsync(command).join();
  * if (result instanceof ProposalResult.Committed committed) {
  *   reply(committed.result());
  * }

@@ -145,7 +145,7 @@ public final class RaftNode implements AutoCloseable {
    *     timeout} or the current {@link Deadline}. The future fails only if the node is closed, or
    *     with an {@link IllegalArgumentException} if the command is empty or too long
    */
-  public CompletableFuture<ProposalResult> propose(byte[] command) {
+  public CompletableFuture<ProposalResult> proposeAsync(byte[] command) {
     return runtime.propose(command);
   }
 
@@ -156,12 +156,28 @@ public final class RaftNode implements AutoCloseable {
    *
    * @param query reads the state machine. It runs on the state machine thread and must not block
    * @param <T> the type of the response
-   * @return the response. Fails with a {@link NoLeaderException} if no leader confirms the read
-   *     within the {@linkplain RaftNodeBuilder#timeout timeout} or the current {@link Deadline}; or
-   *     with the exception of the query
+   * @return the result of the query. If the query throws an unchecked exception, so does this
+   *     method
+   * @throws NoLeaderException if no leader confirms the read within the {@linkplain
+   *     RaftNodeBuilder#timeout timeout} or the current {@link Deadline}
+   * @throws CallAbandonedException if the thread is interrupted
+   * @throws IllegalStateException if this member is closed, or if the call would deadlock because
+   *     it is made on the state machine thread or in the event loop
    */
-  public <T> CompletableFuture<T> read(Supplier<T> query) {
-    return runtime.read(query);
+  public <T> T read(Supplier<T> query) {
+    return runtime.caller().await(() -> runtime.read(query));
+  }
+
+  /**
+   * {@return a future of {@link #read}} Like the futures of the {@link #client}, it completes on a
+   * thread where dependent stages may block.
+   *
+   * @param query reads the state machine. It runs on the state machine thread and must not block
+   * @param <T> the type of the response
+   */
+  public <T> CompletableFuture<T> readAsync(Supplier<T> query) {
+    CompletableFuture<T> result = runtime.read(query);
+    return result.isDone() ? result : runtime.caller().deliver(result);
   }
 
   /**
@@ -171,7 +187,7 @@ public final class RaftNode implements AutoCloseable {
    * @return the last entry that the snapshot covers, once it is durable. Fails with the snapshot's
    *     exception if it cannot be written
    */
-  public CompletableFuture<Long> snapshot() {
+  public CompletableFuture<Long> snapshotAsync() {
     return runtime.snapshot();
   }
 

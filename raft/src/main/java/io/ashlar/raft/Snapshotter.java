@@ -19,11 +19,13 @@ import java.util.function.Supplier;
  */
 public interface Snapshotter {
   /**
-   * Returns a snapshotter for a state that is one value of the {@link CompactCodec}'s types. Put
-   * collections or several fields into a record.
+   * Returns a snapshotter for a state that is one value of the {@link CompactCodec}'s types. Use a
+   * record even for one number, so that a later release can add fields.
    *
    * <pre>{@code
-   * Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved)
+   * public record State(long sum) {}
+   *
+   * Snapshotter.ofValue(State.class, () -> new State(sum), saved -> sum = saved.sum())
    * }</pre>
    *
    * <p>The value may be mutable, because it is encoded before the next command runs. The encoded

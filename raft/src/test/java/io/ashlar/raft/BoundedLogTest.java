@@ -101,7 +101,7 @@ class BoundedLogTest {
   }
 
   private long count(String member) {
-    return group.result(group.node(member).read(() -> counters.get(member).count));
+    return group.result(group.node(member).readAsync(() -> counters.get(member).count));
   }
 
   @Test
@@ -117,7 +117,7 @@ class BoundedLogTest {
     for (int restart = 0; restart < 5; restart++) {
       for (String name : VirtualNodes.NAMES) {
         group.restart(name);
-        group.node(name).propose(COMMAND);
+        group.node(name).proposeAsync(COMMAND);
       }
       group.run(5_000);
     }

@@ -40,8 +40,8 @@ class CallbackTest {
               })
           .onFailure(failure::complete);
 
-      assertThatThrownBy(
-              () -> TestCluster.result(node.read(() -> throwUndeclared(new IOException("bad")))))
+      assertThatThrownBy(() ->
+              TestCluster.result(node.readAsync(() -> throwUndeclared(new IOException("bad")))))
           .hasRootCauseMessage("bad");
       assertThatThrownBy(() -> node.client().query(new byte[1]))
           .hasMessageContaining("has no queries");

@@ -85,7 +85,7 @@ class ClosingTest {
       RaftNode node = cluster.awaitLeader();
 
       CompletableFuture<Boolean> interrupted =
-          node.propose(new byte[] {1})
+          node.proposeAsync(new byte[] {1})
               .thenApply(result -> {
                 node.close();
                 return Thread.interrupted();
@@ -137,10 +137,11 @@ class ClosingTest {
 
       transport.close();
 
-      assertThat(result(node.propose(new byte[] {1}))).isInstanceOf(ProposalResult.Dropped.class);
-      assertThatThrownBy(() -> result(node.read(() -> 1)))
+      assertThat(result(node.proposeAsync(new byte[] {1})))
+          .isInstanceOf(ProposalResult.Dropped.class);
+      assertThatThrownBy(() -> result(node.readAsync(() -> 1)))
           .hasCauseInstanceOf(NoLeaderException.class);
-      assertThatThrownBy(() -> result(node.snapshot()))
+      assertThatThrownBy(() -> result(node.snapshotAsync()))
           .hasMessageContaining("alone has lost its transport");
       node.close();
       assertThat(result(task)).isEqualTo("interrupted");
@@ -200,7 +201,7 @@ class ClosingTest {
           };
       RaftNode node = cluster.start("alone", options -> options.stateMachine(slow));
       cluster.write("one");
-      CompletableFuture<Long> snapshot = node.snapshot();
+      CompletableFuture<Long> snapshot = node.snapshotAsync();
       snapshot.whenComplete((index, failure) -> released.complete(true));
 
       node.close();
@@ -277,7 +278,7 @@ class ClosingTest {
       RaftNode node =
           cluster.start("alone", options -> options.stateMachine(slow).executors(executors));
       node.awaitLeader();
-      CompletableFuture<Long> snapshot = node.snapshot();
+      CompletableFuture<Long> snapshot = node.snapshotAsync();
       began.await();
 
       node.close();

@@ -86,7 +86,7 @@ class DistantMemberTest {
     snapshotBytes = 20_000_000;
     writeEvery(100, 25_000);
     group.run(1_000);
-    group.result(leader.snapshot());
+    group.result(leader.snapshotAsync());
     group.run(1_000);
 
     returnEmptyOver(LinkConditions.ofDefaults().withBytesPerSecond(540_000));
@@ -102,7 +102,7 @@ class DistantMemberTest {
         .simulation
         .executor()
         .scheduleAtFixedRate(
-            () -> leader.propose(new byte[bytes]), 0, millis, TimeUnit.MILLISECONDS);
+            () -> leader.proposeAsync(new byte[bytes]), 0, millis, TimeUnit.MILLISECONDS);
   }
 
   private void returnEmptyOver(LinkConditions link) {

@@ -101,14 +101,14 @@ class DurableStateMachineTest {
   }
 
   private long sumOn(String member) {
-    return group.result(group.node(member).read(() -> disks.get(member).sum));
+    return group.result(group.node(member).readAsync(() -> disks.get(member).sum));
   }
 
   @Test
   void restartNeitherRestoresNorReplays() {
     add("alpha");
     assertThat(sumOn("beta")).isEqualTo(1);
-    group.result(group.node("beta").snapshot());
+    group.result(group.node("beta").snapshotAsync());
     add("alpha");
     assertThat(sumOn("beta")).isEqualTo(2);
 
@@ -123,7 +123,7 @@ class DurableStateMachineTest {
   void stateThatHasLostItsLastWritesCatchesUp() {
     add("alpha");
     assertThat(sumOn("beta")).isEqualTo(1);
-    group.result(group.node("beta").snapshot());
+    group.result(group.node("beta").snapshotAsync());
     add("alpha");
 
     group.restart("beta", directory -> disks.get("beta").clear());
@@ -146,7 +146,7 @@ class DurableStateMachineTest {
   private void takeLateSnapshot(String member) {
     add(member);
     pausedSnapshots.add(member);
-    CompletableFuture<Long> snapshot = group.node(member).snapshot();
+    CompletableFuture<Long> snapshot = group.node(member).snapshotAsync();
     group.await(() -> !pausedTasks.isEmpty());
     for (int i = 0; i < 20; i++) {
       add(member);
@@ -199,12 +199,12 @@ class DurableStateMachineTest {
   void memberTakesNoSnapshotWhileItsStateIsAheadOfItsLog() {
     String follower = stopWithStateAheadOfTheLog(500);
 
-    assertThatThrownBy(() -> group.result(group.node(follower).snapshot()))
+    assertThatThrownBy(() -> group.result(group.node(follower).snapshotAsync()))
         .hasRootCauseMessage("the member has not caught up with its state yet");
 
     cut.end();
     assertThat(sumOn(follower)).isEqualTo(21);
-    assertThat(group.result(group.node(follower).snapshot())).isPositive();
+    assertThat(group.result(group.node(follower).snapshotAsync())).isPositive();
   }
 
   @Test

@@ -21,7 +21,7 @@ class ElectionOnlyTest {
   void memberWithoutAStateMachineNeitherAcceptsCallsNorDropsAState() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       cluster.write("100");
-      TestCluster.result(cluster.node("alone").snapshot());
+      TestCluster.result(cluster.node("alone").snapshotAsync());
     }
     Cluster alone = Cluster.of("alone", LocalMembers.members("alone"));
     try (RaftNode node =
@@ -40,7 +40,7 @@ class ElectionOnlyTest {
   void groupThatOnlyElectsCommitsProposalsWithoutEffect() {
     VirtualGroup group = new VirtualGroup((node, options) -> options.stateMachine(new NoState()));
 
-    assertThat(group.result(group.node("beta").propose(new byte[1])))
+    assertThat(group.result(group.node("beta").proposeAsync(new byte[1])))
         .isInstanceOf(ProposalResult.Committed.class);
   }
 
@@ -55,7 +55,7 @@ class ElectionOnlyTest {
       group.result(
           group.node("beta").client().changeAsync(MembershipChange.transferLeadership(leader)));
 
-      assertThat(group.result(group.node(leader).propose(new byte[1])))
+      assertThat(group.result(group.node(leader).proposeAsync(new byte[1])))
           .isInstanceOf(ProposalResult.Rejected.class)
           .asString()
           .contains("has no state machine");
@@ -69,7 +69,7 @@ class ElectionOnlyTest {
     for (int start = 0; start < 2; start++) {
       try (RaftNode node = RaftNode.builder(alone).administrators("ops").build()) {
         assertThat(node.awaitLeader()).isEqualTo("a");
-        assertThat(TestCluster.result(node.snapshot())).isPositive();
+        assertThat(TestCluster.result(node.snapshotAsync())).isPositive();
       }
     }
   }

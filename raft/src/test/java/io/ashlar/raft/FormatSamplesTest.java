@@ -34,7 +34,7 @@ class FormatSamplesTest {
     try (RaftNode node = start(cluster("member").withBootstrap())) {
       KeyValueStore.Client map = new KeyValueStore.Client(node.client());
       map.put("in the snapshot", "1");
-      node.snapshot().join();
+      node.snapshotAsync().join();
       node.client().backup(directory.resolve("backup"));
       map.put("in the log", "2");
     }

@@ -56,7 +56,7 @@ class HealingTest {
   void corruptSnapshotIsNotRestored() {
     group.put("beta", "balance", "100");
     assertThat(group.get("beta", "balance")).isEqualTo("100");
-    long index = group.result(group.node("beta").snapshot());
+    long index = group.result(group.node("beta").snapshotAsync());
 
     assertHeals(
         "beta", directory -> flipBit(directory.resolve("snapshots/" + index + "/state/values")));
@@ -73,7 +73,7 @@ class HealingTest {
   @Test
   void partlyDeletedDirectoryHeals() {
     group.put("beta", "balance", "100");
-    group.result(group.node("beta").snapshot());
+    group.result(group.node("beta").snapshotAsync());
 
     assertHeals("beta", directory -> SnapshotStore.delete(directory.resolve("snapshots")));
     assertHeals("beta", directory -> Files.delete(directory.resolve("OLDEST")));
@@ -140,7 +140,7 @@ class HealingTest {
     String away = group.followers().get(0);
     group.kill(away);
     fill(leader, 60);
-    long index = group.result(group.node(leader).snapshot());
+    long index = group.result(group.node(leader).snapshotAsync());
     flipBit(group.directory(leader).resolve("snapshots/" + index + "/state/values"));
 
     group.restart(away);

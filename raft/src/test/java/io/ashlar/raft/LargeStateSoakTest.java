@@ -213,7 +213,7 @@ class LargeStateSoakTest {
             long remaining = node.runtime().snapshotCounters().remainingDownloadBytes();
             snapshotBytes.accumulateAndGet(remaining, Math::max);
             return node.status().isVoter()
-                && node.read(() -> true).exceptionally(failure -> false).join();
+                && node.readAsync(() -> true).exceptionally(failure -> false).join();
           });
       String readBytes = Files.readString(Path.of("/proc/self/io")).split("\\s+", -1)[1];
       console.println(snapshotBytes + " " + readBytes);

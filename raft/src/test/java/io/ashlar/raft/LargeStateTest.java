@@ -127,7 +127,7 @@ class LargeStateTest {
     for (String member : VirtualNodes.NAMES) {
       // This file system has no link counts, so the first snapshot seems to have written the table.
       awaitCaughtUp(member);
-      group.result(group.node(member).snapshot());
+      group.result(group.node(member).snapshotAsync());
     }
     String follower = group.followers().get(0);
     awaitCaughtUp(follower);
@@ -307,8 +307,8 @@ class LargeStateTest {
 
     write(5 * MAX_LOG_BYTES);
     awaitCaughtUp(member);
-    group.result(group.node(member).snapshot());
-    group.result(group.node(member).snapshot()); // of the same entry
+    group.result(group.node(member).snapshotAsync());
+    group.result(group.node(member).snapshotAsync()); // of the same entry
 
     assertThat(log.linesWith(member + " has a snapshot")).hasSizeGreaterThan(5);
     assertThat(reads.sum()).isZero();

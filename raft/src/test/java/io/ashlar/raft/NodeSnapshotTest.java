@@ -39,7 +39,7 @@ class NodeSnapshotTest {
       cluster.write(large);
       for (String name : List.of("alpha", "beta")) {
         await().until(() -> cluster.texts(name).size() == 2);
-        result(cluster.node(name).snapshot());
+        result(cluster.node(name).snapshotAsync());
       }
       // After a restart they have only the entries after their snapshots.
       cluster.stop("alpha");
@@ -99,7 +99,7 @@ class NodeSnapshotTest {
           List<String> texts = cluster.texts(name);
           RaftNode node = cluster.node(name);
           // snippet: read
-          int size = node.read(() -> texts.size()).join();
+          int size = node.read(() -> texts.size());
           // end
           assertThat(size).isEqualTo(i);
         }
@@ -112,7 +112,7 @@ class NodeSnapshotTest {
     try (TestCluster cluster = new TestCluster(directory, NAMES)) {
       RaftNode node = cluster.start("alpha", options -> options.timeout(Duration.ofMillis(300)));
 
-      assertThatThrownBy(() -> result(node.read(() -> 1)))
+      assertThatThrownBy(() -> result(node.readAsync(() -> 1)))
           .hasCauseInstanceOf(NoLeaderException.class);
     }
   }
@@ -144,11 +144,11 @@ class NodeSnapshotTest {
     try (TestCluster cluster = new TestCluster(directory, "alone")) {
       RaftNode node = cluster.start("alone", options -> options.stateMachine(state));
       cluster.write("one");
-      assertThatThrownBy(() -> result(node.snapshot())).hasRootCauseMessage("no space left");
+      assertThatThrownBy(() -> result(node.snapshotAsync())).hasRootCauseMessage("no space left");
       isFull.set(false);
 
-      CompletableFuture<Long> first = node.snapshot();
-      CompletableFuture<Long> second = node.snapshot();
+      CompletableFuture<Long> first = node.snapshotAsync();
+      CompletableFuture<Long> second = node.snapshotAsync();
 
       assertThat(result(first)).isPositive();
       assertThat(result(second)).isEqualTo(result(first));
@@ -169,12 +169,12 @@ class NodeSnapshotTest {
 
       assertThatThrownBy(() ->
               result(
-                  node.read(() -> {
+                  node.readAsync(() -> {
                     throw new IllegalStateException("a bug");
                   })))
           .hasRootCauseMessage("a bug");
 
-      assertThat(result(node.read(() -> 1))).isEqualTo(1);
+      assertThat(result(node.readAsync(() -> 1))).isEqualTo(1);
     }
   }
 
@@ -191,9 +191,9 @@ class NodeSnapshotTest {
       RaftNode node = cluster.start("alone", options -> options.stateMachine(state));
       cluster.write("one");
 
-      assertThatThrownBy(() -> result(node.snapshot())).hasRootCauseMessage("a deep state");
+      assertThatThrownBy(() -> result(node.snapshotAsync())).hasRootCauseMessage("a deep state");
 
-      assertThat(result(node.snapshot())).isPositive();
+      assertThat(result(node.snapshotAsync())).isPositive();
     }
   }
 
@@ -223,12 +223,12 @@ class NodeSnapshotTest {
     try (TestCluster cluster = TestCluster.started(directory, NAMES)) {
       cluster.write("one");
       await().until(() -> cluster.texts("gamma").size() == 1);
-      long own = result(cluster.node("gamma").snapshot());
+      long own = result(cluster.node("gamma").snapshotAsync());
       cluster.stop("gamma");
       cluster.write("two");
       for (String name : List.of("alpha", "beta")) {
         await().until(() -> cluster.texts(name).size() == 2);
-        result(cluster.node(name).snapshot());
+        result(cluster.node(name).snapshotAsync());
       }
       // Neither stops earlier, because the other one may not know yet that "two" is committed.
       cluster.stop("alpha");

@@ -256,7 +256,7 @@ class OperationsTest {
       cluster.write("first");
       RaftNode leader = cluster.awaitLeader();
       List<CompletableFuture<ProposalResult>> open =
-          Stream.generate(() -> leader.propose(new byte[] {1})).limit(500).toList();
+          Stream.generate(() -> leader.proposeAsync(new byte[] {1})).limit(500).toList();
 
       cluster.stop(leader.name());
 
@@ -303,7 +303,7 @@ class OperationsTest {
     KeyValueStore.Client map = new KeyValueStore.Client(nodes.get("c").client());
     map.put("in the snapshot", VALUE);
     assertThat(map.get("in the snapshot")).isEqualTo(VALUE);
-    nodes.get("c").snapshot().join();
+    nodes.get("c").snapshotAsync().join();
     map.put("in the log", VALUE);
     assertThat(map.get("in the log")).isEqualTo(VALUE);
     stopAll();
@@ -414,7 +414,7 @@ class OperationsTest {
   void soleMemberRejectsItsCorruptDirectory() throws IOException {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       cluster.write("100");
-      long index = TestCluster.result(cluster.node("alone").snapshot());
+      long index = TestCluster.result(cluster.node("alone").snapshotAsync());
       cluster.stop("alone");
       Files.writeString(
           directory.resolve("alone/raft/snapshots/" + index + "/state/texts"), "900\n");

@@ -20,7 +20,7 @@ class ProposalTest {
     RaftNode follower = group.node(group.followers().get(0));
     group.simulation.node(group.leader()).pause();
 
-    CompletableFuture<ProposalResult> forwarded = follower.propose(new byte[1]);
+    CompletableFuture<ProposalResult> forwarded = follower.proposeAsync(new byte[1]);
     group.run(1_200);
 
     assertThat(forwarded.getNow(null)).isInstanceOf(ProposalResult.Unknown.class);
@@ -32,8 +32,8 @@ class ProposalTest {
         new VirtualGroup((node, options) -> options.stateMachine(new TestCluster.Texts()));
     List.of("beta", "gamma").forEach(group::kill);
     group.await(() -> group.node("alpha").status().leader().isEmpty());
-    CompletableFuture<ProposalResult> proposal = group.node("alpha").propose(new byte[1]);
-    CompletableFuture<Integer> read = group.node("alpha").read(() -> 1);
+    CompletableFuture<ProposalResult> proposal = group.node("alpha").proposeAsync(new byte[1]);
+    CompletableFuture<Integer> read = group.node("alpha").readAsync(() -> 1);
     group.run(1_000);
 
     group.restart("beta");
@@ -47,7 +47,7 @@ class ProposalTest {
     VirtualGroup group = new VirtualGroup();
     RaftNode follower = group.node(group.followers().get(0));
 
-    assertThat(group.result(follower.propose(new byte[256])))
+    assertThat(group.result(follower.proposeAsync(new byte[256])))
         .isInstanceOf(ProposalResult.Rejected.class);
     assertThatThrownBy(() -> group.result(follower.client().callAsync(new byte[] {99})))
         .hasMessageContaining("rejects the command");

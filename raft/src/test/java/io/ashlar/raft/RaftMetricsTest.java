@@ -29,7 +29,7 @@ class RaftMetricsTest {
       assertThat(value(registry, "term")).isPositive();
       assertThat(value(registry, "commands")).isEqualTo(1);
       assertThat(value(registry, "candidacies")).isPositive();
-      cluster.node(leader).snapshot().join();
+      cluster.node(leader).snapshotAsync().join();
       assertThat(registry.get("ashlar.raft.snapshots").functionCounters())
           .extracting(counter -> counter.getId().getTag("outcome") + " " + counter.count())
           .containsExactlyInAnyOrder("success 1.0", "failure 0.0");

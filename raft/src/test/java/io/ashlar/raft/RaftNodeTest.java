@@ -67,7 +67,7 @@ class RaftNodeTest {
         RaftNode node = cluster.node(name);
         await().until(() -> node.leadership().leader().isPresent());
 
-        ProposalResult result = result(node.propose(name.getBytes(UTF_8)));
+        ProposalResult result = result(node.proposeAsync(name.getBytes(UTF_8)));
 
         assertThat(result).isInstanceOf(ProposalResult.Committed.class);
       }
@@ -80,7 +80,7 @@ class RaftNodeTest {
     try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
       RaftNode node = cluster.start("alpha", options -> options.timeout(Duration.ofMillis(300)));
 
-      assertThat(result(node.propose(new byte[] {1})))
+      assertThat(result(node.proposeAsync(new byte[] {1})))
           .isEqualTo(new ProposalResult.NotLeader(Optional.empty()));
     }
   }
@@ -107,7 +107,7 @@ class RaftNodeTest {
       RaftNode follower = cluster.node(leader.name().equals("alpha") ? "beta" : "alpha");
       await().until(() -> follower.leadership().leader().isPresent());
       slow.set(leader.name());
-      CompletableFuture<ProposalResult> result = follower.propose(new byte[] {1});
+      CompletableFuture<ProposalResult> result = follower.proposeAsync(new byte[] {1});
       await().until(() -> follower.status().commitIndex() >= 2);
 
       Thread close = new Thread(() -> cluster.stop(leader.name()));
@@ -145,7 +145,7 @@ class RaftNodeTest {
   }
 
   private static CompletableFuture<ProposalResult> proposeUntilCommitted(RaftNode node) {
-    return node.propose(new byte[] {1})
+    return node.proposeAsync(new byte[] {1})
         .thenCompose(result ->
             result instanceof ProposalResult.Committed
                 ? CompletableFuture.completedFuture(result)
@@ -160,7 +160,7 @@ class RaftNodeTest {
       List<String> texts = new ArrayList<>();
       for (int i = 0; i < 2_000; i++) {
         texts.add("text " + i);
-        results.add(leader.propose(texts.get(i).getBytes(UTF_8)));
+        results.add(leader.proposeAsync(texts.get(i).getBytes(UTF_8)));
       }
 
       assertThat(results)
@@ -257,7 +257,7 @@ class RaftNodeTest {
       cluster.awaitLeader();
       List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
       for (int i = 0; i < 9; i++) {
-        results.add(node.propose(new byte[8 << 20])); // more than 64 MiB together
+        results.add(node.proposeAsync(new byte[8 << 20])); // more than 64 MiB together
       }
       await().until(() -> node.status().lastIndex() >= 8);
       slow.countDown();
@@ -378,7 +378,7 @@ class RaftNodeTest {
           operation -> operation.kind() == OperationKind.FORCE && operation.path().startsWith(its));
 
       // The others may have stored the command, so its fate is not known to this member.
-      assertThat(result(first.propose("doubtful".getBytes(UTF_8))))
+      assertThat(result(first.proposeAsync("doubtful".getBytes(UTF_8))))
           .isInstanceOfAny(ProposalResult.Unknown.class, ProposalResult.Committed.class);
 
       await().until(() -> first.failure().isPresent());
@@ -403,14 +403,15 @@ class RaftNodeTest {
                       })));
       cluster.awaitLeader();
 
-      ProposalResult result = result(node.propose(new byte[] {1}));
+      ProposalResult result = result(node.proposeAsync(new byte[] {1}));
 
       assertThat(result).isInstanceOf(ProposalResult.Unknown.class);
       await().until(() -> node.failure().isPresent());
       assertThat(node.failure().orElseThrow()).hasMessage("a bug");
       assertThat(node.leadership().token()).isEmpty();
       assertThat(node.describe()).contains("has failed").contains("a bug");
-      assertThat(result(node.propose(new byte[] {1}))).isInstanceOf(ProposalResult.Dropped.class);
+      assertThat(result(node.proposeAsync(new byte[] {1})))
+          .isInstanceOf(ProposalResult.Dropped.class);
     }
   }
 
@@ -419,7 +420,7 @@ class RaftNodeTest {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.node("alone");
 
-      assertThatThrownBy(node.propose(new byte[0])::join)
+      assertThatThrownBy(node.proposeAsync(new byte[0])::join)
           .hasRootCauseMessage("a command has 0 bytes, must be from 1 to 8388608");
     }
   }
@@ -432,9 +433,9 @@ class RaftNodeTest {
       node.close();
 
       assertThat(node.describe()).isEqualTo("alone is closed");
-      assertThat(node.propose(new byte[] {1})).isCompletedExceptionally();
-      assertThat(node.read(() -> 1)).isCompletedExceptionally();
-      assertThat(node.snapshot()).isCompletedExceptionally();
+      assertThat(node.proposeAsync(new byte[] {1})).isCompletedExceptionally();
+      assertThat(node.readAsync(() -> 1)).isCompletedExceptionally();
+      assertThat(node.snapshotAsync()).isCompletedExceptionally();
     }
   }
 
@@ -450,7 +451,7 @@ class RaftNodeTest {
         RaftNode node = cluster.node(name);
         await().until(() -> node.leadership().leader().isPresent());
 
-        assertThat(result(node.propose(new byte[] {1})))
+        assertThat(result(node.proposeAsync(new byte[] {1})))
             .isInstanceOfSatisfying(
                 ProposalResult.Committed.class,
                 committed -> assertThat(committed.result()).isEmpty());

@@ -164,7 +164,7 @@ class ScriptedLeaderTest {
   @Test
   void malformedMessageEndsTheConnectionAndNotTheMember() {
     beta.executor().execute(() -> beta.send("alpha", channel, ByteBuffer.allocate(0)));
-    CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {2});
+    CompletableFuture<ProposalResult> waiting = alpha.proposeAsync(new byte[] {2});
 
     await().until(() -> alpha.status().leader().isEmpty());
     assertThat(waiting.getNow(null) instanceof ProposalResult.Committed).isFalse();
@@ -176,7 +176,8 @@ class ScriptedLeaderTest {
   void callsEndAtTheDeadlineOfTheirCaller() {
     Deadline deadline = Deadline.after(Duration.ofMillis(500));
     List<CompletableFuture<?>> calls = new ArrayList<>();
-    deadline.call(() -> calls.addAll(List.of(alpha.propose(new byte[] {2}), alpha.read(() -> 1))));
+    deadline.call(
+        () -> calls.addAll(List.of(alpha.proposeAsync(new byte[] {2}), alpha.readAsync(() -> 1))));
 
     assertThat(result(calls.get(0))).isInstanceOf(ProposalResult.Unknown.class);
     assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(NoLeaderException.class);
@@ -188,7 +189,7 @@ class ScriptedLeaderTest {
    */
   @Test
   void callersLearnThatTheConnectionWithTheirResponsesWasReplaced() throws Exception {
-    CompletableFuture<ProposalResult> result = alpha.propose(new byte[] {2});
+    CompletableFuture<ProposalResult> result = alpha.proposeAsync(new byte[] {2});
     awaitMessage(MessageKind.REQUEST);
 
     channel.close();
@@ -199,14 +200,14 @@ class ScriptedLeaderTest {
   /** The leader may still send the result of a command from before the restart. */
   @Test
   void restartedFollowerNumbersItsCommandsDifferently() throws Exception {
-    CompletableFuture<ProposalResult> lost = alpha.propose(new byte[] {2});
+    CompletableFuture<ProposalResult> lost = alpha.proposeAsync(new byte[] {2});
     long before = awaitMessage(MessageKind.REQUEST).getLong(1);
     alpha.close();
     channel.close();
     assertThat(result(lost)).isInstanceOf(ProposalResult.Unknown.class);
 
     startAlpha();
-    CompletableFuture<ProposalResult> waiting = alpha.propose(new byte[] {3});
+    CompletableFuture<ProposalResult> waiting = alpha.proposeAsync(new byte[] {3});
 
     assertThat(awaitMessage(MessageKind.REQUEST).getLong(1)).isNotEqualTo(before);
     assertThat(waiting).isNotDone();
@@ -216,7 +217,7 @@ class ScriptedLeaderTest {
   void followerLimitsTheCommandsForwardedToABusyLeader() {
     List<CompletableFuture<ProposalResult>> results = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
-      results.add(alpha.propose(new byte[8 << 20])); // more than 64 MiB together
+      results.add(alpha.proposeAsync(new byte[8 << 20])); // more than 64 MiB together
     }
 
     assertThat(result(results.get(8)))
@@ -257,7 +258,7 @@ class ScriptedLeaderTest {
   /** While a slow disk keeps the thread busy, a follower asks again every moment. */
   @Test
   void duplicateSnapshotFetchesGetOneResponse() throws Exception {
-    assertThat(result(alpha.snapshot())).isEqualTo(1);
+    assertThat(result(alpha.snapshotAsync())).isEqualTo(1);
     CompletableFuture<Void> busy = new CompletableFuture<>();
     threads.get("reads").execute(busy::join);
     for (int i = 0; i < 20; i++) {

@@ -84,7 +84,7 @@ class TakeoverTest {
 
     void propose(SimulatedNode node, RaftNode member) {
       member
-          .propose(new byte[256])
+          .proposeAsync(new byte[256])
           .thenAccept(result -> {
             if (result instanceof ProposalResult.Committed && node.isUp()) {
               lastLeader = member.leadership().leader().orElse(lastLeader);

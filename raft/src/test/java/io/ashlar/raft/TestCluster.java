@@ -105,7 +105,7 @@ public final class TestCluster implements AutoCloseable {
   /** Proposes a text until it is committed. Only for clusters in which no outcome is unknown. */
   ProposalResult.Committed write(String text) {
     while (true) {
-      ProposalResult result = result(awaitLeader().propose(text.getBytes(UTF_8)));
+      ProposalResult result = result(awaitLeader().proposeAsync(text.getBytes(UTF_8)));
       if (result instanceof ProposalResult.Committed committed) {
         return committed;
       }

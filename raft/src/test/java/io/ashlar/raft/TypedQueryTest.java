@@ -30,6 +30,8 @@ class TypedQueryTest {
   static final QueryTypes<Times, Long> QUERIES = QueryTypes.of(Times.class, Long.class);
 
   static final class Sum extends QueryableStateMachine<Long, Long, Times, Long> {
+    public record State(long sum) {}
+
     private long sum;
 
     Sum() {
@@ -49,7 +51,7 @@ class TypedQueryTest {
 
     @Override
     protected Snapshotter snapshotter() {
-      return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
+      return Snapshotter.ofValue(State.class, () -> new State(sum), saved -> sum = saved.sum());
     }
   }
 

@@ -50,7 +50,7 @@ final class AshlarMember implements CounterMember {
   }
 
   private void snapshot() {
-    CompletableFuture<Long> unused = node.snapshot(); // The member logs a failure.
+    CompletableFuture<Long> unused = node.snapshotAsync(); // The member logs a failure.
   }
 
   private static final class Counter implements StateMachine {
@@ -83,7 +83,7 @@ final class AshlarMember implements CounterMember {
 
   @Override
   public CompletableFuture<Long> propose(byte[] command) {
-    return node.propose(command).thenApply(AshlarMember::counterOf);
+    return node.proposeAsync(command).thenApply(AshlarMember::counterOf);
   }
 
   private static long counterOf(ProposalResult result) {

@@ -101,7 +101,7 @@ public final class Controller {
     if (member != null) {
       Runnable respond = () -> MetadataRequests.respond(links, from, call, null);
       CompletableFuture<?> unused =
-          member.read(() -> true).thenRun(() -> environment.execute(respond));
+          member.readAsync(() -> true).thenRun(() -> environment.execute(respond));
     }
   }
 
@@ -228,7 +228,7 @@ public final class Controller {
     isProposing = true;
     CompletableFuture<?> unused =
         member
-            .propose(next.encode())
+            .proposeAsync(next.encode())
             .whenComplete((result, failure) ->
                 environment.execute(() -> {
                   isProposing = false;

@@ -48,7 +48,7 @@ abstract class Proposal {
     }
   }
 
-  /** A call of {@code propose} on this member. */
+  /** A call of {@code proposeAsync} on this member. */
   static final class Call extends Proposal implements Timeouts.Call {
     final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
     private final long timeoutNanos;

@@ -64,10 +64,12 @@ final class Queries {
       return result.isDone();
     }
 
+    /** Fails the read in the event loop, because its caller may be blocking the callback thread. */
     @Override
     public Runnable expire(String situation) {
       long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-      return () -> reject("the read has not completed within " + millis + " ms: " + situation);
+      reject("the read has not completed within " + millis + " ms: " + situation);
+      return () -> {};
     }
 
     void run() {

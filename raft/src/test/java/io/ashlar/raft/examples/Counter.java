@@ -9,6 +9,8 @@ import io.ashlar.raft.TypedStateMachine;
 import java.nio.file.Path;
 
 public class Counter extends TypedStateMachine<Long, Long> {
+  public record State(long sum) {}
+
   static final CommandTypes<Long, Long> TYPES = CommandTypes.of(Long.class, Long.class);
   private long sum;
 
@@ -23,7 +25,7 @@ public class Counter extends TypedStateMachine<Long, Long> {
 
   @Override
   protected Snapshotter snapshotter() {
-    return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
+    return Snapshotter.ofValue(State.class, () -> new State(sum), saved -> sum = saved.sum());
   }
 
   public static void main(String[] arguments) throws InterruptedException {

@@ -74,7 +74,7 @@ class CounterHeapTest {
             .toList()
             .forEach(CompletableFuture::join);
       }
-      node.read(() -> "this member has caught up").join();
+      node.read(() -> "this member has caught up");
       console.println(node.client().call(Counter.TYPES, 0L));
       Thread.currentThread().join();
     }

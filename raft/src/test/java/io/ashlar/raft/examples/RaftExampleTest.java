@@ -27,6 +27,8 @@ class RaftExampleTest {
       CommandTypes.of(Withdraw.class, Boolean.class);
 
   static final class Account extends TypedStateMachine<Withdraw, Boolean> {
+    public record State(long balance) {}
+
     long balance = 100;
 
     Account() {
@@ -42,7 +44,8 @@ class RaftExampleTest {
 
     @Override
     protected Snapshotter snapshotter() {
-      return Snapshotter.ofValue(Long.class, () -> balance, saved -> balance = saved);
+      return Snapshotter.ofValue(
+          State.class, () -> new State(balance), saved -> balance = saved.balance());
     }
   }
 
@@ -76,7 +79,7 @@ class RaftExampleTest {
       Account account = accounts.get(survivor);
       // snippet: execute
       boolean paid = node.client().call(TYPES, new Withdraw(70)); // exactly once
-      long balance = node.read(() -> account.balance).join(); // linearizable
+      long balance = node.read(() -> account.balance); // linearizable
       // end
       assertThat(paid).isFalse();
       assertThat(balance).isEqualTo(30);

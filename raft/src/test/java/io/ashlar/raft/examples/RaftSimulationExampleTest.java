@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 /** How to test a state machine of your own. */
 class RaftSimulationExampleTest {
   static class Counter extends TypedStateMachine<Long, Long> {
+    public record State(long sum) {}
+
     static final CommandTypes<Long, Long> TYPES = CommandTypes.of(Long.class, Long.class);
     private long sum;
 
@@ -29,7 +31,7 @@ class RaftSimulationExampleTest {
 
     @Override
     protected Snapshotter snapshotter() {
-      return Snapshotter.ofValue(Long.class, () -> sum, saved -> sum = saved);
+      return Snapshotter.ofValue(State.class, () -> new State(sum), saved -> sum = saved.sum());
     }
   }
 

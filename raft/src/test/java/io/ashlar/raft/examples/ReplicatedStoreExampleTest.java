@@ -1,5 +1,8 @@
 package io.ashlar.raft.examples;
 
+import static io.ashlar.storage.log.StorageCodec.bytes;
+import static io.ashlar.storage.log.StorageCodec.longs;
+import static io.ashlar.storage.log.StorageCodec.strings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,13 +14,13 @@ import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,20 +35,28 @@ public class ReplicatedStoreExampleTest {
     public static final CommandTypes<Append, Integer> TYPES =
         CommandTypes.of(Append.class, Integer.class);
 
-    /** The key of the applied index. No string in UTF-8 begins with this byte. */
-    private static final byte[] APPLIED = {(byte) 0xFF};
+    private static final String APPLIED = "applied";
 
     private final Path directory;
     private LsmStore store;
+    private TypedStore<String, byte[]> values;
+    private TypedStore<String, Long> indexes;
 
     public StoreMachine(Path directory) {
       super(TYPES);
       this.directory = directory;
-      this.store = LsmStore.open(directory);
+      open();
+    }
+
+    /** A view belongs to one open store, so a restore needs new views too. */
+    private void open() {
+      store = LsmStore.open(directory);
+      values = store.typed("values", strings(), bytes());
+      indexes = store.typed("indexes", strings(), longs());
     }
 
     public byte[] get(String key) {
-      return Objects.requireNonNullElse(store.get(key.getBytes(UTF_8)), new byte[0]);
+      return values.getOrDefault(key, new byte[0]);
     }
 
     @Override
@@ -56,21 +67,20 @@ public class ReplicatedStoreExampleTest {
               .put(old)
               .put(command.bytes())
               .array();
-      byte[] applied = ByteBuffer.allocate(Long.BYTES).putLong(index).array();
       // One batch keeps the value and the index in step. Raft's log makes an fsync unnecessary.
-      store.write(new WriteBatch().put(command.key().getBytes(UTF_8), value).put(APPLIED, applied));
+      store.write(new WriteBatch().put(values, command.key(), value).put(indexes, APPLIED, index));
       return value.length;
     }
 
     @Override
     public long appliedIndex() {
-      byte[] applied = store.get(APPLIED);
-      return applied == null ? 0 : ByteBuffer.wrap(applied).getLong();
+      return indexes.getOrDefault(APPLIED, 0L);
     }
 
     @Override
     public void clear() {
-      store.write(new WriteBatch().deleteRange(new byte[0], APPLIED).delete(APPLIED));
+      // One batch here too: a crash between two deletions would leave an index without its values.
+      store.write(new WriteBatch().deleteRange(values, null, null).delete(indexes, APPLIED));
     }
 
     // snippet: store
@@ -87,7 +97,7 @@ public class ReplicatedStoreExampleTest {
         public void restore(Path folder) {
           store.close();
           LsmStore.restore(folder, directory);
-          store = LsmStore.open(directory);
+          open();
         }
       };
     }
@@ -113,7 +123,7 @@ public class ReplicatedStoreExampleTest {
     }
 
     String get(String key) {
-      return node.read(() -> new String(store.get(key), UTF_8)).join();
+      return node.read(() -> new String(store.get(key), UTF_8));
     }
 
     @Override
@@ -141,7 +151,7 @@ public class ReplicatedStoreExampleTest {
       }
       for (Member member : List.of(alpha, beta)) {
         assertThat(member.get("owl")).isEqualTo("hoo");
-        member.node().snapshot().join();
+        member.node().snapshotAsync().join();
       }
       alpha.append("owl", "-hoo");
 

@@ -66,16 +66,16 @@ class SnapshotExampleTest {
     try (RaftNode node = start(cluster.withBootstrap(), new Journal())) {
       node.client().call(TYPES, "one");
       node.client().call(TYPES, "two");
-      long lastIncludedIndex = node.snapshot().join();
+      long lastIncludedIndex = node.snapshotAsync().join();
       assertThat(lastIncludedIndex).isPositive();
       node.client().call(TYPES, "three");
     }
 
     Journal journal = new Journal();
     try (RaftNode node = start(cluster, journal)) {
-      assertThat(node.read(() -> List.copyOf(journal.texts)).join())
+      assertThat(node.read(() -> List.copyOf(journal.texts)))
           .containsExactly("one", "two", "three");
-      assertThat(node.read(() -> journal.commandsExecuted).join()).isOne();
+      assertThat(node.read(() -> journal.commandsExecuted)).isOne();
     }
   }
 

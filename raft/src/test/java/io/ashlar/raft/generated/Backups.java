@@ -69,7 +69,7 @@ final class Backups {
   void backUpDuringSnapshot() throws IOException {
     Process member = troubles.anyMember();
     member.thread("snapshots").delayMillis = 200;
-    member.raft.snapshot();
+    member.raft.snapshotAsync();
     group.run(210 + random.nextInt(100));
     troubles.ended(callers.propose(troubles.leader(), 1, 0));
     backUp(member);

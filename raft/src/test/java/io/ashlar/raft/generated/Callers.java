@@ -155,7 +155,7 @@ final class Callers {
     Ledger.Command command = ledger.command(null, version, padding);
     return watch(
         Caller.of(member),
-        member.raft.propose(ledger.encode(command.text)),
+        member.raft.proposeAsync(ledger.encode(command.text)),
         (outcome, failure) -> {
           if (failure != null) {
             ledger.failed(command, failure);
@@ -226,7 +226,10 @@ final class Callers {
   CompletableFuture<Integer> read(Process member) {
     int before = ledger.size();
     return watchRead(
-        "read", Caller.of(member), before, member.raft.read(() -> member.machine.state.lines()));
+        "read",
+        Caller.of(member),
+        before,
+        member.raft.readAsync(() -> member.machine.state.lines()));
   }
 
   private CompletableFuture<Integer> watchRead(

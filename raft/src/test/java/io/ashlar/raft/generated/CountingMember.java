@@ -42,7 +42,7 @@ final class CountingMember {
     for (long next = counter.value + 1; ; next++) {
       long number = next;
       window.acquire();
-      node.propose(ByteBuffer.allocate(Long.BYTES).putLong(number).array())
+      node.proposeAsync(ByteBuffer.allocate(Long.BYTES).putLong(number).array())
           .thenAccept(result -> {
             if (result instanceof ProposalResult.Committed committed
                 && committed.result()[0] == 1) {

@@ -215,7 +215,7 @@ final class Troubles {
   }
 
   long snapshot(Process member) {
-    return succeeded(member.raft::snapshot);
+    return succeeded(member.raft::snapshotAsync);
   }
 
   /** Ends all faults, and demands that every member votes and every client is served. */
@@ -356,7 +356,7 @@ final class Troubles {
     for (Process member : group.running()) {
       member.thread("snapshots").delayMillis = random.nextInt(60);
       member.thread("disk").delayMillis = random.nextInt(30);
-      Object unused = member.raft.snapshot();
+      Object unused = member.raft.snapshotAsync();
     }
     for (int left = 1 + random.nextInt(3); left > 0 && hasDisks; left--) {
       pause(1);
@@ -510,8 +510,8 @@ final class Troubles {
     Process member = anyMember();
     member.mayFail = group.options.hasSmallLog();
     member.machine.failsSnapshots = true;
-    ended(member.raft.snapshot()); // may have begun earlier
-    assertThat(ended(member.raft.snapshot())).isCompletedExceptionally();
+    ended(member.raft.snapshotAsync()); // may have begun earlier
+    assertThat(ended(member.raft.snapshotAsync())).isCompletedExceptionally();
     if (member.mayFail && random.nextBoolean()) {
       group.await("a full log", PATIENCE_SECONDS, () -> member.raft.failure().isPresent());
       assertThat(member.raft.failure().orElseThrow()).hasMessageContaining("the log is full");

@@ -40,6 +40,9 @@ final class MachineCheck {
     List<ByteBuffer> results = apply(first, 0);
     awaitNextMillisecond();
     StateMachine second = machines.get();
+    require(
+        !(second instanceof DurableStateMachine stored) || stored.appliedIndex() == 0,
+        "a new state machine must be empty: give each one a directory of its own");
     String depends =
         "the state machines of all members must be equal after the same commands. Does this one use a clock or randomness?";
     require(results.equals(apply(second, 0)), depends);
@@ -50,7 +53,8 @@ final class MachineCheck {
     long[] again = digest(save(first, () -> {}));
     Path delayed = save(first, () -> next.addAll(apply(first, 1)));
     // Files that differ between two snapshots of one state, by a date for example, prove nothing.
-    boolean isStable = Arrays.equals(expected, again);
+    // Nor do the files of a store, which depend on its id and on its compactions.
+    boolean isStable = !(first instanceof DurableStateMachine) && Arrays.equals(expected, again);
     require(!isStable || Arrays.equals(expected, ofSecond), depends);
 
     StateMachine restored = machines.get();
@@ -76,6 +80,13 @@ final class MachineCheck {
     require(
         isSame(second, ofRestored, isStable, next),
         "restore keeps a part of the old state: clear it first");
+
+    if (second instanceof DurableStateMachine durable) {
+      durable.clear();
+      require(
+          durable.appliedIndex() == 0 && results.equals(apply(durable, 0)),
+          "clear keeps a part of the state or its appliedIndex: delete both atomically");
+    }
   }
 
   /** A member skips the commands that a durable state machine contains after a restore. */

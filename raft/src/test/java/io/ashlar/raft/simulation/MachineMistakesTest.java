@@ -1,6 +1,7 @@
 package io.ashlar.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.DurableStateMachine;
@@ -8,6 +9,7 @@ import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.TypedStateMachine;
+import io.ashlar.raft.examples.ReplicatedStoreExampleTest.StoreMachine;
 import io.ashlar.raft.generated.Sweeps;
 import io.ashlar.testkit.Tier;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -106,7 +110,7 @@ class MachineMistakesTest {
     }
   }
 
-  private static final class DurableLateSum extends LateSum implements DurableStateMachine {
+  private static class DurableLateSum extends LateSum implements DurableStateMachine {
     @Override
     public long appliedIndex() {
       return index;
@@ -136,6 +140,43 @@ class MachineMistakesTest {
         .runner()
         .demanding("a member passed an entry without its result")
         .sweep(Sweeps.seeds(Tier.select(4, 8, 2_000)));
+  }
+
+  @Test
+  void clearMustDeleteTheIndexToo() {
+    class KeepsItsIndex extends DurableLateSum {
+      @Override
+      public void clear() {
+        sum = 0;
+      }
+    }
+
+    assertThat(MutantsTest.Trial.failureOf(simulationOf(KeepsItsIndex::new), 1))
+        .contains("delete both atomically");
+  }
+
+  /** The backup could not link to a simulated disk, and the files of two stores never matched. */
+  @Test
+  void stateMachineOnAStorePassesAndIsClosed(@TempDir Path directory) {
+    List<StoreMachine> opened = new ArrayList<>();
+    Supplier<StateMachine> machines =
+        () -> {
+          StoreMachine machine = new StoreMachine(directory.resolve("store" + opened.size()));
+          opened.add(machine);
+          return machine;
+        };
+
+    RaftSimulation.of(
+            machines,
+            random ->
+                StoreMachine.TYPES.encodeCommand(
+                    new StoreMachine.Append("key" + random.nextInt(10), new byte[1])))
+        .withTime(Duration.ofSeconds(5))
+        .check(1);
+
+    assertThat(opened)
+        .allSatisfy(
+            machine -> assertThatThrownBy(machine::appliedIndex).hasMessageContaining("closed"));
   }
 
   /**

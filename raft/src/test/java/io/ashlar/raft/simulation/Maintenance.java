@@ -266,7 +266,7 @@ final class Maintenance {
       cluster.inMember(
           anyVoter(),
           raft -> {
-            raft.snapshot().thenRun(() -> hasSnapshot = true);
+            raft.snapshotAsync().thenRun(() -> hasSnapshot = true);
           });
     }
     return hasSnapshot;

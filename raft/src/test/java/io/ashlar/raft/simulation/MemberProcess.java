@@ -61,6 +61,7 @@ final class MemberProcess implements NodeProgram {
   private final int number;
   private final ClusterPlan plan;
   private final Audit audit;
+  private final OpenMachines machines;
   private final Supplier<LinkConditions> conditions;
 
   /** Of all incarnations: a dead process closes nothing, but this JVM must release its locks. */
@@ -102,10 +103,12 @@ final class MemberProcess implements NodeProgram {
     this.number = number;
     this.plan = plan;
     this.audit = audit;
+    this.machines = new OpenMachines(plan.machines());
   }
 
   @Override
   public void start(SimulatedNode node) throws IOException {
+    machines.close(); // Not at the crash, which can strike within a call of the state machine.
     Path directory = node.fileSystem().getPath("/");
     if (plan.start() > 0 && number <= plan.size() && !isPrepared) {
       isPrepared = true;
@@ -179,7 +182,7 @@ final class MemberProcess implements NodeProgram {
     try (MemberStorage storage = MemberStorage.open(directory, plan.tuning().segmentBytes())) {
       SnapshotStore snapshots = new SnapshotStore(directory.resolve("snapshots"));
       Path folder = snapshots.begin();
-      plan.machines().get().snapshot(folder).write();
+      machines.create().snapshot(folder).write();
       ReplicatedState.writeEpoch(folder, plan.prepared(), plan.start());
       storage.write(MemberRecord.create("default", name, number));
       SnapshotMark mark = snapshots.complete(folder, number, plan.start(), plan.start()).mark();
@@ -247,8 +250,9 @@ final class MemberProcess implements NodeProgram {
     }
   }
 
-  /** Releases the directory, after the simulation. */
+  /** Releases the directory and the state machine, after the simulation. */
   void release() {
+    machines.close();
     for (MemberStorage log : logs) {
       try {
         log.close();
@@ -261,7 +265,7 @@ final class MemberProcess implements NodeProgram {
   /** One run of the process. What it does after its crash, within the same event, is ignored. */
   private final class Incarnation implements EngineObserver {
     final SimulatedNode node;
-    final StateMachine machine = plan.machines().get();
+    final StateMachine machine = machines.create();
     @Nullable RaftNode raft;
     boolean hasFaultyDisk;
     boolean hasHungDisk;

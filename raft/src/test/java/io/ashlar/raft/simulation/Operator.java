@@ -101,7 +101,7 @@ final class Operator {
 
   /** The request fails if the disk does, or if there is nothing to save. */
   private void requestSnapshot(int number, RaftNode raft) {
-    raft.snapshot()
+    raft.snapshotAsync()
         .thenAccept(index -> {
           if (cluster.runs(number, raft)) {
             simulation.reached("a requested snapshot was made");

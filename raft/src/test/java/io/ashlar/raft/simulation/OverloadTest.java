@@ -107,7 +107,7 @@ class OverloadTest {
         cluster.audit().newestLeader(),
         raft -> {
           for (int i = 0; i < commands; i++) {
-            raft.propose(new byte[] {1}).thenAccept(results::add);
+            raft.proposeAsync(new byte[] {1}).thenAccept(results::add);
           }
         });
   }

@@ -48,6 +48,10 @@ import java.util.random.RandomGenerator;
  * on the order of a hash table fails, and so does one whose snapshots lack a part of the state. At
  * the end only a majority is repaired, and must make progress.
  *
+ * <p>Each start of a member gets an empty state machine. A run therefore does not check what a
+ * {@link io.ashlar.raft.DurableStateMachine} keeps after a crash, and it compares only the results
+ * of such a state machine, not its files.
+ *
  * <p>A failure is an {@link io.ashlar.testkit.simulation.SimulationFailedError}. It names the few
  * faults that are enough to repeat it.
  *
@@ -126,7 +130,9 @@ public final class RaftSimulation {
   /**
    * {@return a simulation of one minute with all kinds of faults}
    *
-   * @param machines makes a new state machine; each start of a member calls it
+   * @param machines creates an empty state machine, in a new directory if it has a store. Each
+   *     start of a member calls it, and a sweep can do so from several threads. The simulation
+   *     closes state machines that are {@link AutoCloseable}
    * @param commands draws a command of at least one byte
    */
   public static RaftSimulation of(
@@ -136,8 +142,8 @@ public final class RaftSimulation {
         machines,
         (simulation, cluster) -> {
           SeededRandom random = simulation.random("machine check");
-          try {
-            new MachineCheck(machines, () -> commands.apply(random)).run();
+          try (OpenMachines open = new OpenMachines(machines)) {
+            new MachineCheck(open::create, () -> commands.apply(random)).run();
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

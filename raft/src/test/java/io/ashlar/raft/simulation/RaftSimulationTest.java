@@ -74,11 +74,11 @@ class RaftSimulationTest {
     cluster.ambush().end();
     simulation.runFor(second);
     List<CompletableFuture<Long>> requests = new ArrayList<>();
-    cluster.inMember(1, raft -> requests.add(raft.snapshot()));
+    cluster.inMember(1, raft -> requests.add(raft.snapshotAsync()));
     simulation.runFor(second);
 
     cluster.hangDisk("member1");
-    cluster.inMember(1, raft -> requests.add(raft.snapshot()));
+    cluster.inMember(1, raft -> requests.add(raft.snapshotAsync()));
     simulation.runFor(second);
     cluster.release();
 

@@ -159,7 +159,7 @@ final class SimulatedCluster {
     call(
         number,
         raft ->
-            raft.propose(command)
+            raft.proposeAsync(command)
                 .thenAccept(outcome -> {
                   if (outcome instanceof ProposalResult.Committed committed) {
                     audit.acknowledged(command, committed.index(), committed.result());
@@ -181,7 +181,7 @@ final class SimulatedCluster {
         number,
         raft -> {
           StateMachine machine = Objects.requireNonNull(member(number).machine());
-          return raft.read(() -> {
+          return raft.readAsync(() -> {
             audit.read(number, committed, audit.applied(number));
             query.accept(machine);
             return true;

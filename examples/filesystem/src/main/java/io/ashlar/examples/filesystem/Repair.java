@@ -110,12 +110,8 @@ final class Repair {
     return inventories.values().stream().flatMap(Chunks.Inventory::all);
   }
 
-  private Namespace.Image image() throws InterruptedException {
-    try {
-      return raft.read(namespace::image).get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
-    }
+  private Namespace.Image image() {
+    return raft.read(namespace::image);
   }
 
   private void takeInventories() throws InterruptedException {

@@ -36,7 +36,7 @@ class FormatSamplesTest {
     try (RaftNode node = start(cluster("member").withBootstrap());
         ReplicatedMap map = ReplicatedMap.of(node.client())) {
       map.put("in the snapshot", new byte[] {1});
-      node.snapshot().join();
+      node.snapshotAsync().join();
       node.client().backup(directory.resolve("backup"));
       map.put("in the log", new byte[] {2});
     }

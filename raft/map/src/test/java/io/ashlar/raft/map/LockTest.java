@@ -112,7 +112,7 @@ class LockTest {
     FencedLock.Hold hold =
         group.result(group.map("alpha").lock("report", Duration.ofMinutes(1)).acquire());
     group.run(500);
-    group.result(group.node("beta").snapshot());
+    group.result(group.node("beta").snapshotAsync());
 
     group.restart("beta");
     group.result(

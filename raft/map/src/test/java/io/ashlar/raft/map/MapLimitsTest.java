@@ -37,7 +37,7 @@ class MapLimitsTest {
 
   private void restartAllFromSnapshots() {
     group.run(500);
-    VirtualGroup.NAMES.forEach(name -> group.result(group.node(name).snapshot()));
+    VirtualGroup.NAMES.forEach(name -> group.result(group.node(name).snapshotAsync()));
     VirtualGroup.NAMES.forEach(group::restart);
   }
 

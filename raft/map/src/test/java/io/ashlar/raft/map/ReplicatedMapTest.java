@@ -280,7 +280,7 @@ class ReplicatedMapTest {
     ReplicatedMap client = clients.get("alpha");
     client.put("color", new byte[1]);
 
-    assertThatThrownBy(() -> result(nodes.get("alpha").read(() -> client.get("color"))))
+    assertThatThrownBy(() -> result(nodes.get("alpha").readAsync(() -> client.get("color"))))
         .hasMessageContaining("use the asynchronous method");
   }
 
