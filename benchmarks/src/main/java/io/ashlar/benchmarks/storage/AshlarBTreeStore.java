@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.storage;
 
+import static io.ashlar.benchmarks.storage.TransactionalStore.plus;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.BTreeOptions;
@@ -14,7 +15,7 @@ import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 
 /** Ashlar's B+tree store, with serializable transactions. */
-final class AshlarBTreeStore implements MeasuredStore {
+final class AshlarBTreeStore implements TransactionalStore {
   private final BTreeStore store;
   private final Tree<byte[], byte[]> entries;
 
@@ -64,6 +65,23 @@ final class AshlarBTreeStore implements MeasuredStore {
         snapshot.close();
       }
     };
+  }
+
+  @Override
+  public void transfer(byte[] from, byte[] to, long amount) {
+    store.useTransaction(tx -> {
+      entries.in(tx).update(from, balance -> plus(requireNonNull(balance), -amount));
+      entries.in(tx).update(to, balance -> plus(requireNonNull(balance), amount));
+    });
+  }
+
+  @Override
+  public byte[] take(byte[] key) {
+    return store.inTransaction(tx -> {
+      byte[] value = requireNonNull(entries.in(tx).get(key));
+      entries.in(tx).delete(key);
+      return value;
+    });
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.storage;
 
+import static io.ashlar.benchmarks.storage.TransactionalStore.plus;
+
 import com.sleepycat.je.Cursor;
 import com.sleepycat.je.CursorConfig;
 import com.sleepycat.je.Database;
@@ -9,6 +11,7 @@ import com.sleepycat.je.Durability;
 import com.sleepycat.je.Environment;
 import com.sleepycat.je.EnvironmentConfig;
 import com.sleepycat.je.Get;
+import com.sleepycat.je.LockMode;
 import com.sleepycat.je.Transaction;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +21,10 @@ import java.util.concurrent.TimeUnit;
  * snapshots, so a reader sees the latest committed entries, and locks only the one that it reads.
  * It cannot copy an entry into an existing array.
  */
-final class BerkeleyDbStore implements MeasuredStore {
+final class BerkeleyDbStore implements TransactionalStore {
+  /** A sticky cursor copies itself for each move, to keep its position if the move fails. */
+  private static final CursorConfig NON_STICKY = new CursorConfig().setNonSticky(true);
+
   private final Environment environment;
   private final Database entries;
 
@@ -50,8 +56,7 @@ final class BerkeleyDbStore implements MeasuredStore {
 
   @Override
   public Reader reader() {
-    // A sticky cursor copies itself for each move, to keep its position if the move fails.
-    Cursor cursor = entries.openCursor(null, new CursorConfig().setNonSticky(true));
+    Cursor cursor = entries.openCursor(null, NON_STICKY);
     DatabaseEntry key = new DatabaseEntry();
     DatabaseEntry value = new DatabaseEntry();
     return new Reader() {
@@ -77,6 +82,35 @@ final class BerkeleyDbStore implements MeasuredStore {
         cursor.close();
       }
     };
+  }
+
+  @Override
+  public void transfer(byte[] from, byte[] to, long amount) {
+    Transaction transaction = environment.beginTransaction(null, null);
+    try (Cursor cursor = entries.openCursor(transaction, NON_STICKY)) {
+      cursor.putCurrent(new DatabaseEntry(plus(seekForUpdate(cursor, from), -amount)));
+      cursor.putCurrent(new DatabaseEntry(plus(seekForUpdate(cursor, to), amount)));
+    }
+    transaction.commit();
+  }
+
+  @Override
+  public byte[] take(byte[] key) {
+    Transaction transaction = environment.beginTransaction(null, null);
+    byte[] value;
+    try (Cursor cursor = entries.openCursor(transaction, NON_STICKY)) {
+      value = seekForUpdate(cursor, key);
+      cursor.delete();
+    }
+    transaction.commit();
+    return value;
+  }
+
+  /** The write that follows needs neither a second search nor a second lock. */
+  private static byte[] seekForUpdate(Cursor cursor, byte[] key) {
+    DatabaseEntry value = new DatabaseEntry();
+    cursor.getSearchKey(new DatabaseEntry(key), value, LockMode.RMW);
+    return value.getData();
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /** LMDB. It has no limit on its memory, because its cache is that of the operating system. */
-final class LmdbStore implements MeasuredStore {
+final class LmdbStore implements TransactionalStore {
   private final Env<ByteBuffer> environment;
   private final Dbi<ByteBuffer> entries;
 
@@ -77,6 +77,32 @@ final class LmdbStore implements MeasuredStore {
         transaction.close();
       }
     };
+  }
+
+  @Override
+  public void transfer(byte[] from, byte[] to, long amount) {
+    try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
+      add(transaction, from, -amount);
+      add(transaction, to, amount);
+      transaction.commit();
+    }
+  }
+
+  private void add(Txn<ByteBuffer> transaction, byte[] account, long amount) {
+    long balance = entries.get(transaction, newKey.clear().put(account).flip()).getLong();
+    entries.put(transaction, newKey, newValue.clear().putLong(balance + amount).flip());
+  }
+
+  @Override
+  public byte[] take(byte[] key) {
+    try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
+      ByteBuffer stored = entries.get(transaction, newKey.clear().put(key).flip());
+      byte[] value = new byte[stored.remaining()];
+      stored.get(value);
+      entries.delete(transaction, newKey);
+      transaction.commit();
+      return value;
+    }
   }
 
   @Override

@@ -7,7 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The physical limit of one thread's durable commits: an append to a file, and an fsync. */
+/**
+ * A baseline for one thread's durable commits: an append to a file, and an fsync. A log that
+ * preallocates its file can be faster, because its fsync need not store a new size.
+ */
 final class PlainFile implements MeasuredStore {
   private final FileChannel file;
 

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.storage;
 
+import static io.ashlar.benchmarks.storage.TransactionalStore.plus;
+
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -9,7 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /** SQLite in WAL mode, with one table, one connection and prepared statements. */
-final class SqliteStore implements MeasuredStore {
+final class SqliteStore implements TransactionalStore {
   enum Table {
     /** One B-tree of whole rows, which suits small rows. */
     CLUSTERED(" WITHOUT ROWID"),
@@ -26,6 +28,8 @@ final class SqliteStore implements MeasuredStore {
 
   private final Connection connection;
   private final PreparedStatement insert;
+  private final PreparedStatement update;
+  private final PreparedStatement delete;
   private final PreparedStatement selectOne;
   private final PreparedStatement selectRange;
 
@@ -40,6 +44,8 @@ final class SqliteStore implements MeasuredStore {
     }
     connection.setAutoCommit(false);
     insert = connection.prepareStatement("INSERT OR REPLACE INTO entries VALUES (?, ?)");
+    update = connection.prepareStatement("UPDATE entries SET v = ? WHERE k = ?");
+    delete = connection.prepareStatement("DELETE FROM entries WHERE k = ?");
     selectOne = connection.prepareStatement("SELECT v FROM entries WHERE k = ?");
     selectRange = connection.prepareStatement("SELECT k, v FROM entries WHERE k >= ? ORDER BY k");
   }
@@ -60,11 +66,7 @@ final class SqliteStore implements MeasuredStore {
     return new Reader() {
       @Override
       public byte[] get(byte[] key) throws SQLException {
-        selectOne.setBytes(1, key);
-        try (ResultSet row = selectOne.executeQuery()) {
-          row.next();
-          return row.getBytes(1);
-        }
+        return select(key);
       }
 
       @Override
@@ -83,6 +85,36 @@ final class SqliteStore implements MeasuredStore {
       @Override
       public void close() {}
     };
+  }
+
+  @Override
+  public void transfer(byte[] from, byte[] to, long amount) throws SQLException {
+    add(from, -amount);
+    add(to, amount);
+    connection.commit();
+  }
+
+  private void add(byte[] account, long amount) throws SQLException {
+    update.setBytes(1, plus(select(account), amount));
+    update.setBytes(2, account);
+    update.executeUpdate();
+  }
+
+  @Override
+  public byte[] take(byte[] key) throws SQLException {
+    byte[] value = select(key);
+    delete.setBytes(1, key);
+    delete.executeUpdate();
+    connection.commit();
+    return value;
+  }
+
+  private byte[] select(byte[] key) throws SQLException {
+    selectOne.setBytes(1, key);
+    try (ResultSet row = selectOne.executeQuery()) {
+      row.next();
+      return row.getBytes(1);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,24 @@ class MeasuredStoreTest {
       assertThat(scanned)
           .containsExactly(keys[5], values[5], keys[6], values[6], keys[299], values[0]);
       assertThat(store.get(keys[7])).isEqualTo(values[7]).isNotSameAs(store.get(keys[7]));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "je", "lmdb", "sqlite"})
+  void transferChangesBothBalancesAndTakeDeletesItsEntry(String library) throws Exception {
+    try (var store = (TransactionalStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
+      store.commit(keys, values);
+      store.commit(new byte[][] {keys[0], keys[1]}, new byte[2][Long.BYTES]);
+
+      store.transfer(keys[0], keys[1], 30);
+      store.transfer(keys[1], keys[0], 5);
+
+      assertThat(ByteBuffer.wrap(store.take(keys[0])).getLong()).isEqualTo(-25);
+      assertThat(ByteBuffer.wrap(store.take(keys[1])).getLong()).isEqualTo(25);
+      try (MeasuredStore.Reader reader = store.reader()) {
+        assertThat(reader.scan(keys[0], 1)).isEqualTo(values[2]);
+      }
     }
   }
 

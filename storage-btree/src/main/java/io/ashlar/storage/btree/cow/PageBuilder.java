@@ -146,10 +146,24 @@ public final class PageBuilder {
    */
   List<Cell> packShrunk(int level, byte[] lowerBound, List<Cell> cells) {
     List<Cell> parents = pack(level, lowerBound, cells, Packing.EVEN);
-    if (parents.size() == 1 && Packing.bytes(cells) < pager.file().pageBytes() / 3) {
+    if (parents.size() == 1 && isUnderfull(Packing.bytes(cells))) {
       underfull.add(parents.get(0).page());
     }
     return parents;
+  }
+
+  private boolean isUnderfull(long cellBytes) {
+    return cellBytes < pager.file().pageBytes() / 3;
+  }
+
+  /** Replaces a leaf with an edited copy. If that has shrunk too far, the parent merges it. */
+  Page replaceLeaf(Page page, byte[] edited) {
+    retire(page);
+    Page copy = create(PageLayout.count(edited), edited);
+    if (copy.entries() < page.entries() && isUnderfull(PageLayout.uncompressedBytes(edited))) {
+      underfull.add(copy);
+    }
+    return copy;
   }
 
   /** Decodes a page, whose first separator is its lower bound, and retires it. */
@@ -185,7 +199,7 @@ public final class PageBuilder {
   List<Cell> replaceChildren(
       Page page, Branch branch, byte[] lowerBound, List<Replacement> changes) {
     retire(page);
-    Page copy = splice(page, branch, changes);
+    Page copy = spliceBranch(page, branch, changes);
     if (copy != null) {
       return List.of(Cell.ofChild(lowerBound, copy));
     }
@@ -212,7 +226,7 @@ public final class PageBuilder {
    * Handles the common case without decoding the page: its children were copied or split, and it
    * has space for the new separators. Returns null otherwise.
    */
-  private @Nullable Page splice(Page page, Branch branch, List<Replacement> changes) {
+  private @Nullable Page spliceBranch(Page page, Branch branch, List<Replacement> changes) {
     List<Cell> added = new ArrayList<>(0);
     for (Replacement change : changes) {
       List<Cell> pages = change.pages();
@@ -226,7 +240,7 @@ public final class PageBuilder {
     byte[] separators =
         added.isEmpty()
             ? branch.separators()
-            : PageLayout.withSeparators(branch.separators(), added, pager.file().pageBytes());
+            : PageLayout.splice(branch.separators(), added, pager.file().pageBytes(), none -> {});
     if (separators == null) {
       return null;
     }

@@ -9,7 +9,6 @@ import io.ashlar.storage.btree.page.Pager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a commit to a tree by path copying. The changes are sorted, so one descent distributes
@@ -55,37 +54,6 @@ public final class TreeEditor {
     return editor.root;
   }
 
-  /**
-   * Replaces one value if the tree keeps its shape, which is the most common commit. Each page of
-   * the path is copied as a whole, without decoding its cells. Returns the new root, or null if the
-   * change needs {@link #apply}.
-   */
-  public static @Nullable Page overwrite(PageBuilder builder, Page page, Cell entry) {
-    Object content = builder.pager().content(page);
-    Object copy;
-    if (content instanceof Branch branch) {
-      int index = branch.indexOf(entry.key());
-      Page child = overwrite(builder, branch.children()[index], entry);
-      if (child == null) {
-        return null;
-      }
-      Page[] children = branch.children().clone();
-      children[index] = child;
-      copy = new Branch(branch.separators(), children);
-    } else {
-      int pageBytes = builder.pager().file().pageBytes();
-      copy =
-          entry.isDeletion() || Overflow.isNeeded(entry, pageBytes)
-              ? null
-              : PageLayout.withValue((byte[]) content, entry, pageBytes);
-      if (copy == null) {
-        return null;
-      }
-    }
-    builder.retire(page);
-    return builder.create(page.entries(), copy);
-  }
-
   private void write(List<Cell> edits) {
     int pageBytes = pager.file().pageBytes();
     List<Cell> chunks = new ArrayList<>();
@@ -104,8 +72,9 @@ public final class TreeEditor {
   }
 
   private List<Cell> write(Page page, KeyRange bounds, List<Cell> edits) {
-    if (!(pager.content(page) instanceof Branch branch)) {
-      return writeLeaf(builder.take(page, bounds.from()), bounds, edits);
+    Object content = pager.content(page);
+    if (!(content instanceof Branch branch)) {
+      return writeLeaf(page, (byte[]) content, bounds, edits);
     }
     List<Replacement> changes = new ArrayList<>(1);
     int from = 0;
@@ -129,7 +98,16 @@ public final class TreeEditor {
         index == branch.children().length - 1 ? parent.to() : branch.separator(index + 1));
   }
 
-  private List<Cell> writeLeaf(List<Cell> old, KeyRange bounds, List<Cell> edits) {
+  /** Most edits leave one leaf with the same prefix, and then its cells need not be decoded. */
+  private List<Cell> writeLeaf(Page page, byte[] leaf, KeyRange bounds, List<Cell> edits) {
+    byte[] spliced = PageLayout.splice(leaf, edits, pager.file().pageBytes(), this::forget);
+    if (spliced != null) {
+      return List.of(Cell.ofChild(bounds.from(), builder.replaceLeaf(page, spliced)));
+    }
+    return repackLeaf(builder.take(page, bounds.from()), bounds, edits);
+  }
+
+  private List<Cell> repackLeaf(List<Cell> old, KeyRange bounds, List<Cell> edits) {
     List<Cell> cells = new ArrayList<>(old.size() + edits.size());
     int next = 0;
     for (Cell edit : edits) {

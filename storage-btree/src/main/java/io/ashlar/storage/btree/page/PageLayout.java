@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ public final class PageLayout {
   public static final int PAGE_OVERHEAD = 8;
 
   static final int REFERENCE_BYTES = 24;
+
+  /** An abbreviated key and an offset, which lie outside their cell. */
+  private static final int SLOT_BYTES = 6;
 
   private static final int STRIDE = 8;
   private static final int LEVEL = 0;
@@ -207,66 +211,91 @@ public final class PageLayout {
     return new Cell(key(page, index, 0), page, offset, length, isOverflow(page, index), null);
   }
 
-  /**
-   * Returns a copy of a leaf in which a key has another value. Returns null if the key is absent,
-   * its old value is in overflow pages, or the new one does not fit.
-   */
-  public static byte @Nullable [] withValue(byte[] leaf, Cell entry, int pageBytes) {
-    int index = search(leaf, entry.key());
-    if (index < 0 || isOverflow(leaf, index)) {
-      return null;
-    }
-    int start = valueOffset(leaf, index);
-    int end = cellOffset(leaf, index + 1);
-    int used = usedBytes(leaf);
-    int growth = entry.length() - (end - start);
-    if (used + growth > pageBytes) {
-      return null;
-    }
-    byte[] copy = Arrays.copyOf(leaf, used + growth);
-    System.arraycopy(entry.source(), entry.offset(), copy, start, entry.length());
-    if (growth != 0) {
-      System.arraycopy(leaf, end, copy, end + growth, used - end);
-      for (int i = index + 1; i <= count(leaf); i++) {
-        CHAR.set(copy, offsetSlot(leaf, i), (char) (cellOffset(leaf, i) + growth));
-      }
-    }
-    return copy;
+  /** Returns the size that a leaf's cells would have without a common prefix. */
+  public static int uncompressedBytes(byte[] page) {
+    return usedBytes(page) - PAGE_OVERHEAD + (count(page) - 1) * unsigned16(page, PREFIX_LENGTH);
   }
 
   /**
-   * Returns a copy of an inner page with further cells, without decoding the old ones. Returns null
-   * if a new key lacks the page's common prefix, or the cells do not fit.
+   * Returns a copy of a page in which cells are inserted, replaced or deleted. The runs of cells
+   * between the edits are copied without decoding them, and the result has the same bytes as {@link
+   * #encode} would give. The original array is never changed, because readers may hold it.
    *
-   * @param added sorted cells, whose keys are not in the page
+   * @param edits sorted cells and deletions, with distinct keys
+   * @param onOverflowRemoved receives each replaced or deleted entry that points to overflow pages,
+   *     unless the result is null
+   * @return null if the cells do not fit, none would remain, or their common prefix would change
    */
-  public static byte @Nullable [] withSeparators(byte[] inner, List<Cell> added, int pageBytes) {
-    int prefix = unsigned16(inner, PREFIX_LENGTH);
-    int size = usedBytes(inner);
-    for (Cell cell : added) {
-      if (cell.key().length < prefix
-          || !Arrays.equals(cell.key(), 0, prefix, inner, PREFIX, PREFIX + prefix)) {
+  public static byte @Nullable [] splice(
+      byte[] source, List<Cell> edits, int pageBytes, Consumer<Cell> onOverflowRemoved) {
+    int prefix = unsigned16(source, PREFIX_LENGTH);
+    int size = usedBytes(source);
+    int count = count(source);
+    int[] found = new int[edits.size()];
+    for (int i = 0; i < found.length; i++) {
+      Cell edit = edits.get(i);
+      found[i] = search(source, edit.key());
+      if (found[i] >= 0) {
+        size -= SLOT_BYTES + cellOffset(source, found[i] + 1) - cellOffset(source, found[i]);
+        count--;
+      } else if (!edit.isDeletion() && !hasPrefixOf(source, edit.key())) {
         return null;
       }
-      size += cell.bytes() - prefix;
+      if (!edit.isDeletion()) {
+        size += edit.bytes() - prefix;
+        count++;
+      }
     }
-    if (size > pageBytes) {
+    if (count == 0 || size > pageBytes) {
       return null;
     }
     byte[] page = new byte[size];
-    int count = count(inner) + added.size();
-    System.arraycopy(inner, 0, page, 0, PREFIX + prefix);
+    System.arraycopy(source, 0, page, 0, PREFIX + prefix);
     CHAR.set(page, COUNT, (char) count);
     CHAR.set(page, offsetSlot(page, 0), (char) offsetSlot(page, count + 1));
-    int from = 0;
-    for (int i = 0; i < added.size(); i++) {
-      int to = ~search(inner, added.get(i).key());
-      copyCells(inner, from, to, page, from + i);
-      putCell(page, to + i, added.get(i), prefix);
-      from = to;
+    mergeCells(source, edits, found, page);
+    if (allowsLongerPrefix(page)) {
+      return null;
     }
-    copyCells(inner, from, count(inner), page, from + added.size());
+    for (int index : found) {
+      if (index >= 0 && isOverflow(source, index)) {
+        onOverflowRemoved.accept(cell(source, index));
+      }
+    }
     return page;
+  }
+
+  private static boolean hasPrefixOf(byte[] page, byte[] key) {
+    int prefix = unsigned16(page, PREFIX_LENGTH);
+    return key.length >= prefix && Arrays.equals(key, 0, prefix, page, PREFIX, PREFIX + prefix);
+  }
+
+  /** A prefix that is too short wastes space, and makes the abbreviated keys useless. */
+  private static boolean allowsLongerPrefix(byte[] page) {
+    int first = cellOffset(page, level(page) == 0 ? 0 : 1);
+    int last = cellOffset(page, count(page) - 1);
+    return suffixLength(page, first) > 0 && page[first + 2] == page[last + 2];
+  }
+
+  /**
+   * Fills a new page with the cells of another one and with edits.
+   *
+   * @param found the result of {@link #search} in the source, for each edit
+   */
+  private static void mergeCells(byte[] source, List<Cell> edits, int[] found, byte[] page) {
+    int read = 0;
+    int written = 0;
+    for (int i = 0; i < found.length; i++) {
+      boolean exists = found[i] >= 0;
+      int index = exists ? found[i] : ~found[i];
+      copyCells(source, read, index, page, written);
+      written += index - read;
+      read = exists ? index + 1 : index;
+      if (!edits.get(i).isDeletion()) {
+        putCell(page, written++, edits.get(i), unsigned16(page, PREFIX_LENGTH));
+      }
+    }
+    copyCells(source, read, count(source), page, written);
   }
 
   /**
@@ -280,6 +309,10 @@ public final class PageLayout {
     System.arraycopy(source, start, page, start + shift, cellOffset(source, to) - start);
     int oldSlot = offsetSlot(source, from);
     int newSlot = offsetSlot(page, index);
+    if (shift == 0) {
+      System.arraycopy(source, oldSlot + 2, page, newSlot + 2, 2 * (to - from));
+      return;
+    }
     for (int i = 1; i <= to - from; i++) {
       CHAR.set(page, newSlot + 2 * i, (char) (unsigned16(source, oldSlot + 2 * i) + shift));
     }

@@ -7,7 +7,9 @@ import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 class PageLayoutTest {
@@ -32,11 +34,63 @@ class PageLayoutTest {
 
       // A page that was read from the file is padded.
       byte[] source = random.nextBoolean() ? before : Arrays.copyOf(before, PAGE_BYTES);
-      assertThat(PageLayout.withSeparators(source, cells(added), PAGE_BYTES))
+      assertThat(PageLayout.splice(source, cells(added), PAGE_BYTES, none -> {}))
           .isEqualTo(isPossible ? after : null);
       spliced += isPossible ? 1 : 0;
     }
     assertThat(spliced).isBetween(100, 490);
+  }
+
+  @Seeds(value = 200, longTier = 10, quick = 3)
+  void splicingALeafGivesTheSameBytesAsEncodingItsEntries(SeededRandom random) {
+    int spliced = 0;
+    for (int round = 0; round < 500; round++) {
+      NavigableMap<byte[], Cell> entries = new TreeMap<>(Arrays::compareUnsigned);
+      keys(random, random.nextInt(12)).forEach(key -> entries.put(key, entry(key, random)));
+      byte[] before = PageLayout.encode(0, List.copyOf(entries.values()));
+      byte[] prefix = prefixOf(entries.navigableKeySet());
+      NavigableSet<byte[]> edited = keys(random, random.nextInt(5));
+      entries.keySet().stream().filter(key -> random.nextInt(4) == 0).forEach(edited::add);
+      List<Cell> edits = new ArrayList<>();
+      List<byte[]> lostPointers = new ArrayList<>();
+      for (byte[] key : edited) {
+        Cell edit = random.nextInt(3) == 0 ? Cell.of(key, null) : entry(key, random);
+        edits.add(edit);
+        Cell old = edit.isDeletion() ? entries.remove(key) : entries.put(key, edit);
+        if (old != null && old.overflow()) {
+          lostPointers.add(key);
+        }
+      }
+      byte[] after = PageLayout.encode(0, List.copyOf(entries.values()));
+      int pageBytes = after.length + random.nextInt(-1, 5);
+      boolean isPossible =
+          !entries.isEmpty()
+              && after.length <= pageBytes
+              && Arrays.equals(prefixOf(entries.navigableKeySet()), prefix);
+
+      byte[] source = Arrays.copyOf(before, before.length + random.nextInt(3));
+      List<byte[]> reported = new ArrayList<>();
+      assertThat(PageLayout.splice(source, edits, pageBytes, cell -> reported.add(cell.key())))
+          .isEqualTo(isPossible ? after : null);
+      assertThat(reported).containsExactlyElementsOf(isPossible ? lostPointers : List.of());
+      assertThat(source).as("the array that readers hold").startsWith(before);
+      assertThat(PageLayout.uncompressedBytes(after))
+          .isEqualTo(entries.values().stream().mapToInt(Cell::bytes).sum());
+      spliced += isPossible ? 1 : 0;
+    }
+    assertThat(spliced).isBetween(100, 490);
+  }
+
+  private static Cell entry(byte[] key, SeededRandom random) {
+    byte[] value = new byte[random.nextInt(6)];
+    random.nextBytes(value);
+    return new Cell(key, value, 0, value.length, random.nextInt(5) == 0, null);
+  }
+
+  private static byte[] prefixOf(NavigableSet<byte[]> keys) {
+    return keys.isEmpty()
+        ? new byte[0]
+        : Arrays.copyOf(keys.first(), PageLayout.commonPrefix(keys.first(), keys.last()));
   }
 
   private static NavigableSet<byte[]> keys(SeededRandom random, int count) {
