@@ -120,7 +120,7 @@
       <Class name="~io\.ashlar\.cache\.(tinylfu\.TinyLfuClocks|load\.LoadCoordinator|store\.EntryStore|table\.HashTable)\b.*"/>
       <Class name="~io\.ashlar\.coordination\.engine\.LockQueue\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.Cluster\b.*"/>
-      <Class name="~io\.ashlar\.storage\.log\.(ControlFile|Segment|WriteAheadLog)\b.*"/>
+      <Class name="~io\.ashlar\.storage\.log\.segment\.(ControlFile|Segment|SegmentedLog)\b.*"/>
       <Class name="~io\.ashlar\.storage\.lsm\.(CommitPipeline|version\.Manifest)\b.*"/>
       <Class name="~io\.ashlar\.testkit\.files\.OperationInterceptor\b.*"/>
     </Or>

@@ -28,4 +28,8 @@ module io.ashlar.storage.log {
   exports io.ashlar.storage.log.scan to
       io.ashlar.storage.btree,
       io.ashlar.storage.lsm;
+  exports io.ashlar.storage.log.segment to
+      io.ashlar.storage.btree,
+      io.ashlar.storage.lsm,
+      io.ashlar.storage.lsm.tool;
 }

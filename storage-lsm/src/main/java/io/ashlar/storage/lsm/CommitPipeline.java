@@ -3,7 +3,7 @@ package io.ashlar.storage.lsm;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.background.DiskReserve;
 import io.ashlar.storage.lsm.background.Flushes;
 import io.ashlar.storage.lsm.background.Maintenance;
@@ -61,7 +61,7 @@ final class CommitPipeline {
   private static final long LOCK_WAIT_MILLIS = 10;
 
   private final Tree tree;
-  private final WriteAheadLog log;
+  private final SegmentedLog log;
   private final SequencePublisher publication;
   private final Health health;
   private final MemTables memTables;
@@ -117,7 +117,7 @@ final class CommitPipeline {
 
   CommitPipeline(
       Tree tree,
-      WriteAheadLog log,
+      SegmentedLog log,
       SequencePublisher publication,
       Health health,
       MemTables memTables,

@@ -5,12 +5,11 @@ import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.OpenFiles;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
-import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.background.BackgroundThreads;
 import io.ashlar.storage.lsm.background.CleanupExecutor;
 import io.ashlar.storage.lsm.background.MemTableQuota;
@@ -138,7 +137,7 @@ final class Engine implements AutoCloseable {
               disposal,
               manifest::newFileNumber);
 
-      WriteAheadLog log = options.readOnly ? null : parts.add(openLog(manifest));
+      SegmentedLog log = options.readOnly ? null : parts.add(openLog(manifest));
       long nextLog = 0;
       if (log != null) {
         nextLog = log.segment();
@@ -255,10 +254,10 @@ final class Engine implements AutoCloseable {
         .withFilterBitsPerKey(options.filterBitsPerKey);
   }
 
-  private WriteAheadLog openLog(Manifest manifest) {
+  private SegmentedLog openLog(Manifest manifest) {
     boolean mapped = options.writeOptions.durability() != Durability.SYNC;
     int stepBytes = (int) Math.max(MIN_LOG_STEP, Math.min(options.memTableBytes, MAX_LOG_STEP));
-    return StoreLog.create(
+    return SegmentedLog.createEmbedded(
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),
         (mapped ? LogOptions.buffered() : LogOptions.synced())
@@ -272,12 +271,12 @@ final class Engine implements AutoCloseable {
    * contain no writes. Each run begins a segment, and without writes there is no flush that
    * releases it.
    */
-  private void releaseEmptySegments(WriteAheadLog log, Manifest manifest) {
+  private void releaseEmptySegments(SegmentedLog log, Manifest manifest) {
     manifest.commit(VersionEdit.builder().logNumber(log.segment()).build());
     log.release(log.segment());
   }
 
-  private static void noteEnd(WriteAheadLog log, Manifest manifest) {
+  private static void noteEnd(SegmentedLog log, Manifest manifest) {
     long synced = log.synced();
     if (LogPosition.offset(synced) > 0) { // Otherwise not even the segment's name is durable.
       manifest.endLog(synced);

@@ -2,8 +2,8 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.SpaceReserve;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.background.Compactions;
 import io.ashlar.storage.lsm.background.DiskReserve;
 import io.ashlar.storage.lsm.background.Flushes;
@@ -69,7 +69,7 @@ final class WriteSide implements AutoCloseable {
   private static final long CLOSING_RECLAMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Engine engine;
-  private final WriteAheadLog log;
+  private final SegmentedLog log;
   private final WriteThrottle throttle;
   private final WriteStalls stalls;
   private final Flushes flushes;
@@ -118,7 +118,7 @@ final class WriteSide implements AutoCloseable {
    */
   WriteSide(
       Engine engine,
-      WriteAheadLog log,
+      SegmentedLog log,
       MemTables memTables,
       MemTable active,
       List<Executor> background) {

@@ -11,7 +11,7 @@ import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.PositionedRecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class RedoLog implements AutoCloseable {
   private final long storeId;
 
   /** Null if the store was opened read-only. */
-  private final @Nullable WriteAheadLog log;
+  private final @Nullable SegmentedLog log;
 
   private final AtomicLong bytes = new AtomicLong();
   private long lastReplayed;
@@ -57,13 +57,13 @@ final class RedoLog implements AutoCloseable {
         log = null;
         if (StoreFiles.hasFiles(directory)) { // A backup has no log.
           dropped =
-              WriteAheadLog.replay(
+              SegmentedLog.replayStandalone(
                       directory, meta.logPosition(), RecoveryMode.POINT_IN_TIME, records)
                   .corruption();
         }
       } else {
         log =
-            WriteAheadLog.open(
+            SegmentedLog.openStandalone(
                 directory,
                 (mapped ? LogOptions.buffered() : LogOptions.synced())
                     .withSegmentBytes(1 << 30)
@@ -149,7 +149,7 @@ final class RedoLog implements AutoCloseable {
     writable().setConservingSpace(conserving);
   }
 
-  private WriteAheadLog writable() {
+  private SegmentedLog writable() {
     return requireNonNull(log, "the store is read-only");
   }
 

@@ -1,8 +1,8 @@
 package io.ashlar.storage.lsm.background;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.SpaceReserve;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,7 @@ public final class DiskReserve {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final SpaceReserve space;
-  private final WriteAheadLog log;
+  private final SegmentedLog log;
   private final Tree tree;
   private final long configuredBytes;
   private final long memTableBytes;
@@ -62,7 +62,7 @@ public final class DiskReserve {
 
   public DiskReserve(
       SpaceReserve space,
-      WriteAheadLog log,
+      SegmentedLog log,
       Tree tree,
       long configuredBytes,
       long memTableBytes,

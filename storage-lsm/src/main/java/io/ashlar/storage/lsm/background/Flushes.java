@@ -1,7 +1,7 @@
 package io.ashlar.storage.lsm.background;
 
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.compaction.CompactionJob;
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.RangeTombstone;
@@ -42,7 +42,7 @@ public final class Flushes implements Maintenance.Work {
   private final Tree tree;
   private final CompactionJob job;
   private final SequencePublisher publication;
-  private final WriteAheadLog log;
+  private final SegmentedLog log;
   private final RetryDelay pause;
   private final WorkLog workLog;
   private final Listener listener;
@@ -51,7 +51,7 @@ public final class Flushes implements Maintenance.Work {
       Tree tree,
       CompactionJob job,
       SequencePublisher publication,
-      WriteAheadLog log,
+      SegmentedLog log,
       LongSupplier nanoTime,
       DiskReserve reserve,
       WorkLog workLog,

@@ -6,7 +6,7 @@ import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
-import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.segment.LogRecovery;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -84,7 +84,7 @@ public final class Replay {
       StoreDirectory directory, long oldest, long durable, RecoveryMode mode) {
     RecoveryResult result;
     try {
-      result = StoreLog.replay(directory, oldest, durable, mode, this::take);
+      result = LogRecovery.replay(directory, oldest, durable, mode, this::take);
     } catch (CorruptionException e) {
       throw new CorruptionException(e.getMessage() + ADVICE, e);
     }

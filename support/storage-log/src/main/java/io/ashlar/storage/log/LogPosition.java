@@ -1,7 +1,5 @@
 package io.ashlar.storage.log;
 
-import io.ashlar.storage.log.record.SegmentHeader;
-
 /**
  * Converts between log positions and segment numbers. A position is a {@code long} that increases
  * with each record. Its upper 32 bits hold the segment number, and its lower 32 bits hold the
@@ -10,22 +8,13 @@ import io.ashlar.storage.log.record.SegmentHeader;
 public final class LogPosition {
   private LogPosition() {}
 
-  static long of(long segment, long offset) {
-    return segment << 32 | offset;
-  }
-
   /**
    * {@return the position at which a segment begins}
    *
    * @param segment the segment's number
    */
   public static long startOf(long segment) {
-    return of(segment, 0);
-  }
-
-  /** Returns whether a position lies before the first record of its segment. */
-  static boolean beginsSegment(long position) {
-    return offset(position) == 0 || offset(position) == SegmentHeader.END;
+    return segment << 32;
   }
 
   /**

@@ -5,6 +5,9 @@ import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
+import io.ashlar.storage.log.segment.LogEnd;
+import io.ashlar.storage.log.segment.Positions;
+import io.ashlar.storage.log.segment.ReleasedRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -127,7 +130,7 @@ public final class LogReader implements AutoCloseable {
       if (take(fresh)) {
         return true;
       }
-      if (LogPosition.of(LogPosition.segment(position), fresh.end()) > limit) {
+      if (Positions.of(LogPosition.segment(position), fresh.end()) > limit) {
         return false; // The record was appended after this call had begun.
       }
       long next = following();
@@ -143,7 +146,7 @@ public final class LogReader implements AutoCloseable {
   /** Reads the next record, unless it ends beyond {@link #limit}. */
   private boolean take(RecordReader from) {
     boolean found = from.advance();
-    long end = LogPosition.of(LogPosition.segment(position), from.end());
+    long end = Positions.of(LogPosition.segment(position), from.end());
     if (end <= limit) {
       position = end; // without a record, the end of a note
     }
@@ -215,14 +218,14 @@ public final class LogReader implements AutoCloseable {
     }
     closeFile();
     file = opened;
-    position = LogPosition.of(next, 0);
+    position = Positions.of(next, 0);
     return opened;
   }
 
   private boolean continuesFromPosition(SegmentHeader header) {
     return header.previous() < LogPosition.segment(position)
-        ? file == null && LogPosition.beginsSegment(position)
-        : LogPosition.of(header.previous(), header.previousEnd()) == position;
+        ? file == null && Positions.beginsSegment(position)
+        : Positions.of(header.previous(), header.previousEnd()) == position;
   }
 
   /**

@@ -11,6 +11,6 @@ class ArchitectureTest extends ModuleArchitecture {
   /** These packages use the public exceptions and interfaces of the root package. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("codec", "file", "record");
+    return Set.of("codec", "file", "record", "segment");
   }
 }

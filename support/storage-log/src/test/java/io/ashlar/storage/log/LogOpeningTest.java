@@ -4,6 +4,7 @@ import static io.ashlar.storage.log.Logs.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.segment.Positions;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -50,7 +51,7 @@ class LogOpeningTest extends StandaloneLogFixture {
       second = append(log, "b");
     }
 
-    for (long unknown : new long[] {first + 1, second + 16, LogPosition.of(9, 0)}) {
+    for (long unknown : new long[] {first + 1, second + 16, Positions.of(9, 0)}) {
       assertThatThrownBy(() -> openIntact(path, SMALL, unknown))
           .isInstanceOf(IllegalArgumentException.class);
       assertThat(recovered).isEmpty();

@@ -9,6 +9,8 @@ import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.record.FragmentWriter;
 import io.ashlar.storage.log.record.LogLayout;
+import io.ashlar.storage.log.segment.LogRecovery;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +44,7 @@ class LogRecoveryTest {
   /** Leaves the log open: a clean close would note what is durable. */
   private void write(int synced) {
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
-      WriteAheadLog log = WriteAheadLog.create(directory, 1, logOptions(false, 512, 0));
+      SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, logOptions(false, 512, 0));
       for (int i = 0; i < 6; i++) {
         if (i == 2 || i == 4) {
           log.roll();
@@ -263,7 +265,7 @@ class LogRecoveryTest {
     String large = "x".repeat(100_000);
     long end;
     try (StoreDirectory directory = StoreDirectory.lock(path, StoreKind.LOG, false)) {
-      WriteAheadLog log = WriteAheadLog.create(directory, 1, logOptions(false, 512, 0));
+      SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, logOptions(false, 512, 0));
       append(log, "a");
       end = append(log, large);
       append(log, "b");

@@ -71,14 +71,14 @@ class LogSegmentsTest extends StandaloneLogFixture {
     try (WriteAheadLog log =
         WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> {})) {
       log.append(new byte[10]);
-      log.prepare();
-      log.setConservingSpace(true);
+      Internals.of(log).prepare();
+      Internals.of(log).setConservingSpace(true);
       log.release(log.roll());
       log.append(new byte[5_000]);
 
       assertThat(home).isDirectoryNotContaining("glob:**.spare");
       assertThat(Files.size(home.resolve("000002.log"))).isEqualTo(8_192);
-      assertThat(log.isWritable()).isTrue();
+      assertThat(Internals.of(log).isWritable()).isTrue();
     }
   }
 

@@ -4,8 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.StoreDirectory;
-import io.ashlar.storage.log.file.StoreLog;
 import io.ashlar.storage.log.record.LogLayout;
+import io.ashlar.storage.log.segment.LogRecovery;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.testkit.random.SeededRandom;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,10 @@ public final class Logs {
   private Logs() {}
 
   public static long append(WriteAheadLog log, String record) {
+    return append(Internals.of(log), record);
+  }
+
+  public static long append(SegmentedLog log, String record) {
     byte[] bytes = record.getBytes(UTF_8);
     return log.append(bytes, 0, bytes.length);
   }
@@ -36,7 +41,7 @@ public final class Logs {
   /** Reads a log, and asserts that it does not even have a torn tail. */
   public static List<String> lookAtIntact(Path directory, long oldest) {
     RecoveryResult result =
-        StoreLog.replay(
+        LogRecovery.replay(
             StoreDirectory.readOnly(directory),
             oldest,
             0,
@@ -52,7 +57,7 @@ public final class Logs {
 
   public static List<String> replay(StoreDirectory directory, long oldest, RecoveryMode mode) {
     List<String> records = new ArrayList<>();
-    StoreLog.replay(
+    LogRecovery.replay(
         directory,
         oldest,
         0,

@@ -9,6 +9,7 @@ import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.record.LogLayout;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.files.FileFault;
@@ -64,7 +65,7 @@ class WriteAheadLogTest {
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void rejectsASyncBeyondTheLastRecord() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       long position = append(log, "a");
 
       assertThatThrownBy(() -> log.sync(position + 1)).isInstanceOf(IllegalArgumentException.class);
@@ -103,7 +104,7 @@ class WriteAheadLogTest {
 
   @Test
   void positionsIncreaseAcrossSegments() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 3, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 3, SMALL)) {
       long first = append(log, "a");
       long second = append(log, "b");
       assertThat(log.roll()).isEqualTo(4);
@@ -135,7 +136,8 @@ class WriteAheadLogTest {
       Path store = real.resolve("mapped-" + mapped);
       List<String> written = new ArrayList<>();
       try (StoreDirectory stored = StoreDirectory.lock(store, StoreKind.LOG, true);
-          WriteAheadLog log = WriteAheadLog.create(stored, 1, logOptions(mapped, 40_000, 0))) {
+          SegmentedLog log =
+              SegmentedLog.createEmbedded(stored, 1, logOptions(mapped, 40_000, 0))) {
         for (int length : new int[] {0, 1, 32_000, 32_753, 32_754, 70_000, 500_000, 3}) {
           written.add(String.valueOf((char) ('a' + written.size())).repeat(length));
           append(log, written.get(written.size() - 1));
@@ -149,7 +151,7 @@ class WriteAheadLogTest {
   void newSegmentNumberExceedsAllExistingNumbers() throws IOException {
     Files.createFile(directory.log(12));
 
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 5, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 5, SMALL)) {
       assertThat(log.segment()).isEqualTo(13);
     }
   }
@@ -161,9 +163,9 @@ class WriteAheadLogTest {
     assertThatThrownBy(() -> logOptions(true, (1 << 30) + 1, 0))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> logOptions(true, 512, -1)).hasMessage("spares=-1, must be >= 0");
-    assertThatThrownBy(() -> WriteAheadLog.create(directory, 0, SMALL))
+    assertThatThrownBy(() -> SegmentedLog.createEmbedded(directory, 0, SMALL))
         .hasMessage("firstNumber=0, must be from 1 to 2147483647");
-    assertThatThrownBy(() -> WriteAheadLog.create(directory, 1L << 31, SMALL))
+    assertThatThrownBy(() -> SegmentedLog.createEmbedded(directory, 1L << 31, SMALL))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -177,7 +179,7 @@ class WriteAheadLogTest {
   void recycledSegmentThatIsHardLinkedElsewhereIsLeftAlone(@TempDir Path real) throws IOException {
     Path backup = real.resolve("backup");
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, LogOptions.synced())) {
+        SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, LogOptions.synced())) {
       append(log, "in the backup");
       Files.createLink(backup, stored.log(1));
       byte[] before = Files.readAllBytes(backup);
@@ -199,7 +201,7 @@ class WriteAheadLogTest {
   void mappedMemoryDoesNotGrowWithTheNumberOfSegments(@TempDir Path real) {
     LogOptions mapped = logOptions(true, 1 << 16, 2);
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, mapped)) {
+        SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, mapped)) {
       long before = mappedBuffers();
       byte[] twoWindows = new byte[100_000];
 
@@ -261,7 +263,7 @@ class WriteAheadLogTest {
   @Test
   void closedLogTakesNoMoreSpaceThanItsRecords(@TempDir Path real) throws IOException {
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false)) {
-      WriteAheadLog log = WriteAheadLog.create(stored, 1, LogOptions.buffered());
+      SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, LogOptions.buffered());
       append(log, "old");
       log.release(log.roll());
       log.roll();
@@ -285,7 +287,7 @@ class WriteAheadLogTest {
     LogOptions mapped = logOptions(true, 1 << 16, 2);
     List<String> expected = new ArrayList<>();
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, mapped)) {
+        SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, mapped)) {
       append(log, "a".repeat(200_000));
       log.sync(append(log, "b"));
       append(log, "c".repeat(100_000));
@@ -307,7 +309,7 @@ class WriteAheadLogTest {
   /** Fails without the call of {@code terminator}: the end is then not explicit, and looks torn. */
   @Test
   void recycledTailIsNotReplayedAndTheEndIsExplicit() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       for (int i = 0; i < 40; i++) {
         append(log, "of the first life, " + i);
       }
@@ -324,7 +326,7 @@ class WriteAheadLogTest {
 
   @Test
   void limitsSpareSegmentsAndDeletesSparesFromEarlierRuns() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       for (int i = 0; i < 4; i++) {
         log.roll();
       }
@@ -333,7 +335,7 @@ class WriteAheadLogTest {
       assertThat(directory.numbers(FileKind.LOG)).containsExactly(5L);
     }
 
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       assertThat(log.segment()).isEqualTo(6);
       assertThat(directory.numbers(FileKind.SPARE)).isEmpty();
 
@@ -346,7 +348,7 @@ class WriteAheadLogTest {
   /** The newest segment takes the next record, whatever the caller thinks. */
   @Test
   void neverReleasesTheSegmentInUse() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       log.release(100);
       append(log, "still here");
 
@@ -358,7 +360,7 @@ class WriteAheadLogTest {
 
   @Test
   void rollOpensNoFileAfterPrepare() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       log.prepare();
       log.prepare();
       long before = disk.operationCount();
@@ -375,7 +377,7 @@ class WriteAheadLogTest {
   /** The file that was left behind made the next roll fail, although the disk had recovered. */
   @Test
   void rollsAfterAPreparedSegmentCouldNotBeDeleted() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       log.prepare();
       disk.failLookups(anyPath -> true);
       assertThatThrownBy(log::deleteSpares).isInstanceOf(StorageException.class);
@@ -387,7 +389,7 @@ class WriteAheadLogTest {
 
   @Test
   void preparedSegmentIsNotPartOfTheLog() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "released");
       log.release(log.roll());
       append(log, "kept");
@@ -408,7 +410,7 @@ class WriteAheadLogTest {
    */
   @Test
   void walHoleBetweenSegmentsEndsTheLog() throws IOException {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "kept");
       long lost = LogPosition.offset(append(log, "lost"));
       log.roll();
@@ -425,7 +427,7 @@ class WriteAheadLogTest {
   /** Fails if {@code force} fsyncs only the newest segment. */
   @Test
   void syncingTheNewestSegmentAlsoSyncsEarlierSegments() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "a");
       log.roll();
       append(log, "b");
@@ -439,7 +441,7 @@ class WriteAheadLogTest {
   /** Fails if {@code putInOrder} leaves the torn segment as it is, and the new one says so. */
   @Test
   void appendingAfterATornTailLosesNothing() throws IOException {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "whole");
       long end = LogPosition.offset(append(log, "torn"));
       try (FileChannel file = FileChannel.open(directory.log(1), StandardOpenOption.WRITE)) {
@@ -448,7 +450,7 @@ class WriteAheadLogTest {
     }
 
     assertThat(Logs.replay(directory, 1, RecoveryMode.POINT_IN_TIME)).containsExactly("whole");
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "after");
     }
 
@@ -465,7 +467,7 @@ class WriteAheadLogTest {
   @Test
   void mappedAppendIsNeverAcknowledgedBehindAnUnfilledReservation(@TempDir Path real) {
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, logOptions(true, 1 << 15, 0))) {
+        SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, logOptions(true, 1 << 15, 0))) {
       for (int i = 1; i <= 300; i++) {
         append(log, "record ".repeat(i));
 
@@ -478,7 +480,7 @@ class WriteAheadLogTest {
   void mappedSegmentSwitchesToSystemCallsAfterItsFirstSync(@TempDir Path real) {
     List<String> written = new ArrayList<>();
     try (StoreDirectory stored = StoreDirectory.lock(real, StoreKind.LOG, false);
-        WriteAheadLog log = WriteAheadLog.create(stored, 1, LogOptions.buffered())) {
+        SegmentedLog log = SegmentedLog.createEmbedded(stored, 1, LogOptions.buffered())) {
       for (int i = 0; i < 200; i++) {
         written.add("record " + i);
         long position = append(log, written.get(i));
@@ -497,7 +499,7 @@ class WriteAheadLogTest {
 
   @Test
   void appendThatFailsOnAFullDiskIsErasedByTheNext() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "before");
       disk.injectAt(2, FileFault.noSpace(), OperationKind.WRITE);
       String large = "x".repeat(100_000);
@@ -518,7 +520,7 @@ class WriteAheadLogTest {
    */
   @Test
   void rollAfterAnAppendThatFailedLosesNothing() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       log.sync(append(log, "before"));
       disk.injectAt(1, FileFault.shortTransfer(21), OperationKind.WRITE);
       disk.injectAt(2, FileFault.ioError(), OperationKind.WRITE);
@@ -536,7 +538,7 @@ class WriteAheadLogTest {
   @Test
   void appendDoesNotGrowTheFileAfterReserve() throws IOException {
     LogOptions exact = logOptions(false, 512, 0);
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, exact)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, exact)) {
       for (int i = 0; i < 1000; i++) {
         byte[] record = new byte[i % 10 == 0 ? 60 * i : i];
         log.reserve(record.length);
@@ -551,7 +553,7 @@ class WriteAheadLogTest {
 
   @Test
   void rollOnAFullDiskKeepsTheOldSegment() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       append(log, "before");
       disk.injectAt(1, FileFault.noSpace(), OperationKind.WRITE);
 
@@ -571,7 +573,7 @@ class WriteAheadLogTest {
    */
   @Test
   void fsyncErrorIsNeverRetriedAndEndsTheLog() {
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       log.sync(append(log, "durable"));
       long position = append(log, "lost");
       disk.injectAt(1, FileFault.ioError(), OperationKind.FORCE);
@@ -592,7 +594,7 @@ class WriteAheadLogTest {
 
   @Test
   void closedLogRejectsOperations() {
-    WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL);
+    SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL);
     long position = append(log, "unforced");
     log.close();
     log.close();
@@ -609,7 +611,7 @@ class WriteAheadLogTest {
   @Test
   void corruptionOfTheLastDurableRecordIsNoticedAfterACleanClose() throws IOException {
     long end;
-    try (WriteAheadLog log = WriteAheadLog.create(directory, 1, SMALL)) {
+    try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {
       end = append(log, "durable");
       log.sync(end);
     }

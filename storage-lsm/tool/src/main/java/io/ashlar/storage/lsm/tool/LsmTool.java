@@ -10,7 +10,7 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
-import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.segment.LogRecovery;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
@@ -203,7 +203,7 @@ public final class LsmTool implements Runnable {
   private static RecoveryResult readLog(Path directory, RecordConsumer consumer) {
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       long oldest = files.numbers(FileKind.LOG).stream().findFirst().orElse(1L);
-      return StoreLog.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
+      return LogRecovery.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Internals;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.LogReader;
@@ -174,7 +175,7 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
   @Override
   protected void maintain(Counters counters, SeededRandom random) {
     switch (Choices.sample(random, Activity.class)) {
-      case PREPARE -> counters.log.prepare();
+      case PREPARE -> Internals.of(counters.log).prepare();
       case ROLL -> counters.roll();
       case WAKE_A_READER -> wakeAReader(counters);
       case RELEASE -> {

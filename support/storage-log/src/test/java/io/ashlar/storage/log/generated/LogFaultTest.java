@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.Logs;
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
-import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -113,7 +112,7 @@ class LogFaultTest {
   private static Told run(CrashFileSystem disk) {
     Told told = new Told();
     try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/"), StoreKind.LOG, false);
-        WriteAheadLog log = StoreLog.create(directory, 1, logOptions(false, 512, 2))) {
+        SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, logOptions(false, 512, 2))) {
       for (int i = 0; i < RECORDS; i++) {
         attempt(told, log, "record " + i);
         if (i % 10 == 9) {
@@ -126,7 +125,7 @@ class LogFaultTest {
     return told;
   }
 
-  private static void attempt(Told told, WriteAheadLog log, String record) {
+  private static void attempt(Told told, SegmentedLog log, String record) {
     try {
       long position = Logs.append(log, record);
       told.appended.add(record);
@@ -137,7 +136,7 @@ class LogFaultTest {
     }
   }
 
-  private static void roll(Told told, WriteAheadLog log) {
+  private static void roll(Told told, SegmentedLog log) {
     try {
       log.roll();
     } catch (StorageException | OutOfMemoryError e) {

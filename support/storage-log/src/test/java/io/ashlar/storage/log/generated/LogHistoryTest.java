@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.Internals;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.LogReader;
@@ -93,9 +94,12 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
         });
     operation("roll", 5, opened -> assertThat(opened.log.roll()).isEqualTo(opened.log.segment()));
     operation("release", 3, this::release);
-    operation("prepare", 1, opened -> opened.log.prepare());
+    operation("prepare", 1, opened -> Internals.of(opened.log).prepare());
     operation("reserve", 1, opened -> opened.log.reserve(random().nextInt(3_000)));
-    operation("conserve space", 1, opened -> opened.log.setConservingSpace(random().nextBoolean()));
+    operation(
+        "conserve space",
+        1,
+        opened -> Internals.of(opened.log).setConservingSpace(random().nextBoolean()));
     operation("follow", 4, this::follow);
     operation("read synced()", 1, this::trustSynced);
     require("damage", "damage of the control file");
@@ -374,7 +378,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
   private void maintain(Opened opened) {
     switch (Choices.sample(random(), Maintenance.class)) {
       case ROLL -> opened.log.roll();
-      case PREPARE -> opened.log.prepare();
+      case PREPARE -> Internals.of(opened.log).prepare();
       case RELEASE -> {
         long below = opened.log.segment() - random().nextInt(2);
         opened.log.release(below);
@@ -445,7 +449,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
 
   @Override
   protected boolean isWritable(Opened opened) {
-    return opened.log.isWritable();
+    return Internals.of(opened.log).isWritable();
   }
 
   @Override

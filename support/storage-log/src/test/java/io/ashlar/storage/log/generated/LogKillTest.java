@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.Logs;
 import io.ashlar.storage.log.RecoveryMode;
-import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
-import io.ashlar.storage.log.file.StoreLog;
+import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
 import io.ashlar.testkit.process.KillCycles;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A mapped segment cannot run on the simulated file system, so it is proven by real kills: what
- * {@link WriteAheadLog#append} has acknowledged is there after each.
+ * {@link SegmentedLog#append} has acknowledged is there after each.
  */
 @Tag("generated")
 class LogKillTest {
@@ -68,7 +67,7 @@ class LogKillTest {
     public static void main(String[] arguments) {
       StoreDirectory directory = StoreDirectory.lock(Path.of(arguments[0]), StoreKind.LOG, false);
       int next = Logs.replay(directory, 1, RecoveryMode.POINT_IN_TIME).size();
-      WriteAheadLog log = StoreLog.create(directory, 1, LogOptions.buffered());
+      SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, LogOptions.buffered());
       while (true) {
         Logs.append(log, record(next));
         System.out.println(next);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.Internals;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.LogReader;
@@ -92,7 +93,7 @@ class LogModelTest {
     switch (Choices.sample(random, Step.class)) {
       case SYNC -> log.sync(log.written());
       case ROLL -> log.roll();
-      case PREPARE -> log.prepare();
+      case PREPARE -> Internals.of(log).prepare();
       case RELEASE -> release(log.segment() - random.nextInt(-1, 4));
       case REOPEN -> reopen();
       case START_READER -> startReader();

@@ -1,4 +1,4 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

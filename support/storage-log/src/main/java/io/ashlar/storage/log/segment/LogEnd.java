@@ -1,4 +1,4 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * record's bytes to readers and to the thread that fsyncs them. An append takes no lock unless a
  * reader is waiting.
  */
-final class LogEnd {
+public final class LogEnd {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private volatile long position;
@@ -17,7 +17,8 @@ final class LogEnd {
   /** Whether a reader may be waiting. Written under the lock. */
   private volatile boolean isAwaited;
 
-  long position() {
+  /** Returns the position after the last record. */
+  public long position() {
     return position;
   }
 
@@ -29,7 +30,7 @@ final class LogEnd {
   }
 
   /** Waits until the log has grown beyond a position or is closed. Returns the time left. */
-  long awaitGrowth(long seen, long maxWaitNanos) throws InterruptedException {
+  public long awaitGrowth(long seen, long maxWaitNanos) throws InterruptedException {
     lock.lockInterruptibly();
     try {
       long remainingNanos = maxWaitNanos;
@@ -58,7 +59,8 @@ final class LogEnd {
     return isClosed;
   }
 
-  void requireOpen() {
+  /** Throws an exception if the log is closed. */
+  public void requireOpen() {
     if (isClosed) {
       throw new IllegalStateException("the log is closed");
     }

@@ -1,7 +1,14 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.PositionedRecordConsumer;
+import io.ashlar.storage.log.RecordConsumer;
+import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.RecoveryResult;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
@@ -31,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * the torn tail and deletes the segments after it, which would otherwise appear to continue the log
  * from where it is resumed.
  */
-final class LogRecovery {
+public final class LogRecovery {
   private final StoreDirectory directory;
   private final long oldest;
   private final long durable;
@@ -68,8 +75,24 @@ final class LogRecovery {
     numbers = directory.numbers(FileKind.LOG).stream().filter(number -> number >= oldest).toList();
   }
 
-  /** Implements {@link io.ashlar.storage.log.file.StoreLog#replay}. */
-  static RecoveryResult replay(
+  /**
+   * Reads all records of an embedded log that are still needed.
+   *
+   * @param directory the log's directory. If it is locked, the log is made durable and its torn
+   *     tail removed before this method returns. A read-only directory is left unchanged
+   * @param oldest the first segment still needed: the last argument of {@link SegmentedLog#release}
+   * @param durable the position up to which the log is known to have been durable, or 0 if unknown.
+   *     The {@linkplain LogPosition#startOf start} of the oldest segment means that at least its
+   *     file must exist. That file is then kept even if it has no header, so a caller that receives
+   *     no record must release it before appending
+   * @param mode how to handle corruption
+   * @param consumer receives the records. If it throws, the recovery ends with that exception
+   * @return the number of records, and a description of any data that was dropped
+   * @throws CorruptionException if the log has corruption that the mode does not tolerate. By then
+   *     the consumer has received the records before the corruption
+   * @throws StorageException if a file cannot be read or was written by a newer version
+   */
+  public static RecoveryResult replay(
       StoreDirectory directory,
       long oldest,
       long durable,
@@ -122,7 +145,7 @@ final class LogRecovery {
       throw new CorruptionException(directory.log(oldest) + " is missing, and was durable");
     }
     long previous = 0;
-    end = LogPosition.of(oldest, 0);
+    end = Positions.of(oldest, 0);
     boolean clean = true;
     for (long number : numbers) {
       try (ReadableFile file = ReadableFile.open(directory.log(number))) {
@@ -135,12 +158,12 @@ final class LogRecovery {
         knownDurable = Math.max(knownDurable, header.synced());
         while (reader.advance()) {
           if (reader.synced() > 0) {
-            knownDurable = Math.max(knownDurable, LogPosition.of(number, reader.synced()));
+            knownDurable = Math.max(knownDurable, Positions.of(number, reader.synced()));
           }
           take(number, reader, receiver);
         }
         clean = reader.isAtEnd();
-        end = LogPosition.of(number, reader.end());
+        end = Positions.of(number, reader.end());
       }
       previous = number;
       replayed++;
@@ -150,7 +173,7 @@ final class LogRecovery {
 
   private void take(long number, RecordReader reader, PositionedRecordConsumer receiver) {
     records++;
-    long position = LogPosition.of(number, reader.end());
+    long position = Positions.of(number, reader.end());
     receiver.accept(position, reader.bytes(), reader.offset(), reader.length());
   }
 
@@ -175,7 +198,7 @@ final class LogRecovery {
             reader.remains(i < replayed ? LogPosition.offset(end) : 0);
         followed |= remains.records();
         if (remains.synced() > 0) {
-          synced = Math.max(synced, LogPosition.of(number, remains.synced()));
+          synced = Math.max(synced, Positions.of(number, remains.synced()));
         }
         SegmentHeader header = i < replayed ? null : reader.header();
         if (header != null) {

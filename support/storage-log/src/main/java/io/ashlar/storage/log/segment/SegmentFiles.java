@@ -1,5 +1,7 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
+import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;

@@ -1,6 +1,7 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.storage.log.StorageException;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,14 +1,17 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
-import io.ashlar.storage.log.record.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -148,11 +151,6 @@ final class ControlFile implements AutoCloseable {
     } finally {
       writing.unlock();
     }
-  }
-
-  /** Notes that a segment's header is durable, unless that is known. */
-  void raiseToSegment(long segment) {
-    raiseDurable(LogPosition.of(segment, SegmentHeader.END));
   }
 
   /** Notes that a position is durable. The note itself need not be, so it costs no fsync. */

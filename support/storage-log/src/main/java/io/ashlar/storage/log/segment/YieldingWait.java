@@ -1,4 +1,4 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

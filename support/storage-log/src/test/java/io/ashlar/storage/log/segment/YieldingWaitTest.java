@@ -1,8 +1,8 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
-import static io.ashlar.storage.log.YieldingWait.ENOUGH_FAST_WAITS;
-import static io.ashlar.storage.log.YieldingWait.MAX_YIELDS;
-import static io.ashlar.storage.log.YieldingWait.SLOW_NANOS;
+import static io.ashlar.storage.log.segment.YieldingWait.ENOUGH_FAST_WAITS;
+import static io.ashlar.storage.log.segment.YieldingWait.MAX_YIELDS;
+import static io.ashlar.storage.log.segment.YieldingWait.SLOW_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import io.ashlar.storage.log.record.LogLayout;
 import java.io.UncheckedIOException;

@@ -1,5 +1,10 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
+import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.PositionedRecordConsumer;
+import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
 import java.util.List;
@@ -51,7 +56,7 @@ final class StandaloneRecovery {
     isStartFound =
         mode == RecoveryMode.SKIP_CORRUPT
             || from < released.start()
-            || (LogPosition.beginsSegment(from) && LogPosition.segment(from) <= nextSegment);
+            || (Positions.beginsSegment(from) && LogPosition.segment(from) <= nextSegment);
     LogRecovery recovery = new LogRecovery(directory, released.below(), 0, mode, this::take);
     RecoveryResult result = recovery.read();
     String corruption = result.corruption();

@@ -1,4 +1,7 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
+
+import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.StorageException;
 
 /**
  * The part of a log that has been released.
@@ -6,19 +9,19 @@ package io.ashlar.storage.log;
  * @param below the first segment that is kept
  * @param end the end of the last released record. A reader at or after it has missed nothing
  */
-record ReleasedRange(long below, long end) {
+public record ReleasedRange(long below, long end) {
   /** Returns the release of all segments before one, whose records are unknown. */
   static ReleasedRange before(long segment) {
-    return new ReleasedRange(segment, LogPosition.of(segment, 0));
+    return new ReleasedRange(segment, Positions.of(segment, 0));
   }
 
   /** Returns the position before the oldest record that is kept. */
-  long start() {
-    return LogPosition.of(below, 0);
+  public long start() {
+    return Positions.of(below, 0);
   }
 
   /** Throws an exception if a record after a position was released. */
-  void requireKept(long position) {
+  public void requireKept(long position) {
     if (position < end) {
       throw new StorageException(
           "the records after "

@@ -1,9 +1,10 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.storage.log.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

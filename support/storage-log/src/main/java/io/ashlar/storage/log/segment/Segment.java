@@ -1,5 +1,7 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.segment;
 
+import io.ashlar.storage.log.LogOptions;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import io.ashlar.storage.log.record.FragmentWriter;
