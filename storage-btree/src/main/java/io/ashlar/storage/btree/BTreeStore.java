@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import io.ashlar.storage.btree.mvcc.Engine;
 import io.ashlar.storage.btree.mvcc.Repair;
 import io.ashlar.storage.btree.mvcc.SnapshotState;
+import io.ashlar.storage.btree.mvcc.StoreFiles;
 import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageCodec;
@@ -85,6 +86,10 @@ public final class BTreeStore implements AutoCloseable {
    * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. The backup is
    * verified first. The copy needs as much free space as the backup takes.
    *
+   * <p>A restore deletes only files with the names that a store uses, and only if a valid header
+   * shows that the directory holds a store. Otherwise it rejects a directory with such names, so
+   * empty the directory of a store that has lost all of its headers.
+   *
    * <p>After a failure or a power loss, the directory holds either the old store or the new one,
    * even if it is a mount point or a link. If the restore was interrupted, the next store that
    * opens the directory for writing completes or undoes it.
@@ -93,12 +98,13 @@ public final class BTreeStore implements AutoCloseable {
    *     process can run one restore of it at a time
    * @param directory the store's directory, which is created if necessary
    * @throws IllegalArgumentException if the directory lies within the backup
-   * @throws StorageException if the backup is missing, unfinished or of another kind of store,
-   *     which leaves the directory untouched; if the directory is in use or holds another kind of
-   *     store; or if a file cannot be copied
+   * @throws StorageException if the backup is missing, unfinished, corrupt or of another kind of
+   *     store, or if the directory is in use, holds another kind of store or has files that must
+   *     not be deleted. All of these leave its files as they were. Also if a file cannot be copied
    */
   public static void restore(Path backup, Path directory) {
-    StoreRestore.run(backup, directory, StoreKind.BTREE, () -> verifyBackup(backup));
+    StoreRestore.run(
+        backup, directory, StoreKind.BTREE, () -> verifyBackup(backup), StoreFiles::hasValidHeader);
   }
 
   private static void verifyBackup(Path backup) {

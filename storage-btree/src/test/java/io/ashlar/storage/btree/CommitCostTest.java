@@ -68,6 +68,30 @@ class CommitCostTest {
     }
   }
 
+  /** Only a single overwrite was once spliced. Other commits decoded each entry of their leaves. */
+  @Test
+  void smallCommitAllocatesLittleMoreThanItsLeaf(@TempDir Path directory) {
+    BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (BTreeStore small = BTreeStore.open(directory, options)) {
+      Tree<Integer, String> tree = Stores.handle(small);
+      Stores.put(small, 0, 300, "");
+      IntConsumer deleteOverwriteAndInsert =
+          first ->
+              small.useTransaction(tx -> {
+                tree.in(tx).delete(first);
+                tree.in(tx).put(first + 1, "x");
+                tree.in(tx).put(first + 300, "");
+              });
+      IntStream.range(0, 100).forEach(deleteOverwriteAndInsert);
+
+      long before = threads.getCurrentThreadAllocatedBytes();
+      IntStream.range(100, 200).forEach(deleteOverwriteAndInsert);
+
+      assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 100).isLessThan(12_000);
+    }
+  }
+
   /** Validation once loaded every scanned leaf again, while all other writers waited. */
   @ParameterizedTest
   @ValueSource(ints = {1_000, 10_000})

@@ -91,8 +91,13 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. On the same
-   * file system, tables are hard-linked instead of copied.
+   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. The whole
+   * backup is read and its checksums are verified first, which needs neither its comparator nor its
+   * compression codec. On the same file system, tables are hard-linked instead of copied.
+   *
+   * <p>A restore deletes only files with the names that a store uses, and only if a valid header
+   * shows that the directory holds a store. Otherwise it rejects a directory with such names, so
+   * empty the directory of a store that has lost all of its headers.
    *
    * <p>After a failure or a power loss, the directory holds either the old store or the new one,
    * even if it is a mount point or a link. If the restore was interrupted, the next store that
@@ -102,9 +107,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     process can run one restore of it at a time
    * @param directory the store's directory, which is created if necessary
    * @throws IllegalArgumentException if the directory lies within the backup
-   * @throws io.ashlar.storage.log.StorageException if the backup is missing, unfinished or of
-   *     another kind of store, which leaves the directory untouched; if the directory is in use or
-   *     holds another kind of store; or if a file cannot be copied
+   * @throws io.ashlar.storage.log.StorageException if the backup is missing, unfinished, corrupt or
+   *     of another kind of store, or if the directory is in use, holds another kind of store or has
+   *     files that must not be deleted. All of these leave its files as they were. Also if a file
+   *     cannot be copied
    */
   public static void restore(Path backup, Path directory) {
     Backup.restore(backup, directory);
@@ -502,6 +508,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * Creates a copy of the store as it is now, which can be opened as a separate store. On the same
    * file system, tables are hard-linked instead of copied. The backup then takes only moments, and
    * needs space only for what either store changes later. Other threads can write meanwhile.
+   *
+   * <p>A linked table is one file, so its corruption affects both stores. Only a backup on another
+   * disk protects against that.
    *
    * @param target a directory without files of a store. It is created if it does not exist. Other
    *     files in it, such as {@code lost+found}, are left alone

@@ -173,4 +173,34 @@ class RestoreTest {
 
     assertThat(keysIn(directory)).containsExactly(1, 2, 3, 4);
   }
+
+  @Test
+  void verifiesABackupWithoutItsComparator() {
+    LsmOptions options = LsmOptions.builder().comparator(new CountingOrder()).build();
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      put(store, 1);
+      store.backup(backup);
+      store.delete(bytes(1));
+    }
+
+    LsmStore.restore(backup, directory);
+
+    try (LsmStore store = LsmStore.open(directory, options)) {
+      assertThat(store.get(bytes(1))).containsExactly(1);
+    }
+  }
+
+  @Test
+  void replacesAStoreOfWhichOnlyATableIsIntact() throws IOException {
+    prepare(backup, directory);
+    for (String file : contentOf(directory).keySet()) {
+      if (!file.endsWith(".sst")) {
+        Files.writeString(disk.getPath(file), "garbage");
+      }
+    }
+
+    LsmStore.restore(backup, directory);
+
+    assertThat(keysIn(directory)).containsExactly(1, 2);
+  }
 }

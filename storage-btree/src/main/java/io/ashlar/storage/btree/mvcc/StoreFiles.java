@@ -10,8 +10,10 @@ import io.ashlar.storage.btree.page.Pager;
 import io.ashlar.storage.btree.page.SpaceMapFormat;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.segment.LogRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** The files in a store's directory. */
-final class StoreFiles {
+public final class StoreFiles {
   static final String PAGES = "pages";
   static final String LOG = "log";
 
@@ -90,6 +92,18 @@ final class StoreFiles {
     } catch (IOException | StorageException e) {
       failure.addSuppressed(e);
     }
+  }
+
+  /** Returns whether the content of a directory shows that it holds a store, however corrupt. */
+  public static boolean hasValidHeader(StoreDirectory directory) {
+    boolean hasPages = StoreDirectory.exists(directory.resolve(PAGES));
+    if (hasPages && MetaPage.hasMagicNumber(directory.resolve(PAGES))) {
+      return true;
+    }
+    // A log without any other file of a store may be the application's own WriteAheadLog.
+    return (hasPages || StoreDirectory.exists(directory.resolve(SpaceReserve.NAME)))
+        && StoreDirectory.exists(directory.resolve(LOG))
+        && LogRecovery.hasValidHeader(StoreDirectory.readOnly(directory.resolve(LOG)));
   }
 
   static void requireNoStore(Path target) {

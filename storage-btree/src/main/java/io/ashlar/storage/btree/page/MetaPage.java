@@ -3,6 +3,7 @@ package io.ashlar.storage.btree.page;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,15 @@ public record MetaPage(
     PageLayout.putReference(bytes, ROOT, root);
     PageLayout.putReference(bytes, SPACE_MAP, spaceMap);
     return bytes.putInt(CHECKSUM, PageFile.checksum(bytes.array(), 0, CHECKSUM)).clear();
+  }
+
+  /** Returns whether a file has a meta page, which may be corrupt or of another format version. */
+  public static boolean hasMagicNumber(Path path) {
+    try (UninterruptibleChannel file = UninterruptibleChannel.openToRead(path)) {
+      ByteBuffer bothCopies = ByteBuffer.allocate(BLOCK_BYTES + BYTES);
+      file.read(bothCopies, 0);
+      return bothCopies.getLong(0) == MAGIC || bothCopies.getLong(BLOCK_BYTES) == MAGIC;
+    }
   }
 
   /** Returns the copy in a slot, or null if it is corrupt. */

@@ -9,6 +9,8 @@ import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.file.StoreRestore;
 import io.ashlar.storage.log.file.UnfinishedCopy;
+import io.ashlar.storage.log.segment.LogRecovery;
+import io.ashlar.storage.lsm.table.TableCheck;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
@@ -66,37 +68,53 @@ public final class Backup {
 
   /** Replaces a closed store by a backup. */
   public static void restore(Path backup, Path directory) {
-    StoreRestore.run(backup, directory, StoreKind.LSM, () -> requireComplete(backup));
+    StoreRestore.run(
+        backup, directory, StoreKind.LSM, () -> verify(backup), Backup::hasValidHeader);
   }
 
-  /** Compares a backup with its manifest, without reading the tables. */
-  private static void requireComplete(Path backup) {
-    Map<Path, Long> sizes = new HashMap<>();
+  /** Returns whether the content of a directory shows that it holds a store, however corrupt. */
+  private static boolean hasValidHeader(StoreDirectory directory) {
+    return Manifest.hasValidHeader(directory)
+        || directory.numbers(FileKind.TABLE).stream()
+            .map(directory::table)
+            .anyMatch(TableCheck::hasMagicNumber)
+        || LogRecovery.hasValidHeader(directory);
+  }
+
+  private static void verify(Path backup) {
+    try (StoreDirectory files = StoreDirectory.lockToRead(backup, StoreKind.LSM)) {
+      verifyFiles(files);
+    } catch (CorruptionException e) {
+      throw new CorruptionException(
+          "cannot restore %s, so use another backup: %s".formatted(backup, e.getMessage()), e);
+    }
+  }
+
+  /** A restore has no options, so it cannot verify the backup by opening it as a store. */
+  private static void verifyFiles(StoreDirectory files) {
+    Map<Long, FileMetadata> tables = new HashMap<>();
     AtomicLong logNumber = new AtomicLong();
-    StoreDirectory files = StoreDirectory.readOnly(backup);
-    Manifest.read(
-        files,
-        edit -> {
-          edit.removed().forEach(table -> sizes.remove(files.table(table.number())));
-          edit.added()
-              .forEach(
-                  table -> sizes.put(files.table(table.file().number()), table.file().sizeBytes()));
-          edit.logNumber().ifPresent(logNumber::set);
-        });
-    sizes.forEach((table, size) -> {
-      if (!StoreDirectory.exists(table) || size(table) != size) {
-        throw new CorruptionException(table + " is missing or incomplete; use another backup");
+    AtomicLong logEnd = new AtomicLong();
+    boolean endsCleanly =
+        Manifest.read(
+            files,
+            edit -> {
+              edit.removed().forEach(table -> tables.remove(table.number()));
+              edit.added().forEach(table -> tables.put(table.file().number(), table.file()));
+              edit.logNumber().ifPresent(logNumber::set);
+              edit.logEnd().ifPresent(logEnd::set);
+            });
+    if (!endsCleanly) {
+      throw new CorruptionException("the last edit in its MANIFEST file is corrupt or incomplete");
+    }
+    for (FileMetadata table : tables.values()) {
+      Path file = files.table(table.number());
+      if (!StoreDirectory.exists(file)) {
+        throw new CorruptionException(file + " is missing");
       }
-    });
-    if (logNumber.get() > 0 && !StoreDirectory.exists(files.log(logNumber.get()))) {
-      throw new CorruptionException(files.log(logNumber.get()) + " is missing; use another backup");
+      TableCheck.verify(file, table);
     }
-  }
-
-  private static long size(Path table) {
-    try (ReadableFile file = ReadableFile.open(table)) {
-      return file.size();
-    }
+    Replay.verify(files, logNumber.get(), logEnd.get()); // A backup that was opened has a log.
   }
 
   /** Deletes the files of the backup, so that the caller can try again. */

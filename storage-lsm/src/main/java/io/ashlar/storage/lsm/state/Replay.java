@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogPosition;
+import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.file.FileKind;
@@ -57,18 +58,33 @@ public final class Replay {
    * that those edits added.
    */
   public void read(StoreDirectory directory, ManifestState manifest, RecoveryMode mode) {
+    readForManifest(directory, manifest.logNumber(), manifest.logEnd(), mode, this::take);
+  }
+
+  /** Reads and checks the log as opening the store would, but keeps none of its writes. */
+  static void verify(StoreDirectory directory, long logNumber, long logEnd) {
+    readForManifest(
+        directory, logNumber, logEnd, RecoveryMode.POINT_IN_TIME, (record, offset, length) -> {});
+  }
+
+  private static void readForManifest(
+      StoreDirectory directory,
+      long logNumber,
+      long logEnd,
+      RecoveryMode mode,
+      RecordConsumer writes) {
     List<Long> segments = directory.numbers(FileKind.LOG);
-    boolean hasNeverWritten = manifest.logNumber() == 0;
+    boolean hasNeverWritten = logNumber == 0;
     if (hasNeverWritten && segments.isEmpty()) {
       return;
     }
-    long oldest = Math.max(1, manifest.logNumber());
+    long oldest = Math.max(1, logNumber);
     if (!segments.contains(oldest)) {
       throw new CorruptionException(
           directory.log(oldest) + " is missing, or the manifest has lost its last edits" + ADVICE);
     }
-    long durable = Math.max(manifest.logEnd(), LogPosition.startOf(oldest));
-    if (read(directory, oldest, durable, mode).records() > 0 && hasNeverWritten) {
+    long durable = Math.max(logEnd, LogPosition.startOf(oldest));
+    if (readSegments(directory, oldest, durable, mode, writes).records() > 0 && hasNeverWritten) {
       throw new CorruptionException(
           "the log in "
               + directory
@@ -82,9 +98,18 @@ public final class Replay {
    */
   public RecoveryResult read(
       StoreDirectory directory, long oldest, long durable, RecoveryMode mode) {
+    return readSegments(directory, oldest, durable, mode, this::take);
+  }
+
+  private static RecoveryResult readSegments(
+      StoreDirectory directory,
+      long oldest,
+      long durable,
+      RecoveryMode mode,
+      RecordConsumer writes) {
     RecoveryResult result;
     try {
-      result = LogRecovery.replay(directory, oldest, durable, mode, this::take);
+      result = LogRecovery.replay(directory, oldest, durable, mode, writes);
     } catch (CorruptionException e) {
       throw new CorruptionException(e.getMessage() + ADVICE, e);
     }

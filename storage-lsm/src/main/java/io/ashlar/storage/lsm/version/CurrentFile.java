@@ -38,6 +38,16 @@ final class CurrentFile {
     return number;
   }
 
+  /** Returns whether the file, which must exist, has a name and its checksum. */
+  static boolean isValid(StoreDirectory directory) {
+    try {
+      read(directory);
+      return true;
+    } catch (CorruptionException e) {
+      return false;
+    }
+  }
+
   /** Creates the next file, still empty. If that fails, the current one remains valid. */
   static AppendableFile createNext(StoreDirectory directory) {
     Path next = next(directory);

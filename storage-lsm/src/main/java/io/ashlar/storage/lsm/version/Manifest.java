@@ -97,6 +97,21 @@ public final class Manifest implements AutoCloseable {
     return StoreDirectory.exists(directory.current());
   }
 
+  /** Returns whether {@code CURRENT} or the first edit of any manifest has a valid checksum. */
+  public static boolean hasValidHeader(StoreDirectory directory) {
+    if (exists(directory) && CurrentFile.isValid(directory)) {
+      return true;
+    }
+    for (long number : directory.numbers(FileKind.MANIFEST)) {
+      try (ReadableFile file = ReadableFile.open(directory.manifest(number))) {
+        if (new RecordReader(file, number).advance()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /**
    * Creates the manifest of a new store.
    *
@@ -181,16 +196,18 @@ public final class Manifest implements AutoCloseable {
   }
 
   /**
-   * Reads the edits of the current manifest, for tools.
+   * Reads the edits of the current manifest, without the store's comparator.
    *
    * @param directory the store's directory
    * @param consumer receives each edit in order
+   * @return false if the file ends with an invalid edit, which a power loss may have torn
    */
-  public static void read(StoreDirectory directory, Consumer<VersionEdit> consumer) {
-    read(directory, CurrentFile.read(directory), consumer);
+  public static boolean read(StoreDirectory directory, Consumer<VersionEdit> consumer) {
+    return read(directory, CurrentFile.read(directory), consumer);
   }
 
-  private static void read(StoreDirectory directory, long number, Consumer<VersionEdit> consumer) {
+  private static boolean read(
+      StoreDirectory directory, long number, Consumer<VersionEdit> consumer) {
     Path path = directory.manifest(number);
     if (!StoreDirectory.exists(path)) {
       throw new CorruptionException(path + " is missing");
@@ -203,11 +220,12 @@ public final class Manifest implements AutoCloseable {
         byte[] record = Arrays.copyOfRange(reader.bytes(), offset, offset + reader.length());
         consumer.accept(VersionEdit.decode(record));
       }
+      if (edits == 0) {
+        throw new CorruptionException(path + " is empty");
+      }
+      return reader.isAtEnd();
     } catch (IllegalStateException e) {
       throw new CorruptionException(path + " contradicts itself in edit " + edits, e);
-    }
-    if (edits == 0) {
-      throw new CorruptionException(path + " is empty");
     }
   }
 

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The file survives a restart. Thread-safe.
  */
 public final class SpaceReserve {
-  private static final String NAME = "RESERVE";
+  /** The name of the file. */
+  public static final String NAME = "RESERVE";
+
   private static final long UNKNOWN = -1;
 
   private final StoreDirectory directory;

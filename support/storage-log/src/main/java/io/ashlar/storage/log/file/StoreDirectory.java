@@ -195,6 +195,11 @@ public final class StoreDirectory implements AutoCloseable {
     return attributes(file) != null;
   }
 
+  /** Returns whether a directory exists, and certainly no store has it open. */
+  static boolean existsWithoutLockFile(Path directory) {
+    return exists(directory) && !exists(directory.resolve(LOCK));
+  }
+
   /** Returns null if the file does not exist. */
   static @Nullable BasicFileAttributes attributes(Path file) {
     try {

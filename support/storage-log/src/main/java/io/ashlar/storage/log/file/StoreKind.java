@@ -18,6 +18,10 @@ public enum StoreKind {
   /** Raft and the key-value store can share the directory of a node. */
   NODE("a cluster node", "raft/OLDEST", "kv/CURRENT");
 
+  /** The files of a standalone log that have no number. */
+  private static final List<String> LOG_FILES =
+      List.of("OLDEST", "OLDEST.next", "SEGMENT.next", SpaceReserve.NAME);
+
   private final String description;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
@@ -53,8 +57,17 @@ public enum StoreKind {
           signatures.contains(name)
               || Stream.of(FileKind.values()).anyMatch(kind -> kind.number(name) >= 0);
       case BTREE -> List.of("pages", "log", "backup.unfinished").contains(name);
-      case LOG, NODE -> false;
+      case LOG ->
+          LOG_FILES.contains(name)
+              || FileKind.LOG.number(name) >= 0
+              || FileKind.SPARE.number(name) >= 0;
+      case NODE -> false;
     };
+  }
+
+  /** Returns whether this kind of store keeps a standalone log in a folder with this name. */
+  boolean isLogFolder(String name) {
+    return this == BTREE && name.equals("log");
   }
 
   boolean isIn(Path directory) {

@@ -29,6 +29,10 @@ import java.util.stream.Stream;
  *
  * <p>The next store that locks the directory undoes an interrupted first step, and completes an
  * interrupted later one. Files that belong to no store, such as {@code lost+found}, are left alone.
+ *
+ * <p>The steps select files by name, and can neither skip one nor give up halfway. So before the
+ * first marker is written, the backup is verified, and {@link RestoreTarget} makes sure that those
+ * names belong to a store.
  */
 public final class StoreRestore {
   private static final String COPYING = "RESTORE.copying";
@@ -42,12 +46,20 @@ public final class StoreRestore {
   /**
    * Restores a backup.
    *
-   * @param verify throws unless the backup is complete. It runs before the target is touched
+   * @param verify throws unless the backup is complete and intact. It runs before the target is
+   *     touched
+   * @param hasValidHeader tests whether the content of a directory shows that this kind of store
+   *     has written it
    * @throws IllegalArgumentException if the target lies within the backup
    * @throws StorageException if the backup is not usable, the target is in use or holds another
-   *     kind of store, or a file cannot be copied
+   *     kind of store or files that cannot be replaced, or a file cannot be copied
    */
-  public static void run(Path backup, Path target, StoreKind kind, Runnable verify) {
+  public static void run(
+      Path backup,
+      Path target,
+      StoreKind kind,
+      Runnable verify,
+      Predicate<StoreDirectory> hasValidHeader) {
     kind.requireNoOtherIn(backup);
     UnfinishedCopy.reject(backup);
     if (!kind.isIn(backup)) {
@@ -56,8 +68,16 @@ public final class StoreRestore {
     try {
       requireOutside(backup, target);
       verify.run();
+      kind.requireNoOtherIn(target);
+      boolean hasMarker = hasTakenEffect(target) || StoreDirectory.exists(target.resolve(COPYING));
+      Predicate<StoreDirectory> isStore = directory -> hasMarker || hasValidHeader.test(directory);
+      if (!hasMarker && StoreDirectory.existsWithoutLockFile(target)) {
+        // Locking would leave a file behind, even in a directory that is then rejected.
+        RestoreTarget.requireReplaceable(StoreDirectory.readOnly(target), kind, isStore);
+      }
       try (StoreDirectory from = StoreDirectory.lockToRead(backup, kind);
           StoreDirectory to = StoreDirectory.lock(target, kind, true)) {
+        RestoreTarget.requireReplaceable(to, kind, isStore);
         copyOrUndo(from, to, kind);
         advance(to, COPYING, DELETING);
         finish(to, kind);
@@ -181,7 +201,7 @@ public final class StoreRestore {
 
   private static void finish(StoreDirectory directory, StoreKind kind) throws IOException {
     if (StoreDirectory.exists(directory.resolve(DELETING))) {
-      deleteIf(directory, name -> kind.owns(name) || name.equals(UnfinishedCopy.MARKER));
+      deleteIf(directory, name -> isReplaced(name, kind));
       advance(directory, DELETING, RENAMING);
     }
     for (Path file : directory.files()) {
@@ -193,7 +213,13 @@ public final class StoreRestore {
     removeMarker(directory, RENAMING);
   }
 
-  private static boolean isCopy(String name, StoreKind kind) {
+  /** Returns whether a restore deletes the file or folder with this name. */
+  static boolean isReplaced(String name, StoreKind kind) {
+    return kind.owns(name) || name.equals(UnfinishedCopy.MARKER);
+  }
+
+  /** Returns whether a restore takes this name for one of its own copies. */
+  static boolean isCopy(String name, StoreKind kind) {
     return name.endsWith(SUFFIX) && kind.owns(withoutSuffix(name));
   }
 

@@ -113,6 +113,18 @@ public final class LogRecovery {
     return result;
   }
 
+  /** Returns whether a directory has a segment with a valid header, which only a log writes. */
+  public static boolean hasValidHeader(StoreDirectory directory) {
+    for (long number : directory.numbers(FileKind.LOG)) {
+      try (ReadableFile file = ReadableFile.open(directory.log(number))) {
+        if (new RecordReader(file, number).header() != null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Passes the records to the consumer, and changes no file. */
   RecoveryResult read() {
     return mode == RecoveryMode.SKIP_CORRUPT ? salvage() : replay(consumer);

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreRestoreTest {
   private static final Map<String, String> OLD =
@@ -69,7 +71,7 @@ class StoreRestoreTest {
   void powerLossesDuringTheRestoreAndItsRecoveryLeaveOneWholeStore() throws IOException {
     List<CrashFileSystem> images = imagesOf(disk);
 
-    StoreRestore.run(backup, target, StoreKind.LSM, () -> {});
+    StoreRestore.run(backup, target, StoreKind.LSM, () -> {}, directory -> true);
 
     for (CrashFileSystem image : images) {
       List<CrashFileSystem> duringRecovery = imagesOf(image);
@@ -90,7 +92,11 @@ class StoreRestoreTest {
       Throwable failure =
           catchThrowable(() ->
               StoreRestore.run(
-                  copy.getPath("/backup"), copy.getPath("/target"), StoreKind.LSM, () -> {}));
+                  copy.getPath("/backup"),
+                  copy.getPath("/target"),
+                  StoreKind.LSM,
+                  () -> {},
+                  directory -> true));
 
       copy.clearFaults();
       failures += failure == null ? 0 : 1;
@@ -102,7 +108,7 @@ class StoreRestoreTest {
 
   @Test
   void linksOnlyTables() throws IOException {
-    StoreRestore.run(backup, target, StoreKind.LSM, () -> {});
+    StoreRestore.run(backup, target, StoreKind.LSM, () -> {}, directory -> true);
 
     for (String name : NEW.keySet()) {
       assertThat(Files.isSameFile(backup.resolve(name), target.resolve(name)))
@@ -120,7 +126,7 @@ class StoreRestoreTest {
     write(old, Map.of("pages", "old"));
     write(old.resolve("log"), Map.of("000002.log", "old"));
 
-    StoreRestore.run(tree, old, StoreKind.BTREE, () -> {});
+    StoreRestore.run(tree, old, StoreKind.BTREE, () -> {}, directory -> true);
 
     assertThat(old.resolve("log/000001.log")).hasContent("new");
     assertThat(old.resolve("log/000002.log")).doesNotExist();
@@ -128,21 +134,62 @@ class StoreRestoreTest {
 
   @Test
   void rejectsAMissingBackupAndATargetWithinTheBackup() {
-    assertThatThrownBy(
-            () -> StoreRestore.run(disk.getPath("/none"), target, StoreKind.LSM, () -> {}))
+    assertThatThrownBy(() ->
+            StoreRestore.run(
+                disk.getPath("/none"), target, StoreKind.LSM, () -> {}, directory -> true))
         .hasMessage("/none is missing, or holds no finished backup");
-    assertThatThrownBy(
-            () -> StoreRestore.run(backup, backup.resolve("a/b"), StoreKind.LSM, () -> {}))
+    assertThatThrownBy(() ->
+            StoreRestore.run(
+                backup, backup.resolve("a/b"), StoreKind.LSM, () -> {}, directory -> true))
         .hasMessage("directory=/backup/a/b, must be outside the backup /backup");
   }
 
   @Test
   void readerRejectsADirectoryWithFilesOfBothStores() {
     disk.injectAt(2, FileFault.ioError(), OperationKind.DELETE);
-    assertThatThrownBy(() -> StoreRestore.run(backup, target, StoreKind.LSM, () -> {}))
+    assertThatThrownBy(
+            () -> StoreRestore.run(backup, target, StoreKind.LSM, () -> {}, directory -> true))
         .hasMessage("cannot restore /backup to /target");
 
     assertThatThrownBy(() -> StoreDirectory.lockToRead(target, StoreKind.LSM))
         .hasMessageEndingWith("open the store for writing to finish it");
+  }
+
+  @Test
+  void namesProveNothingWithoutAValidHeaderOrAMarker() throws IOException {
+    Runnable restore =
+        () -> StoreRestore.run(backup, target, StoreKind.LSM, () -> {}, directory -> false);
+
+    assertThatThrownBy(restore::run)
+        .hasMessageContainingAll("/target/000001.sst", "empty the directory");
+    assertThat(target.resolve("LOCK")).doesNotExist();
+    assertThat(open(target)).isEqualTo(OLD);
+
+    Files.createFile(target.resolve("RESTORE.copying"));
+    restore.run();
+    assertThat(open(target)).isEqualTo(NEW);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "log",
+        "log/server.txt",
+        "log/000001.log/notes",
+        "pages/index.html",
+        "log.restored"
+      })
+  void evenAStoreIsRejectedForAFileThatNoStoreWrites(String name) throws IOException {
+    Path tree = disk.getPath("/tree");
+    write(tree, Map.of("pages", "new"));
+    Path foreign = disk.getPath("/home", name);
+    write(foreign.getParent(), Map.of(foreign.getFileName().toString(), "kept"));
+
+    assertThatThrownBy(() ->
+            StoreRestore.run(
+                tree, disk.getPath("/home"), StoreKind.BTREE, () -> {}, directory -> true))
+        .hasMessageContaining("is not part of a store");
+
+    assertThat(foreign).hasContent("kept");
   }
 }
