@@ -88,7 +88,7 @@ public final class BTreeStore implements AutoCloseable {
    *
    * <p>A restore deletes only files with the names that a store uses, and only if a valid header
    * shows that the directory holds a store. Otherwise it rejects a directory with such names, so
-   * empty the directory of a store that has lost all of its headers.
+   * empty the directory of a store that has lost all of its headers, or everything except its log.
    *
    * <p>After a failure or a power loss, the directory holds either the old store or the new one,
    * even if it is a mount point or a link. If the restore was interrupted, the next store that
@@ -263,7 +263,7 @@ public final class BTreeStore implements AutoCloseable {
     engine.requireOpen();
     if (isInFunction.get()) {
       throw new IllegalStateException(
-          "tree '%s' was called directly inside the function of useTransaction, inTransaction or update, so the call would not be part of that transaction; use in(tx), as in tree.in(tx).get(key)"
+          "tree '%s' was called directly inside the function of useTransaction, inTransaction or update, so the call would not be part of that transaction; use in(tx), as in store.useTransaction(tx -> tree.in(tx).put(key, value))"
               .formatted(treeName));
     }
   }

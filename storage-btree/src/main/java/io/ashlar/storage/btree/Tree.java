@@ -67,7 +67,7 @@ public final class Tree<K, V> {
 
   /**
    * Returns this tree as of a snapshot. All reads of the result, including its scans, see the same
-   * moment.
+   * moment. A transaction never validates what you read from a separate snapshot.
    *
    * @param snapshot an open snapshot of this tree's store. Code that only reads can also pass a
    *     transaction, which then validates the reads as it does for {@link #in}
