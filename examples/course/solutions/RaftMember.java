@@ -105,7 +105,8 @@ public final class RaftMember {
 
   /**
    * Applies the rule for all servers to the term of a message, before the message is handled. A
-   * leader that steps down here needs a running election timer.
+   * leader that steps down here needs a running election timer, but a follower must not reset its
+   * timer.
    */
   private void observeTerm(long term) {
     if (term > currentTerm()) {

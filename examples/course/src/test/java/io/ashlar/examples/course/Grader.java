@@ -26,9 +26,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
 /**
  * Compiles one answer to an exercise and runs the exercise's tests on it, up to the first phase
- * that fails. Each answer is compiled with only its prerequisites, which are in the same folder, so
- * that an error in one does not affect the others. Not thread-safe, because it redirects {@code
- * System.out}.
+ * that fails. Each answer is compiled with only its prerequisites, so that an error in one does not
+ * affect the others. Not thread-safe, because it redirects {@code System.out}.
  */
 final class Grader {
   private static final String PACKAGE = Todo.class.getPackageName() + ".";
@@ -64,11 +63,10 @@ final class Grader {
   private static Grade grade(Exercise exercise, Path answer, Path classes)
       throws IOException, ClassNotFoundException {
     var output = new ByteArrayOutputStream();
+    List<Path> sources = exercise.sources(answer);
     List<String> arguments =
-        new ArrayList<>(List.of("-proc:none", "-d", classes.toString(), answer.toString()));
-    for (String prerequisite : exercise.prerequisites()) {
-      arguments.add(answer.resolveSibling(prerequisite + ".java").toString());
-    }
+        new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
+    sources.forEach(source -> arguments.add(source.toString()));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler.run(null, output, output, arguments.toArray(String[]::new)) != 0) {
       return new Grade(Status.DOES_NOT_COMPILE, output.toString());
@@ -84,10 +82,10 @@ final class Grader {
               .flatMap(failure -> causes(failure.getException()))
               .filter(Grader::isTodo)
               .map(todo ->
-                  new Grade(Status.TO_DO, output + todo.getMessage() + location(todo, exercise)))
+                  new Grade(Status.TO_DO, output + todo.getMessage() + location(todo, sources)))
               .findFirst()
-              .orElseGet(
-                  () -> new Grade(Status.FAILED, output + describe(failures, test, exercise)));
+              .orElseGet(() ->
+                  new Grade(Status.FAILED, output + describe(failures, test, exercise, sources)));
         }
         if (exercise.tests().size() > 1) {
           System.out.println(testClass.getAnnotation(DisplayName.class).value() + " passed.");
@@ -124,14 +122,15 @@ final class Grader {
     return cause.getClass().getName().equals(Todo.class.getName());
   }
 
-  private static String describe(List<Failure> failures, String test, Exercise exercise) {
-    // A failure of the Raft lab tells a whole story, so it is shown alone and in full.
-    boolean isLab = exercise.name().equals(Exercise.RAFT_LAB.name());
+  private static String describe(
+      List<Failure> failures, String test, Exercise exercise, List<Path> sources) {
+    // A failure of a lab tells a whole story, so it is shown alone and in full.
+    boolean isLab = exercise.isLab();
     int maxLines = isLab ? Integer.MAX_VALUE : MAX_LINES_PER_FAILURE;
     return failures.stream()
         .limit(isLab ? 1 : MAX_FAILURES_SHOWN)
         .map(failure ->
-            describe(failure, test, maxLines) + location(failure.getException(), exercise) + "\n")
+            describe(failure, test, maxLines) + location(failure.getException(), sources) + "\n")
         .collect(Collectors.joining());
   }
 
@@ -149,11 +148,8 @@ final class Grader {
   }
 
   /** Returns a line that says where the answer threw, or an empty string if it did not. */
-  private static String location(Throwable thrown, Exercise exercise) {
-    List<String> files =
-        Stream.concat(Stream.of(exercise.name()), exercise.prerequisites().stream())
-            .map(name -> name + ".java")
-            .toList();
+  private static String location(Throwable thrown, List<Path> sources) {
+    List<String> files = sources.stream().map(source -> source.getFileName().toString()).toList();
     return causes(thrown)
         .flatMap(cause -> Stream.of(cause.getStackTrace()))
         .filter(frame -> files.contains(String.valueOf(frame.getFileName())))

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class HomeworkTest {
       case "PhotoService" -> new Mistake("Fleet.withSpareZone(needed, 3)", "needed", "two zones");
       case "TreeNode" -> new Mistake("isLeaf ? middle : ", "", "stay in the right leaf");
       case "SimpleLog" -> new Mistake("file.force(true);", "", "PowerLoss");
+      case "LsmStore" -> new Mistake("log.sync();", "", "Sync the log before");
       case "FrameDecoder" -> new Mistake("length < 0 || ", "", "The length -1");
       case "SimpleLru" -> new Mistake("if (entries.remove(id))", "", "evicted a different key");
       case "SnowflakeIds" -> new Mistake("> lastMillis", "!= lastMillis", "clock went back");
@@ -106,7 +108,7 @@ class HomeworkTest {
 
     assertThat(grade.status()).as(grade.details()).isEqualTo(Status.PASSED);
     assertThat(Files.readAllLines(exercise.solution()))
-        .hasSizeLessThan(exercise.equals(Exercise.RAFT_LAB) ? 350 : 100);
+        .hasSizeLessThan(exercise.isLab() ? 350 : 100);
   }
 
   @ParameterizedTest
@@ -146,7 +148,7 @@ class HomeworkTest {
 
   @Test
   void pagesShowWhatTheSolutionsPrint() throws Exception {
-    for (String name : List.of("SimpleRing", "SimpleLru")) {
+    for (String name : List.of("SimpleRing", "SimpleLru", "LsmFilterTest")) {
       Exercise exercise = Exercise.select(name).get(0);
 
       assertThat(Files.readString(CoursePageTest.week(exercise.week())))
@@ -164,7 +166,7 @@ class HomeworkTest {
 
   @Test
   void showsProgressWithoutArguments() throws Exception {
-    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 18 passed");
+    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 19 passed");
   }
 
   @Test
@@ -173,12 +175,8 @@ class HomeworkTest {
   }
 
   private Grade grade(Exercise exercise, String source) throws Exception {
-    for (String prerequisite : exercise.prerequisites()) {
-      Path solution = Exercise.select(prerequisite).get(0).solution();
-      Files.copy(solution, folder.resolve(solution.getFileName()));
-    }
-    return Grader.grade(
-        exercise, Files.writeString(folder.resolve(exercise.name() + ".java"), source));
+    return ChangedSolution.grade(
+        exercise, Map.of(ChangedSolution.read(exercise.solution()), source), folder);
   }
 
   private static String check(String selection, int exitCode) throws Exception {

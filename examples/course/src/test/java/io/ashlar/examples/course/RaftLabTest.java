@@ -1,17 +1,18 @@
 package io.ashlar.examples.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import io.ashlar.examples.course.Grader.Grade;
 import io.ashlar.examples.course.Grader.Status;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the Raft lab catches the classic mistakes, and explains them. */
@@ -125,7 +126,47 @@ class RaftLabTest {
             "installs an outdated snapshot",
             "snapshot.index() > commitIndex()",
             "snapshot.index() > log().snapshot().index()",
-            "InstallSnapshot can arrive late"));
+            "InstallSnapshot can arrive late"),
+        new Mistake(
+            "counts an AppendReply of an earlier term",
+            "role != Role.LEADER || reply.term() != currentTerm()",
+            "role != Role.LEADER",
+            "Ignore an AppendReply of an older term"),
+        new Mistake(
+            "keeps matchIndex when it is elected again",
+            "matchIndex.put(peer, 0)",
+            "matchIndex.putIfAbsent(peer, 0)",
+            "Reset matchIndex after each election"),
+        new Mistake(
+            "resets its timer when it refuses a vote",
+            "if (isGranted) {",
+            "resetElectionTimer(); if (isGranted) {",
+            "only when it grants a vote"),
+        new Mistake(
+            "resets its timer for the leader of an older term",
+            "void reject(String leader) {",
+            "void reject(String leader) { resetElectionTimer();",
+            "hears from the current leader"),
+        new Mistake(
+            "wins with half of the votes",
+            "votes.size() > members / 2",
+            "votes.size() >= (members + 1) / 2",
+            "Half of them are not a majority"),
+        new Mistake(
+            "commits with half of the members",
+            "stored.size() / 2 + 1",
+            "(stored.size() + 1) / 2",
+            "more than half of the members"),
+        new Mistake(
+            "keeps the entries after a conflicting snapshot",
+            "log().termAt(snapshot.index()) == snapshot.term()",
+            "true",
+            "Otherwise discard the whole log"),
+        new Mistake(
+            "gives a snapshot the current term",
+            "log().termAt(index), state",
+            "currentTerm(), state",
+            "the term of its last entry"));
   }
 
   @ParameterizedTest
@@ -173,19 +214,53 @@ class RaftLabTest {
         .hasSameTextualContentAs(Path.of("target/raft/elections.svg"));
   }
 
+  /** Each variation maps pieces of the solution to their replacements. */
+  static List<Named<Map<String, String>>> correctVariations() {
+    return List.of(
+        named(
+            "a no-op on election",
+            Map.of(
+                "void becomeLeader() {",
+                "void becomeLeader() { log().append(new Entry(currentTerm(), \"no-op\")); save();")),
+        named("retries only on heartbeats", Map.of("replicateTo(follower);", "")),
+        named(
+            "batches of up to eight entries, on heartbeats",
+            Map.of(
+                "host.peers().forEach(this::replicateTo);\n    return true;",
+                "return true;",
+                "entriesFrom(previous + 1)",
+                "entriesFrom(previous + 1).stream().limit(8).toList()")),
+        named(
+            "fast backtracking",
+            Map.of(
+                "false, 0)",
+                "false, commitIndex())",
+                "nextIndex.get(follower) - 1);",
+                "Math.max(matchIndex.get(follower), reply.matchIndex()) + 1);")),
+        named(
+            "check-quorum, and a new timer when a member steps down",
+            Map.of(
+                "private int lastApplied;",
+                    "private int lastApplied; private final Set<String> active = new HashSet<>();",
+                "void becomeLeader() {",
+                    "void becomeLeader() { active.clear(); resetElectionTimer();",
+                "if (reply.success()) {", "active.add(follower); if (reply.success()) {",
+                "if (term > currentTerm()) {",
+                    "if (term > currentTerm()) { if (role != Role.FOLLOWER) resetElectionTimer();",
+                "if (role == Role.LEADER) {\n      return;",
+                    """
+                    if (role == Role.LEADER) {
+                      if (active.size() + 1 <= (host.peers().size() + 1) / 2) role = Role.FOLLOWER;
+                      active.clear();
+                      return;
+                    """)));
+  }
+
   /** The checks demand the paper's rules, and not the choices of our solution. */
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "void becomeLeader() { | void becomeLeader() { log().append(new Entry(currentTerm(),"
-            + " \"no-op\")); save();",
-        "replicateTo(follower); | /* Retries only with the next heartbeat. */"
-      })
-  void correctVariationPasses(String ours, String theirs) throws Exception {
-    assertThat(Exercise.RAFT_LAB.solution()).content().contains(ours);
-
-    Grade grade = gradeWith(Exercise.RAFT_LAB, ours, theirs);
+  @MethodSource("correctVariations")
+  void correctVariationPasses(Map<String, String> changes) throws Exception {
+    Grade grade = ChangedSolution.grade(Exercise.RAFT_LAB, changes, folder);
 
     assertThat(grade.status()).as(grade.details()).isEqualTo(Status.PASSED);
   }
@@ -197,10 +272,6 @@ class RaftLabTest {
   }
 
   private Grade gradeWith(Exercise exercise, String target, String replacement) throws Exception {
-    for (String file : List.of("Voter.java", "Replica.java", "RaftMember.java")) {
-      String solution = Files.readString(Path.of("solutions", file)).replace("\r\n", "\n");
-      Files.writeString(folder.resolve(file), solution.replace(target, replacement));
-    }
-    return Grader.grade(exercise, folder.resolve("RaftMember.java"));
+    return ChangedSolution.grade(exercise, Map.of(target, replacement), folder);
   }
 }

@@ -24,6 +24,7 @@ public final class LogFiles implements RecoverableLog {
   private FileChannel file;
   private boolean failed;
 
+  /** Opens the log in an existing directory, which must have no other files. */
   public LogFiles(Path directory) throws IOException {
     this.directory = directory;
     List<Long> generations = generations();
@@ -32,7 +33,7 @@ public final class LogFiles implements RecoverableLog {
     try {
       recovered = SimpleLog.recover(file, ByteBuffer.wrap(Files.readAllBytes(path(generation))));
       sync();
-      forceDirectory();
+      Directories.sync(directory);
       deleteOlderFiles();
     } catch (IOException | RuntimeException failure) {
       file.close();
@@ -40,6 +41,7 @@ public final class LogFiles implements RecoverableLog {
     }
   }
 
+  /** Returns the records that the log had when it was opened, oldest first. */
   @Override
   public List<byte[]> recovered() {
     return recovered;
@@ -80,12 +82,7 @@ public final class LogFiles implements RecoverableLog {
     return directory.resolve(ofGeneration + ".log");
   }
 
-  private void forceDirectory() throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, READ)) {
-      channel.force(true);
-    }
-  }
-
+  /** Discards all records, atomically and durably. */
   @Override
   public void recycle() throws IOException {
     begin();
@@ -93,7 +90,7 @@ public final class LogFiles implements RecoverableLog {
     file.close();
     file = next;
     generation++;
-    forceDirectory();
+    Directories.sync(directory);
     deleteOlderFiles();
     failed = false;
   }
@@ -104,7 +101,7 @@ public final class LogFiles implements RecoverableLog {
         Files.delete(path(older));
       }
     }
-    forceDirectory();
+    Directories.sync(directory);
   }
 
   @Override

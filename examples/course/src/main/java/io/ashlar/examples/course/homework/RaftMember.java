@@ -84,7 +84,8 @@ public final class RaftMember {
 
   /**
    * Applies the rule for all servers to the term of a message, before the message is handled. A
-   * leader that steps down here needs a running election timer.
+   * leader that steps down here needs a running election timer, but a follower must not reset its
+   * timer.
    */
   private void observeTerm(long term) {
     throw new Todo("A higher term makes you a follower that has not voted in it.");

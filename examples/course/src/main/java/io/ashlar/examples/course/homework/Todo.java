@@ -4,7 +4,7 @@ package io.ashlar.examples.course.homework;
 public final class Todo extends Error {
   private static final long serialVersionUID = 1;
 
-  Todo(String hint) {
+  public Todo(String hint) {
     super("Not written yet. Hint: " + hint);
   }
 }

@@ -23,13 +23,26 @@ class RaftChaosTest {
     return LongStream.rangeClosed(1, Tier.select(50, 50, 500));
   }
 
+  static LongStream seedsForFourMembers() {
+    return LongStream.rangeClosed(1, Tier.select(10, 10, 100));
+  }
+
   @ParameterizedTest
   @MethodSource("seeds")
   void staysLinearizable(long seed) {
-    int size = seed % 2 == 0 ? 5 : 3;
+    check("chaos", seed % 2 == 0 ? 5 : 3, seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seedsForFourMembers")
+  void staysLinearizableWithFourMembers(long seed) {
+    check("chaosOfFour", 4, seed);
+  }
+
+  private static void check(String name, int size, long seed) {
     new RaftCluster(Phase.SNAPSHOTS, size, seed)
         .run(
-            "chaos",
+            name,
             cluster -> {
               RandomGenerator random = cluster.random("chaos");
               for (int i = 0; i < FAULTS; i++) {

@@ -220,6 +220,14 @@ final class RaftCluster {
     return leader().orElseThrow();
   }
 
+  /** Cuts off the leader, and lets one member with a complete log win the election that follows. */
+  void elect(RaftHost winner) {
+    hosts.forEach(host -> host.postponesElections = host != winner);
+    connected().stream().filter(host -> host != winner && host.isLeader()).forEach(this::cutOff);
+    awaitLeader();
+    hosts.forEach(host -> host.postponesElections = false);
+  }
+
   private Optional<RaftHost> leader() {
     List<RaftHost> connected = connected();
     return connected.stream()

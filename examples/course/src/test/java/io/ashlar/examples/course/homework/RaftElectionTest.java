@@ -63,4 +63,22 @@ class RaftElectionTest {
           cluster.awaitLeader();
         });
   }
+
+  @Test
+  @Order(3)
+  void halfOfTheMembersElectNoLeader() {
+    RaftCluster.check(
+        "halfOfTheMembersElectNoLeader",
+        Phase.ELECTIONS,
+        4,
+        cluster -> {
+          List<RaftHost> followers = cluster.followers();
+          cluster.cutOff(followers.get(0), followers.get(1));
+          cluster.runFor(1500);
+          cluster.reconnectAll();
+
+          cluster.awaitLeader().crash();
+          cluster.awaitLeader();
+        });
+  }
 }

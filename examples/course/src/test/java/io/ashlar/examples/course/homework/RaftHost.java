@@ -8,6 +8,7 @@ import io.ashlar.examples.course.homework.raft.Role;
 import io.ashlar.examples.course.homework.raft.Snapshot;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.SimulatedNode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +28,13 @@ final class RaftHost implements Host {
   Saved disk = new Saved(0, null, new Log());
   boolean hasSaved;
   int lastApplied;
+  int electionTimerResets;
+
+  /** While this is set, an election timeout is postponed, as if the member's clock were slow. */
+  boolean postponesElections;
+
+  /** The last message from each peer, of which a scenario can deliver a late duplicate. */
+  final Map<String, Message> lastReceived = new HashMap<>();
 
   /** Members can reach each other if they are on the same side. Side 0 is the main network. */
   int side;
@@ -97,9 +105,10 @@ final class RaftHost implements Host {
         new RaftJournal.State(isUp() ? member.role() : null, member.currentTerm(), side != 0));
   }
 
-  private void receive(String sender, Message message) {
+  void receive(String sender, Message message) {
+    lastReceived.put(sender, message);
     journal.add("received", message, sender);
-    run(() -> rules.checkDelivery(this, message, () -> member.receive(sender, message)));
+    run(() -> rules.checkDelivery(this, sender, message, () -> member.receive(sender, message)));
   }
 
   /** Runs one event of the member, and checks the state that it leaves. */
@@ -151,23 +160,38 @@ final class RaftHost implements Host {
   @Override
   public void resetElectionTimer(int millis) {
     electionTimer.cancel(false);
-    electionTimer = schedule(millis, "election timeout", member::onElectionTimeout);
+    electionTimerResets++;
+    electionTimer =
+        schedule(
+            millis,
+            () -> {
+              if (postponesElections) {
+                resetElectionTimer(millis);
+              } else {
+                fire("election timeout", member::onElectionTimeout);
+              }
+            });
   }
 
   @Override
   public void resetHeartbeatTimer(int millis) {
     heartbeatTimer.cancel(false);
-    heartbeatTimer = schedule(millis, RaftJournal.HEARTBEAT_TIMEOUT, member::onHeartbeatTimeout);
+    heartbeatTimer =
+        schedule(millis, () -> fire(RaftJournal.HEARTBEAT_TIMEOUT, member::onHeartbeatTimeout));
+  }
+
+  private void fire(String event, Runnable handler) {
+    journal.add(event);
+    run(handler);
   }
 
   /** Returns a future that is done once the timer has fired or has been canceled. */
-  private Future<?> schedule(int millis, String event, Runnable timeout) {
+  private Future<?> schedule(int millis, Runnable timeout) {
     var timer = new CompletableFuture<Void>();
     Runnable fire =
         () -> {
           if (timer.complete(null)) {
-            journal.add(event);
-            run(timeout);
+            timeout.run();
           }
         };
     node.executor().schedule(fire, millis, TimeUnit.MILLISECONDS);

@@ -1,6 +1,7 @@
 package io.ashlar.examples.course.homework;
 
 import io.ashlar.examples.course.homework.RaftCluster.Phase;
+import io.ashlar.examples.course.homework.raft.Message;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(OrderAnnotation.class)
 @DisplayName("Phase 2 (replication)")
 class RaftReplicationTest {
+  private static final int TWO_HEARTBEATS_MILLIS = 110;
+
   @Test
   @Order(1)
   void basicAgree() {
@@ -122,5 +125,63 @@ class RaftReplicationTest {
           cluster.reconnectAll();
           cluster.commit(1);
         });
+  }
+
+  @Test
+  @Order(7)
+  void halfOfTheMembersCommitNothing() {
+    RaftCluster.check(
+        "halfOfTheMembersCommitNothing",
+        Phase.REPLICATION,
+        4,
+        cluster -> {
+          cluster.commit(1);
+          replicateToOnly(cluster, cluster.followers().get(0));
+
+          cluster.reconnectAll();
+          cluster.commit(1);
+        });
+  }
+
+  /** What a leader has learned about its followers is worthless when it leads again. */
+  @Test
+  @Order(8)
+  void secondLeadership() {
+    RaftCluster.check(
+        "secondLeadership",
+        Phase.REPLICATION,
+        5,
+        cluster -> {
+          cluster.commit(1);
+          RaftHost leader = cluster.awaitLeader();
+          RaftHost follower = cluster.followers().get(0);
+          replicateToOnly(cluster, follower);
+          Message oldReply = leader.lastReceived.get(follower.name());
+
+          // Another leader overwrites the entries that the follower has acknowledged.
+          cluster.commit(1);
+          cluster.reconnectAll();
+          cluster.commit(1);
+
+          // New entries take the same indexes, and again reach only two of five members. Neither
+          // the
+          // old matchIndex nor a duplicate of the old reply may count as the third.
+          cluster.cutOff(follower);
+          cluster.elect(leader);
+          replicateToOnly(cluster, cluster.followers().get(0));
+          leader.receive(follower.name(), oldReply);
+          cluster.runFor(TWO_HEARTBEATS_MILLIS);
+
+          cluster.reconnectAll();
+          cluster.commit(1);
+        });
+  }
+
+  /** Cuts off the leader with one follower. The rules fail the run if they commit a new entry. */
+  private static void replicateToOnly(RaftCluster cluster, RaftHost follower) {
+    RaftHost leader = cluster.awaitLeader();
+    cluster.cutOff(leader, follower);
+    cluster.propose(leader, 10);
+    cluster.runFor(TWO_HEARTBEATS_MILLIS);
   }
 }

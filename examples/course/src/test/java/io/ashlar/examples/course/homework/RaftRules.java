@@ -7,6 +7,7 @@ import io.ashlar.examples.course.homework.raft.Log;
 import io.ashlar.examples.course.homework.raft.Message;
 import io.ashlar.examples.course.homework.raft.Message.AppendEntries;
 import io.ashlar.examples.course.homework.raft.Message.AppendReply;
+import io.ashlar.examples.course.homework.raft.Message.InstallSnapshot;
 import io.ashlar.examples.course.homework.raft.Message.RequestVote;
 import io.ashlar.examples.course.homework.raft.Message.VoteReply;
 import io.ashlar.examples.course.homework.raft.Role;
@@ -28,7 +29,11 @@ final class RaftRules {
   private static final String PERSISTENT_STATE = "Persistent state (Figure 2)";
   private static final String ALL_SERVERS = "Rules for all servers (Figure 2)";
   private static final String COUNT_VOTES =
-      "A candidate needs granted votes of its current term from a majority of different members.";
+      "A candidate needs granted votes of its current term from a majority of different members."
+          + " Half of them are not a majority.";
+  private static final String COUNT_REPLICAS =
+      "A commit needs more than half of the members. Reset matchIndex after each election, and"
+          + " raise it only to the index in a successful reply of the current term.";
 
   private record MemberInTerm(RaftHost host, long term) {}
 
@@ -40,6 +45,9 @@ final class RaftRules {
   /** An entry, and the term of the leader that committed it. */
   private record Commit(Entry entry, long term) {}
 
+  /** A successful reply from a follower. */
+  private record Acknowledgement(String follower, long term) {}
+
   private final RaftCluster cluster;
   private final Map<Long, RaftHost> leaders = new HashMap<>();
   private final Map<MemberInTerm, String> votes = new HashMap<>();
@@ -48,6 +56,13 @@ final class RaftRules {
   private final Map<Position, Link> links = new HashMap<>();
   private final List<Commit> commits = new ArrayList<>();
   private final List<String> applied = new ArrayList<>();
+
+  /** The highest index in the successful replies that have reached the leader of their term. */
+  private final Map<Acknowledgement, Integer> delivered = new HashMap<>();
+
+  /** The highest index in the replies of older terms that have reached a leader. */
+  private final Map<MemberInTerm, Integer> deliveredLate = new HashMap<>();
+
   private boolean isHandlingOldTerm;
 
   RaftRules(RaftCluster cluster) {
@@ -60,7 +75,15 @@ final class RaftRules {
   }
 
   /** Runs the delivery of a message, and checks how the member treats the message's term. */
-  void checkDelivery(RaftHost host, Message message, Runnable delivery) {
+  void checkDelivery(RaftHost host, String sender, Message message, Runnable delivery) {
+    Role roleBefore = host.member.role();
+    int timerResetsBefore = host.electionTimerResets;
+    boolean hasConflict =
+        message instanceof InstallSnapshot request
+            && conflicts(host.member.log(), request.snapshot());
+    if (message instanceof AppendReply reply && reply.success()) {
+      recordDelivery(host, sender, reply);
+    }
     long termBefore = host.member.currentTerm();
     isHandlingOldTerm = message.term() < termBefore;
     delivery.run();
@@ -85,6 +108,76 @@ final class RaftRules {
           "Rules for candidates (Figure 2)",
           "%s is still a candidate after it heard from the leader of term %s".formatted(host, term),
           "AppendEntries of the current term makes a candidate a follower.");
+    }
+    // A member that steps down may need a new timer, and a leader may use it as it likes.
+    if (host.electionTimerResets > timerResetsBefore
+        && host.member.role() == roleBefore
+        && !host.isLeader()) {
+      checkTimerReset(host, sender, message);
+    }
+    if (hasConflict) {
+      checkConflictIsDiscarded(host, ((InstallSnapshot) message).snapshot());
+    }
+  }
+
+  private void recordDelivery(RaftHost leader, String follower, AppendReply reply) {
+    long term = leader.member.currentTerm();
+    if (reply.term() == term) {
+      delivered.merge(new Acknowledgement(follower, term), reply.matchIndex(), Math::max);
+    } else {
+      deliveredLate.merge(new MemberInTerm(leader, term), reply.matchIndex(), Math::max);
+    }
+  }
+
+  private void checkTimerReset(RaftHost host, String sender, Message message) {
+    long term = host.member.currentTerm();
+    boolean isRefusedVote =
+        message instanceof RequestVote && !sender.equals(votes.get(new MemberInTerm(host, term)));
+    if (isRefusedVote || message.term() < term) {
+      throw new RaftViolation(
+          "Rules for followers (Figure 2)",
+          "%s reset its election timer although it %s %s"
+              .formatted(
+                  host,
+                  isRefusedVote ? "refused its vote to" : "got only an outdated message from",
+                  sender),
+          "A follower resets the timer only when it grants a vote or hears from the current leader,"
+              + " and not for a higher term alone. Otherwise a member that cannot win keeps"
+              + " postponing the election of one that can.");
+    }
+  }
+
+  /** Returns whether a log has another entry in the place of a snapshot's last one. */
+  private static boolean conflicts(Log log, Snapshot snapshot) {
+    return snapshot.index() > log.snapshot().index()
+        && snapshot.index() <= log.lastIndex()
+        && log.termAt(snapshot.index()) != snapshot.term();
+  }
+
+  private static void checkConflictIsDiscarded(RaftHost host, Snapshot snapshot) {
+    Log log = host.member.log();
+    if (log.snapshot().index() == snapshot.index() && log.lastIndex() > snapshot.index()) {
+      throw new RaftViolation(
+          "InstallSnapshot, rules 6 and 7 (Figure 13)",
+          "%s installed a snapshot that conflicts with its entry %s, but kept the entries after it"
+              .formatted(host, snapshot.index()),
+          "Keep later entries only if your entry at the snapshot's index has the snapshot's term."
+              + " Otherwise discard the whole log.");
+    }
+  }
+
+  private void checkSnapshotTerm(RaftHost host, Snapshot snapshot) {
+    if (snapshot.index() == 0 || snapshot.index() > commits.size()) {
+      return;
+    }
+    long entryTerm = commits.get(snapshot.index() - 1).entry().term();
+    if (snapshot.term() != entryTerm) {
+      throw new RaftViolation(
+          "Log compaction (section 7)",
+          "%s has a snapshot up to entry %s with term %s, but that entry has term %s"
+              .formatted(host, snapshot.index(), snapshot.term(), entryTerm),
+          "A snapshot carries the term of its last entry, not the current term. The consistency"
+              + " check and elections use it in place of that entry.");
     }
   }
 
@@ -111,6 +204,8 @@ final class RaftRules {
       checkVote(host, message.term(), peer);
     } else if (message instanceof AppendReply reply && reply.success()) {
       checkAcknowledgement(host, reply);
+    } else if (message instanceof InstallSnapshot request) {
+      checkSnapshotTerm(host, request.snapshot());
     } else if (message instanceof AppendEntries && !host.isLeader()) {
       throw new RaftViolation(
           "Rules for leaders (Figure 2)",
@@ -180,6 +275,7 @@ final class RaftRules {
   }
 
   void checkState(RaftHost host) {
+    checkSnapshotTerm(host, host.member.log().snapshot());
     checkLogMatching(host);
     if (host.isLeader()) {
       checkLeader(host);
@@ -283,6 +379,9 @@ final class RaftRules {
   private void checkNewCommit(RaftHost host, int index) {
     RaftMember member = host.member;
     Entry entry = member.log().get(index);
+    if (host.isLeader()) {
+      checkAcknowledgedByMajority(host, index);
+    }
     boolean usesDisks = cluster.includes(Phase.PERSISTENCE);
     List<RaftHost> holders =
         cluster.all().stream()
@@ -293,9 +392,9 @@ final class RaftRules {
           "Rules for leaders (Figure 2)",
           "%s committed entry %s, which only %s have %s"
               .formatted(host, index, holders, usesDisks ? "saved" : "stored"),
-          "A commit needs a majority. Reset matchIndex after each election, and raise it only to"
-              + " the index in a successful reply of the current term."
-              + (usesDisks ? " The leader must save its own entries too." : ""));
+          usesDisks && host.isLeader()
+              ? "The leader must save its own entries too."
+              : COUNT_REPLICAS);
     }
     if (index == member.commitIndex() && entry.term() != member.currentTerm()) {
       throw new RaftViolation(
@@ -306,6 +405,29 @@ final class RaftRules {
               + " can still be overwritten.");
     }
     commits.add(new Commit(entry, member.currentTerm()));
+  }
+
+  /** A majority may have an entry by luck, so this counts only what the leader can know. */
+  private void checkAcknowledgedByMajority(RaftHost leader, int index) {
+    long term = leader.member.currentTerm();
+    List<RaftHost> known =
+        cluster.all().stream()
+            .filter(each ->
+                each == leader
+                    || delivered.getOrDefault(new Acknowledgement(each.name(), term), 0) >= index)
+            .toList();
+    if (isMajority(known)) {
+      return;
+    }
+    boolean hasLateReply = deliveredLate.getOrDefault(new MemberInTerm(leader, term), 0) >= index;
+    throw new RaftViolation(
+        "Rules for leaders (Figure 2)",
+        "%s committed entry %s, which only %s of %s members have acknowledged in term %s"
+            .formatted(leader, index, known, cluster.all().size(), term),
+        hasLateReply
+            ? "Ignore an AppendReply of an older term. The entries that it acknowledges may have"
+                + " been overwritten since."
+            : COUNT_REPLICAS);
   }
 
   void checkTimers(RaftHost host, boolean hasElectionTimer, boolean hasHeartbeatTimer) {
@@ -368,6 +490,7 @@ final class RaftRules {
   }
 
   void checkCompacted(RaftHost host) {
+    checkSnapshotTerm(host, host.member.log().snapshot());
     if (host.member.log().snapshot().index() != host.lastApplied) {
       throw new RaftViolation(
           "Log compaction (section 7)",

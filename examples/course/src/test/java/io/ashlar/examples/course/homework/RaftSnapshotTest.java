@@ -29,4 +29,24 @@ class RaftSnapshotTest {
           cluster.checkSameState();
         });
   }
+
+  @Test
+  void snapshotReplacesAConflictingLog() {
+    RaftCluster.check(
+        "snapshotReplacesAConflictingLog",
+        Phase.SNAPSHOTS,
+        3,
+        cluster -> {
+          cluster.commit(1);
+          RaftHost first = cluster.awaitLeader();
+          cluster.cutOff(first);
+          cluster.propose(first, 40);
+          cluster.commit(25);
+
+          // The first leader's uncommitted entries reach beyond the snapshot that it now gets.
+          cluster.reconnectAll();
+          cluster.commit(1);
+          cluster.checkSameState();
+        });
+  }
 }
