@@ -83,7 +83,7 @@ public final class TreeWriter<K, V> extends TreeReader<K, V> {
    * because the key is read {@linkplain #getForUpdate for update}.
    *
    * @param key the key
-   * @param function receives the present value or null, and returns the new one, or null to delete
+   * @param function receives the current value or null, and returns the new one, or null to delete
    *     the key. It is called once for each attempt of the transaction
    * @return the new value, or null if the key was deleted
    */

@@ -478,7 +478,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
   }
 
-  /** Lets recovery begin with a segment, but keeps the earlier ones for readers. */
+  /** Sets the segment at which recovery begins, but keeps the earlier ones for readers. */
   public void checkpoint(long below) {
     startRecoveryAt(below);
   }
