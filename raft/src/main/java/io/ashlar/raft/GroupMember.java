@@ -1,6 +1,6 @@
 package io.ashlar.raft;
 
-import io.ashlar.raft.core.Member;
+import io.ashlar.raft.protocol.Member;
 import io.ashlar.raft.wire.MemberReport;
 import java.util.List;
 

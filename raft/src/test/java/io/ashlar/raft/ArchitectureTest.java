@@ -35,10 +35,11 @@ class ArchitectureTest extends ModuleArchitecture {
   void theAlgorithmDependsOnTheJdkAlone() {
     classes()
         .that()
-        .resideInAPackage("io.ashlar.raft.core..")
+        .resideInAnyPackage("io.ashlar.raft.core..", "io.ashlar.raft.protocol..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("java..", "org.jspecify..", "io.ashlar.raft.core..")
+        .resideInAnyPackage(
+            "java..", "org.jspecify..", "io.ashlar.raft.core..", "io.ashlar.raft.protocol..")
         .check(mainClasses());
   }
 
@@ -55,7 +56,10 @@ class ArchitectureTest extends ModuleArchitecture {
       }
     }
 
-    assertThat(signatures).isNotEmpty().noneMatch(each -> each.contains("io.ashlar.raft.core"));
+    assertThat(signatures)
+        .isNotEmpty()
+        .noneMatch(each ->
+            each.contains("io.ashlar.raft.core") || each.contains("io.ashlar.raft.protocol"));
   }
 
   /** They use the API's interfaces and exceptions, such as the state machine. */

@@ -10,7 +10,7 @@ import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.PeerHandler;
 import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
-import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.raft.wire.Progress;

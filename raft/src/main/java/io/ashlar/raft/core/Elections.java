@@ -1,5 +1,10 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.VoteDecision;
+import io.ashlar.raft.protocol.VoteRequest;
+import io.ashlar.raft.protocol.VoteResponse;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,10 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import java.util.List;
 
 /**

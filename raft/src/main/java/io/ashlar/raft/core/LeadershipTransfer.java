@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.TimeoutNow;
+
 /**
  * A transfer of leadership (thesis, section 3.10). The leader stops accepting proposals, applies
  * those that it has, brings its successor up to date, and sends it {@link TimeoutNow}. No proposal

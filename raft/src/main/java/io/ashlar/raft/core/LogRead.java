@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Entry;
+
 /**
  * A request for entries that have left the heap. All of them are durable. The engine reads them in
  * another thread, and responds with {@link RaftCore#onRead} or {@link RaftCore#onReadFailed}.

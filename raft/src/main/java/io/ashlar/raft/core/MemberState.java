@@ -1,5 +1,9 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.Quorum;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

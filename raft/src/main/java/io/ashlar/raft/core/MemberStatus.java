@@ -1,5 +1,6 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.VoteDecision;
 import org.jspecify.annotations.Nullable;
 
 /**

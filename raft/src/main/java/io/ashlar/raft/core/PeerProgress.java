@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
 import java.util.List;
 
 /**

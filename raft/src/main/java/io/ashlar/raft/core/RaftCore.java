@@ -1,5 +1,17 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.ReadIndexRequest;
+import io.ashlar.raft.protocol.ReadIndexResponse;
+import io.ashlar.raft.protocol.SnapshotRequest;
+import io.ashlar.raft.protocol.TimeoutNow;
+import io.ashlar.raft.protocol.VoteRequest;
+import io.ashlar.raft.protocol.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

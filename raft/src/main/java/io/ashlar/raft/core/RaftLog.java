@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;

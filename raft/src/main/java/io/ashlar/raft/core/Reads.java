@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.ReadIndexRequest;
+import io.ashlar.raft.protocol.ReadIndexResponse;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

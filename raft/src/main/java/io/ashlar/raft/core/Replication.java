@@ -1,5 +1,11 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntToLongFunction;

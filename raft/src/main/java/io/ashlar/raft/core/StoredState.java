@@ -1,5 +1,6 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Entry;
 import java.util.List;
 
 /**

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.VoteDecision;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -95,7 +95,7 @@
  *
  * <h2>Membership changes</h2>
  *
- * <p>The {@link io.ashlar.raft.core.Membership} is an entry of the log, so members learn of a
+ * <p>The {@link io.ashlar.raft.protocol.Membership} is an entry of the log, so members learn of a
  * change at different times. A direct switch from voters A, B, C to C, D, E would allow two
  * leaders: one elected by A and B, one by D and E. A change therefore passes through a <i>joint</i>
  * membership, in which each election and each commit needs a majority of the old voters and a

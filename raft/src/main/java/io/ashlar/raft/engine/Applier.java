@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.wire.Reply;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.AppendRequest;
-import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.PendingBytes;
 import io.ashlar.raft.core.RaftCore;
-import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

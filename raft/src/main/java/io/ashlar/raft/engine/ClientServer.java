@@ -7,7 +7,7 @@ import io.ashlar.network.peer.ClusterView;
 import io.ashlar.network.peer.PeerHandler;
 import io.ashlar.network.peer.PeerId;
 import io.ashlar.network.peer.Peers;
-import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.Announcement;
 import io.ashlar.raft.wire.EngineMessage;
 import io.ashlar.raft.wire.MessageFormat;

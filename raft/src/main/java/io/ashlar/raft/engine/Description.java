@@ -2,11 +2,11 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.raft.core.CoreStatus;
-import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.MemberStatus;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.MemberReport;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.LogRead;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.storage.MemberStorage;
 import java.util.List;
 import java.util.concurrent.Executor;

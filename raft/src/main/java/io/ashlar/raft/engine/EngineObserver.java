@@ -1,13 +1,13 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.LogRead;
-import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
 import io.ashlar.raft.storage.MemberStorage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Member;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.Handshake;
 import java.util.ArrayList;
 import java.util.List;

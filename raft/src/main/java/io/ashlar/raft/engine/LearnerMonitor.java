@@ -1,6 +1,6 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Member;
+import io.ashlar.raft.protocol.Member;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.SnapshotFetch;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.protocol.Entry;
 
 /**
  * The limits of a member's log, on the heap and on the disk.

@@ -1,10 +1,10 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.network.peer.PeerStatus;
-import io.ashlar.raft.core.Member;
 import io.ashlar.raft.core.MemberStatus;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.Change;
 import io.ashlar.raft.wire.Handshake;
 import io.ashlar.raft.wire.Reply;

@@ -1,9 +1,9 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.TimedStateMachine;
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
+import io.ashlar.raft.protocol.Entry;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -2,11 +2,11 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.StateMachine;
-import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotReceiver;
 import io.ashlar.raft.snapshot.SnapshotStore;

@@ -1,11 +1,11 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.NodeStatus;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
 import io.ashlar.raft.core.RoleChange;
 import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.wire.MemberReport;
 import java.util.List;
 import java.util.Optional;

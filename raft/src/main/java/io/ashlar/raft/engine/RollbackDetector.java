@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.AppendResponse;
 import io.ashlar.raft.core.RaftCore;
+import io.ashlar.raft.protocol.AppendResponse;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.wire.ObservedProgress;
 import io.ashlar.raft.wire.Progress;

@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Membership;
-import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotReceiver;
 import io.ashlar.raft.snapshot.SnapshotStore;

@@ -1,7 +1,7 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Persist;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.storage.MemberStorage;
 import java.util.List;
 import java.util.function.BooleanSupplier;

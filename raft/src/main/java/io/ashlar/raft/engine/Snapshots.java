@@ -1,9 +1,9 @@
 package io.ashlar.raft.engine;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.SnapshotMark;
-import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;

@@ -1,7 +1,7 @@
 package io.ashlar.raft.snapshot;
 
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.SnapshotMark;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.storage.log.StorageException;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package io.ashlar.raft.storage;
 
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.storage.log.LogPosition;
 import java.util.List;
 import java.util.Map;

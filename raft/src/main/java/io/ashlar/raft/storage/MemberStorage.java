@@ -1,9 +1,9 @@
 package io.ashlar.raft.storage;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogOptions;

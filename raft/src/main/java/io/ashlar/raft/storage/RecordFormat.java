@@ -3,7 +3,7 @@ package io.ashlar.raft.storage;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.wire.EntryFormat;
 import io.ashlar.raft.wire.Fields;
 import io.ashlar.raft.wire.ObservedProgress;

@@ -1,7 +1,7 @@
 package io.ashlar.raft.storage;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.storage.log.CorruptionException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import java.nio.ByteBuffer;
 import java.util.List;
 

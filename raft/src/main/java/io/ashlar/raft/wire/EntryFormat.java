@@ -1,7 +1,7 @@
 package io.ashlar.raft.wire;
 
 import io.ashlar.network.bytes.CodecException;
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ashlar.raft.wire;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
-import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.protocol.Membership;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

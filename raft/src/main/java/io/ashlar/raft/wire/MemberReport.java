@@ -2,8 +2,8 @@ package io.ashlar.raft.wire;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.raft.core.Member;
-import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import java.util.ArrayList;
 import java.util.List;
 

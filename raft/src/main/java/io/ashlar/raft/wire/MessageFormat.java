@@ -1,17 +1,17 @@
 package io.ashlar.raft.wire;
 
 import io.ashlar.network.bytes.CodecException;
-import io.ashlar.raft.core.AppendRequest;
-import io.ashlar.raft.core.AppendResponse;
-import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.Message;
-import io.ashlar.raft.core.ReadIndexRequest;
-import io.ashlar.raft.core.ReadIndexResponse;
-import io.ashlar.raft.core.SnapshotRequest;
-import io.ashlar.raft.core.TimeoutNow;
-import io.ashlar.raft.core.VoteDecision;
-import io.ashlar.raft.core.VoteRequest;
-import io.ashlar.raft.core.VoteResponse;
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.ReadIndexRequest;
+import io.ashlar.raft.protocol.ReadIndexResponse;
+import io.ashlar.raft.protocol.SnapshotRequest;
+import io.ashlar.raft.protocol.TimeoutNow;
+import io.ashlar.raft.protocol.VoteDecision;
+import io.ashlar.raft.protocol.VoteRequest;
+import io.ashlar.raft.protocol.VoteResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.ashlar.raft.wire;
 
-import io.ashlar.raft.core.AppendRequest;
-import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.Message;
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

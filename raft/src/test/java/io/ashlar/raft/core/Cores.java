@@ -2,6 +2,11 @@ package io.ashlar.raft.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.VoteDecision;
+import io.ashlar.raft.protocol.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

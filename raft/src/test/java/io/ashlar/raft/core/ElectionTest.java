@@ -1,13 +1,17 @@
 package io.ashlar.raft.core;
 
-import static io.ashlar.raft.core.VoteDecision.GRANTED;
-import static io.ashlar.raft.core.VoteDecision.HAS_LEADER;
-import static io.ashlar.raft.core.VoteDecision.NEWER_LOG;
-import static io.ashlar.raft.core.VoteDecision.OLD_TERM;
-import static io.ashlar.raft.core.VoteDecision.VOTED_FOR_OTHER;
+import static io.ashlar.raft.protocol.VoteDecision.GRANTED;
+import static io.ashlar.raft.protocol.VoteDecision.HAS_LEADER;
+import static io.ashlar.raft.protocol.VoteDecision.NEWER_LOG;
+import static io.ashlar.raft.protocol.VoteDecision.OLD_TERM;
+import static io.ashlar.raft.protocol.VoteDecision.VOTED_FOR_OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.VoteRequest;
+import io.ashlar.raft.protocol.VoteResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;

@@ -2,6 +2,9 @@ package io.ashlar.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

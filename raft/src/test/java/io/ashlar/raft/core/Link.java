@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,6 +3,13 @@ package io.ashlar.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
+import io.ashlar.raft.protocol.SnapshotRequest;
+import io.ashlar.raft.protocol.TimeoutNow;
+import io.ashlar.raft.protocol.VoteRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

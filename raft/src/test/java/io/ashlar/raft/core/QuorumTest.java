@@ -2,6 +2,7 @@ package io.ashlar.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.protocol.Quorum;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

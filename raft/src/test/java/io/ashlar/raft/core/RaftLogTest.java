@@ -3,6 +3,8 @@ package io.ashlar.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;

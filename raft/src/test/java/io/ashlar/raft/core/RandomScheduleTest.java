@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.WatchedCore.Letter;
 import io.ashlar.raft.generated.Sweeps;
+import io.ashlar.raft.protocol.Member;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;

@@ -2,6 +2,10 @@ package io.ashlar.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.ReadIndexRequest;
+import io.ashlar.raft.protocol.ReadIndexResponse;
 import org.junit.jupiter.api.Test;
 
 /** Linearizable reads without an entry in the log: thesis, section 6.4. */

@@ -3,6 +3,9 @@ package io.ashlar.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.AppendResponse;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

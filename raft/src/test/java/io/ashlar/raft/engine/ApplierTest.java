@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.StatelessMachine;
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

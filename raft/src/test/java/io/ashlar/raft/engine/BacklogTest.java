@@ -2,17 +2,17 @@ package io.ashlar.raft.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.core.AppendRequest;
 import io.ashlar.raft.core.CoreOptions;
 import io.ashlar.raft.core.Cores;
-import io.ashlar.raft.core.Entry;
-import io.ashlar.raft.core.Message;
 import io.ashlar.raft.core.Output;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
-import io.ashlar.raft.core.SnapshotRequest;
 import io.ashlar.raft.core.StoredState;
-import io.ashlar.raft.core.VoteRequest;
+import io.ashlar.raft.protocol.AppendRequest;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Message;
+import io.ashlar.raft.protocol.SnapshotRequest;
+import io.ashlar.raft.protocol.VoteRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ashlar.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.core.Cores;
-import io.ashlar.raft.core.SnapshotRequest;
+import io.ashlar.raft.protocol.SnapshotRequest;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.wire.SnapshotFetch;

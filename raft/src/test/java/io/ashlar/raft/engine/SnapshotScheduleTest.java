@@ -2,8 +2,8 @@ package io.ashlar.raft.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Persist;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.testkit.files.CrashFileSystem;

@@ -3,12 +3,12 @@ package io.ashlar.raft.simulation;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.raft.NodeStatus;
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
-import io.ashlar.raft.core.VoteDecision;
-import io.ashlar.raft.core.VoteRequest;
-import io.ashlar.raft.core.VoteResponse;
+import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.VoteDecision;
+import io.ashlar.raft.protocol.VoteRequest;
+import io.ashlar.raft.protocol.VoteResponse;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;

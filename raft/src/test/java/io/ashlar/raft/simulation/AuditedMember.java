@@ -1,10 +1,10 @@
 package io.ashlar.raft.simulation;
 
 import io.ashlar.raft.core.LogRead;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Membership;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.ashlar.raft.simulation;
 
 import io.ashlar.raft.StateMachine;
-import io.ashlar.raft.core.Member;
-import io.ashlar.raft.core.Membership;
 import io.ashlar.raft.engine.Tuning;
+import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,8 +3,8 @@ package io.ashlar.raft.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.KeyValueStore;
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.engine.Tuning;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.testkit.Tier;

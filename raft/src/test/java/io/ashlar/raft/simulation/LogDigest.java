@@ -1,6 +1,6 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.raft.core.Entry;
+import io.ashlar.raft.protocol.Entry;
 import java.util.Arrays;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.ashlar.raft.simulation;
 import io.ashlar.raft.GroupMember;
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftNode;
-import io.ashlar.raft.core.Member;
+import io.ashlar.raft.protocol.Member;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.random.Choices;

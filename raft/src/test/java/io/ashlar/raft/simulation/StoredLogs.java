@@ -1,7 +1,7 @@
 package io.ashlar.raft.simulation;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.storage.MemberStorage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.ashlar.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.raft.core.Entry;
 import io.ashlar.raft.core.Persist;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.simulation.StoredLogs;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.raft.wire.ObservedProgress;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.FormatSample;
 import io.ashlar.raft.core.Cores;
-import io.ashlar.raft.core.Membership;
+import io.ashlar.raft.protocol.Membership;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 import java.util.Arrays;
 
@@ -10,7 +10,7 @@ import java.util.Arrays;
  * Matching Property.
  *
  * <p>The array is shared by the log, the messages and the state machine, and is never copied. No
- * code may change it after {@link RaftCore#propose}.
+ * code may change it after {@code RaftCore.propose}.
  *
  * @param index the position in the log; the first entry has index 1
  * @param term the term of the leader that created the entry
@@ -52,7 +52,7 @@ public record Entry(long index, long term, Type type, byte[] command) {
   public static final int HEAP_OVERHEAD_BYTES = 48;
 
   /**
-   * Returns the size that counts against the limits of {@link CoreOptions}.
+   * Returns the size that counts against the limits of {@code CoreOptions}.
    *
    * @return the length of the command plus {@link #OVERHEAD_BYTES}
    */

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A leader hands over its leadership: the receiver has the whole log, and starts an election

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A follower's response to an {@link AppendRequest} or a {@link SnapshotRequest} (paper, section

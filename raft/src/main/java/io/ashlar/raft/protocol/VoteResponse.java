@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A voter's response to a {@link VoteRequest}.

@@ -1,16 +1,17 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 import java.util.List;
 import java.util.function.IntToLongFunction;
 
 /** Computes the value that a majority of the voters has reached, in both halves of a membership. */
-final class Quorum {
+public final class Quorum {
   private final int[] oldVoters;
   private final int[] newVoters;
   private final boolean isJoint;
   private final long[] sorted;
 
-  Quorum(Membership membership) {
+  /** Creates the quorum of a membership. It reuses a buffer, so it is not thread-safe. */
+  public Quorum(Membership membership) {
     List<Member> members = membership.members();
     oldVoters = members.stream().filter(Member::isOldVoter).mapToInt(Member::id).toArray();
     newVoters = members.stream().filter(Member::isNewVoter).mapToInt(Member::id).toArray();
@@ -19,7 +20,7 @@ final class Quorum {
   }
 
   /** Returns the largest number that a quorum has reached, 0 if there are no voters. */
-  long agreed(IntToLongFunction reached) {
+  public long agreed(IntToLongFunction reached) {
     long agreed = median(newVoters, reached);
     return isJoint ? Math.min(agreed, median(oldVoters, reached)) : agreed;
   }

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A leader replaces a follower's log by a snapshot, because it no longer has the entries that the

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A candidate asks for a vote (paper, section 5.2).

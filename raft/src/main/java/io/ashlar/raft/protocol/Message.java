@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A message between two members. It may be lost, delayed, duplicated or reordered.

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /** How a member responded to a candidate, and why. */
 public enum VoteDecision {

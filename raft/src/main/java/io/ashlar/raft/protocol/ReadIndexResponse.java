@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * The leader's response to a {@link ReadIndexRequest}.
@@ -7,7 +7,7 @@ package io.ashlar.raft.core;
  * @param to the follower
  * @param term the leader's term
  * @param batch the batch of the request
- * @param index the index that the follower must have applied, or {@link ReadReady#REJECTED}
+ * @param index the index that the follower must have applied, or {@code ReadReady.REJECTED}
  */
 public record ReadIndexResponse(int from, int to, long term, long batch, long index)
     implements Message {}

@@ -1,4 +1,4 @@
-package io.ashlar.raft.core;
+package io.ashlar.raft.protocol;
 
 /**
  * A follower asks the leader up to which index it must apply the log before it may serve reads
