@@ -6,8 +6,6 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,11 +52,11 @@ public final class FencedLock {
    */
   public CompletableFuture<Hold> acquire() {
     Deadline deadline = Deadline.current();
-    Attempt attempt = start(deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
+    Attempt attempt = new Attempt(deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
     CompletableFuture<Hold> granted = new CompletableFuture<>();
     Object unused =
         caller
-            .deliver(attempt.result)
+            .deliver(attempt.start())
             .whenComplete((hold, failure) -> {
               if (failure != null || hold.isEmpty()) {
                 granted.completeExceptionally(
@@ -92,30 +90,13 @@ public final class FencedLock {
         Math.min(
             TimeUnit.NANOSECONDS.convert(maxWait),
             deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
-    List<Attempt> started = new ArrayList<>();
+    Attempt attempt = new Attempt(nanos);
     try {
-      return caller.await(() -> {
-        started.add(start(nanos));
-        return started.get(0).result;
-      });
+      return caller.await(attempt::start);
     } catch (CallAbandonedException e) {
-      Object unused = started.get(0).result.thenAccept(hold -> hold.ifPresent(Hold::close));
+      Object unused = attempt.result.thenAccept(hold -> hold.ifPresent(Hold::close));
       throw e;
     }
-  }
-
-  private Attempt start(long waitNanos) {
-    Attempt attempt = new Attempt(waitNanos, caller.timeLeftNanos());
-    Object unused =
-        caller
-            .closed()
-            .acceptEither(
-                attempt.result.handle((hold, failure) -> true),
-                done ->
-                    attempt.result.completeExceptionally(
-                        new IllegalStateException(caller.settings().name() + " is closed")));
-    caller.schedule(() -> leases.use(attempt::request), 0);
-    return attempt;
   }
 
   @Override
@@ -123,21 +104,54 @@ public final class FencedLock {
     return "FencedLock[" + name + ", " + caller.settings().name() + "]";
   }
 
-  /** One request, from the queue to its release. */
+  /**
+   * One request for the lock. One method enters each of its states:
+   *
+   * <ol>
+   *   <li><i>Waiting for a lease</i>, which all requests of the client share: {@link #start}.
+   *   <li><i>Requested</i>, until the group has applied the command: {@link #request}.
+   *   <li><i>Queued</i> behind other requests, and polling for its token: {@link #awaitGrant}.
+   *   <li><i>Held</i>, until its {@link Hold} ends: {@link #grant}.
+   * </ol>
+   *
+   * <p>A timeout, a cancellation or the end of the lease completes {@link #result} without a hold.
+   * A request that has been sent is then withdrawn by {@link #release}.
+   */
   private final class Attempt {
     final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
     private final long waitNanos;
-    private final long timeoutNanos;
-    private final long begin = caller.settings().ticker().getAsLong();
+    private final long timeoutNanos = caller.timeLeftNanos();
+    private final long startNanos = caller.settings().ticker().getAsLong();
 
-    Attempt(long waitNanos, long timeoutNanos) {
+    Attempt(long waitNanos) {
       this.waitNanos = waitNanos;
-      this.timeoutNanos = timeoutNanos;
     }
 
-    void request(@Nullable Lease lease, @Nullable Throwable noLease) {
+    CompletableFuture<Optional<Hold>> start() {
+      unlessDone(
+          caller.closed(),
+          () ->
+              result.completeExceptionally(
+                  new IllegalStateException(caller.settings().name() + " is closed")));
+      caller.schedule(() -> leases.use(this::request), 0);
+      return result;
+    }
+
+    /** Runs an action after an event. The event's future does not retain a finished attempt. */
+    private void unlessDone(CompletableFuture<Boolean> event, Runnable action) {
+      Object unused =
+          event.acceptEither(
+              result.handle((hold, failure) -> true),
+              done -> {
+                if (!result.isDone()) {
+                  action.run();
+                }
+              });
+    }
+
+    void request(@Nullable Lease lease, @Nullable Throwable leaseFailure) {
       if (lease == null) {
-        result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(noLease)));
+        result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(leaseFailure)));
       } else if (!result.isDone()) {
         long number = leases.nextRequest();
         MapFormat.Command kind =
@@ -153,7 +167,7 @@ public final class FencedLock {
                   if (failure != null) {
                     result.completeExceptionally(Caller.causeOf(failure));
                   } else {
-                    queued(lease, number, token);
+                    onRequestApplied(lease, number, token);
                   }
                 });
         // The session applies the release after the request.
@@ -166,39 +180,45 @@ public final class FencedLock {
       }
     }
 
-    private void queued(Lease lease, long number, long token) {
-      long left = waitNanos - (caller.settings().ticker().getAsLong() - begin);
-      if (token == 0 && left <= 0) {
+    private void onRequestApplied(Lease lease, long number, long token) {
+      long leftNanos = waitNanos - (caller.settings().ticker().getAsLong() - startNanos);
+      if (token == MapFormat.NOT_GRANTED && leftNanos <= 0) {
         result.complete(Optional.empty());
-      } else if (token == 0 && waitNanos < Long.MAX_VALUE / 2) {
-        caller.completeOnTimeout(result, Optional.empty(), left);
+      } else if (token == MapFormat.NOT_GRANTED && waitNanos < Long.MAX_VALUE / 2) {
+        caller.completeOnTimeout(result, Optional.empty(), leftNanos);
       }
-      Object unused =
-          lease.end().acceptEither(result.handle((hold, failure) -> true), done -> expired());
-      received(lease, number, token);
+      unlessDone(lease.end(), this::failAsExpired);
+      onToken(lease, number, token);
     }
 
-    private void expired() {
-      if (!result.isDone()) {
-        result.completeExceptionally(
-            new LeaseExpiredException("the lease ended while waiting for " + name));
-      }
+    private void failAsExpired() {
+      result.completeExceptionally(
+          new LeaseExpiredException("the lease ended while waiting for " + name));
     }
 
-    private void received(Lease lease, long number, long token) {
+    private void onToken(Lease lease, long number, long token) {
       if (token == MapFormat.NO_REQUEST || !lease.isAlive()) {
-        expired();
-      } else if (token != 0) {
-        result.complete(Optional.of(new Hold(caller, lease, token, () -> unlock(lease, number))));
+        failAsExpired();
+      } else if (token != MapFormat.NOT_GRANTED) {
+        grant(lease, number, token);
       } else if (!result.isDone()) {
-        Object unused =
-            caller
-                .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
-                .whenComplete((reply, failure) ->
-                    caller.schedule(
-                        () -> received(lease, number, reply == null ? 0 : MapFormat.number(reply)),
-                        failure == null ? 0 : RETRY_NANOS));
+        awaitGrant(lease, number);
       }
+    }
+
+    private void awaitGrant(Lease lease, long number) {
+      Object unused =
+          caller
+              .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
+              .whenComplete((reply, failure) -> {
+                long token = reply == null ? MapFormat.NOT_GRANTED : MapFormat.number(reply);
+                caller.schedule(
+                    () -> onToken(lease, number, token), failure == null ? 0 : RETRY_NANOS);
+              });
+    }
+
+    private void grant(Lease lease, long number, long token) {
+      result.complete(Optional.of(new Hold(caller, lease, token, () -> unlock(lease, number))));
     }
 
     /** Retries for as long as the lease would keep the request. */

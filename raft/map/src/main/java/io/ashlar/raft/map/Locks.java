@@ -81,19 +81,26 @@ final class Locks {
     }
   }
 
+  boolean isHeld(String name) {
+    return lines.containsKey(name);
+  }
+
   /** Returns the token of the holder, 0 if the lock is free. */
   long token(String name) {
     Line line = lines.get(name);
     return line == null ? 0 : line.token;
   }
 
-  /** Returns the token of a request, 0 while it waits, or {@link MapFormat#NO_REQUEST}. */
+  /**
+   * Returns the token of a request, {@link MapFormat#NOT_GRANTED} while it waits, or {@link
+   * MapFormat#NO_REQUEST}.
+   */
   long token(String name, Request request) {
     Line line = lines.get(name);
     if (line == null || !line.requests.contains(request)) {
       return MapFormat.NO_REQUEST;
     }
-    return line.holder().equals(request) ? line.token : 0;
+    return line.holder().equals(request) ? line.token : MapFormat.NOT_GRANTED;
   }
 
   void unlock(String name, Request request, long index) {

@@ -164,8 +164,8 @@ public final class MapStateMachine implements TimedStateMachine {
       case REVOKE -> revoke(List.of(arguments.first()), index);
       case UNLOCK -> locks.unlock(arguments.name(), request, index);
       default -> {
-        if (kind == MapFormat.Command.TRY_LOCK && locks.token(arguments.name()) != 0) {
-          return 0;
+        if (kind == MapFormat.Command.TRY_LOCK && locks.isHeld(arguments.name())) {
+          return MapFormat.NOT_GRANTED;
         }
         MapLimits.require(
             "the length of a lock name", arguments.name().length(), MapLimits.MAX_KEY_LENGTH);
