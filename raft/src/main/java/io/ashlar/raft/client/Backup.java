@@ -44,7 +44,7 @@ public final class Backup {
       // Only the owner can read a temporary file, and a backup has the whole state.
       Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".partial");
       try {
-        for (int attempt = 1; !download(group, partial); attempt++) {
+        for (int attempt = 1; !tryDownload(group, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
             throw new NoLeaderException(
                 "the member that served the backup has changed during each of "
@@ -64,7 +64,7 @@ public final class Backup {
     }
   }
 
-  private static boolean download(UnaryOperator<byte[]> group, Path file) throws IOException {
+  private static boolean tryDownload(UnaryOperator<byte[]> group, Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file)) {
       SnapshotPiece piece = fetch(group, new SnapshotFetch(0, 0));
       long id = piece.id();

@@ -219,7 +219,7 @@ public final class Caller {
   }
 
   private void admit() {
-    timeouts.beginTurn();
+    timeouts.beginIteration();
     for (ClientCall call = added.poll(); call != null; call = added.poll()) {
       timeouts.add(call);
       if (call.kind == Request.Kind.SESSION) {
@@ -237,7 +237,7 @@ public final class Caller {
   private void sendWaiting(Deque<ClientCall> queue) {
     for (ClientCall call = queue.peek(); call != null; call = queue.peek()) {
       if (!call.isDone()) {
-        if (inFlightBytes >= settings.maxBytes || !route.isReady(call.kind)) {
+        if (inFlightBytes >= settings.maxBytes || !route.tryPrepare(call.kind)) {
           return;
         }
         send(call);
@@ -260,7 +260,7 @@ public final class Caller {
         reply -> {
           inFlight.remove(call);
           inFlightBytes -= call.bytes.length;
-          if (!call.finish(reply)) {
+          if (!call.tryFinish(reply)) {
             schedule(() -> queueOf(call).add(call), TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
             inFlight.add(call); // so that close finds it
           }

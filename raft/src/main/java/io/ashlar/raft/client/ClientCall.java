@@ -57,7 +57,7 @@ final class ClientCall implements Timeouts.Call {
   }
 
   /** Completes the call with a reply that ends it, and returns whether the reply is one. */
-  boolean finish(Reply reply) {
+  boolean tryFinish(Reply reply) {
     switch (reply.status()) {
       case OK -> result.complete(reply.bytes());
       case PENDING -> result.complete(null);

@@ -126,21 +126,25 @@ public final class RemoteRoute implements Route {
   }
 
   @Override
-  public boolean isReady(Request.Kind kind) {
+  public boolean tryPrepare(Request.Kind kind) {
     if (target.isEmpty()) {
       return false;
     } else if (kind.isAdministrative() && adminTarget().isEmpty()) {
+      openAdminChannel();
       return isDenied();
     }
     return peers.unsentBytes(target, channel) < MAX_UNSENT_BYTES;
   }
 
-  private boolean isDenied() {
+  private void openAdminChannel() {
     if (adminChannel == null) {
       adminChannel =
           peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
     }
-    return peers.status(adminChannel).stream()
+  }
+
+  private boolean isDenied() {
+    return peers.status(Objects.requireNonNull(adminChannel)).stream()
         .filter(link -> views.containsKey(link.name()))
         .allMatch(link -> link.reason() == PeerStatus.Reason.NOT_AN_ADMINISTRATOR);
   }

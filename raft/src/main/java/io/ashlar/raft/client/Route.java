@@ -7,8 +7,11 @@ import java.util.function.Consumer;
 
 /** Carries a {@link Caller}'s requests to the group. Confined to the event loop. */
 public interface Route {
-  /** Returns whether a request could reach a leader now. */
-  boolean isReady(Request.Kind kind);
+  /**
+   * Opens the channel for a kind of request if necessary, and returns whether such a request could
+   * reach a leader now.
+   */
+  boolean tryPrepare(Request.Kind kind);
 
   /**
    * Makes one attempt. Requests arrive in the order of the calls.

@@ -60,7 +60,7 @@ final class Session {
       unsent.remove();
     }
     removeFinished();
-    if ((unsent.isEmpty() && !mustResend) || !route.isReady(Request.Kind.SESSION)) {
+    if ((unsent.isEmpty() && !mustResend) || !route.tryPrepare(Request.Kind.SESSION)) {
       return;
     } else if (id == 0) {
       openSession();
@@ -126,7 +126,7 @@ final class Session {
   }
 
   private void received(ClientCall call, int sentIn, Reply reply) {
-    if (call.isConsumed || call.finish(reply)) {
+    if (call.isConsumed || call.tryFinish(reply)) {
       call.isConsumed = true;
     } else if (reply.status() == Reply.Status.EXPIRED) {
       expire();

@@ -73,7 +73,7 @@ public final class Timeouts {
   }
 
   /** Makes the next {@link #add} read the ticker. */
-  public void beginTurn() {
+  public void beginIteration() {
     hasTime = false;
   }
 

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param role the member's role
  * @param term its term
- * @param vote the member that received its vote in that term, 0 if none
- * @param leader the leader that it knows, 0 if none
+ * @param vote the member that received its vote in that term, or {@code NO_MEMBER} if none
+ * @param leader the leader that it knows, or {@code NO_MEMBER} if none
  * @param commitIndex the last entry that it knows to be committed
  * @param lastIndex its last entry
  * @param durableIndex its last entry that is on its disk

@@ -89,9 +89,12 @@ final class ElectionTimer {
     timeout = Math.max(timeout, elapsed + options.minElectionTicks() / 2);
   }
 
-  /** Counts a tick and returns whether the timeout has expired. */
-  boolean tick() {
-    return ++elapsed >= timeout;
+  void tick() {
+    elapsed++;
+  }
+
+  boolean hasExpired() {
+    return elapsed >= timeout;
   }
 
   int remaining() {

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.Member;
 import io.ashlar.raft.protocol.Message;
 import io.ashlar.raft.protocol.VoteDecision;
@@ -19,8 +21,14 @@ import org.jspecify.annotations.Nullable;
  * once in a term, and its disk remembers the vote.
  */
 final class Elections {
+  private enum Campaign {
+    PRE_VOTE,
+    ELECTION,
+    TRANSFER
+  }
+
   private final MemberState state;
-  private final VoteTracker ballot = new VoteTracker();
+  private final VoteTracker votes = new VoteTracker();
   private final Runnable onElected;
   private boolean isEligible = true;
 
@@ -35,40 +43,48 @@ final class Elections {
 
   /** Returns how a member responded to the last candidacy, null if it did not. */
   @Nullable VoteDecision decision(int member) {
-    return ballot.decision(member);
+    return votes.decision(member);
   }
 
   /** Counts a tick; a member without a leader may stand for election. */
   void tick() {
     boolean diskHangs = state.disk.waitingTicks(state.now()) > state.options.maxDiskTicks();
     // The time for an election begins when this member's own vote is durable.
-    if ((!state.disk.isStateDurable() && !diskHangs) || !state.timer.tick()) {
+    if (!state.disk.isStateDurable() && !diskHangs) {
+      return;
+    }
+    state.timer.tick();
+    if (!state.timer.hasExpired()) {
       return;
     }
     String reason = "no leader for " + state.timer.elapsed() + " ticks";
     if (diskHangs || !isEligible || !state.mayCampaign()) {
-      state.follow(state.term(), 0, diskHangs ? reason + ", but this member's disk hangs" : reason);
+      state.becomeFollower(
+          state.term(), NO_MEMBER, diskHangs ? reason + ", but this member's disk hangs" : reason);
       state.timer.restart();
       return;
     }
-    ballot.begin();
+    votes.begin();
     state.becomePreCandidate(reason);
     countVote(state.self(), VoteDecision.GRANTED);
     if (state.role() == Role.PRE_CANDIDATE) {
-      ask(state.term() + 1, true, false);
+      requestVotes(Campaign.PRE_VOTE);
     }
   }
 
   /** Starts an election without a pre-vote, because the leader has requested it. */
   void onTimeoutNow() {
     if (isEligible && state.mayCampaign() && !state.isLeader()) {
-      ballot.begin();
+      votes.begin();
       state.becomeCandidate("the leader hands over");
-      ask(state.term(), false, true);
+      requestVotes(Campaign.TRANSFER);
     }
   }
 
-  private void ask(long term, boolean preVote, boolean isTransfer) {
+  private void requestVotes(Campaign campaign) {
+    boolean preVote = campaign == Campaign.PRE_VOTE;
+    boolean isTransfer = campaign == Campaign.TRANSFER;
+    long term = preVote ? state.term() + 1 : state.term();
     long lastIndex = state.log.lastIndex();
     long lastTerm = state.log.lastTerm();
     for (Member member : state.membership().members()) {
@@ -89,29 +105,31 @@ final class Elections {
   }
 
   private void countVote(int member, VoteDecision decision) {
-    ballot.record(member, decision);
-    if (!ballot.isWon(state.membership())) {
+    votes.record(member, decision);
+    if (!votes.isWon(state.membership())) {
       return;
     } else if (state.role() == Role.CANDIDATE) {
       state.becomeLeader("a majority voted for it");
       onElected.run();
     } else {
-      ballot.begin();
+      votes.begin();
       state.becomeCandidate("a majority would vote for it");
-      ask(state.term(), false, false);
+      requestVotes(Campaign.ELECTION);
     }
   }
 
   /** Responds to a candidate. */
   void onRequest(VoteRequest request) {
     if (!request.preVote() && request.term() > state.term() && !protectsLeader(request)) {
-      state.follow(
-          request.term(), 0, "member " + request.from() + " stands for election in a newer term");
+      state.becomeFollower(
+          request.term(),
+          NO_MEMBER,
+          "member " + request.from() + " stands for election in a newer term");
     }
     VoteDecision decision = decide(request);
     boolean granted = decision == VoteDecision.GRANTED;
     if (request.preVote()) {
-      takeTurns(request, decision);
+      avoidSplitVote(request, decision);
     } else if (granted) {
       state.voteFor(request.from());
     }
@@ -126,7 +144,7 @@ final class Elections {
    * leader at the same time would otherwise agree to each other, begin the next term together and
    * each vote for itself. Then all of them would wait for a whole timeout.
    */
-  private void takeTurns(VoteRequest rival, VoteDecision decision) {
+  private void avoidSplitVote(VoteRequest rival, VoteDecision decision) {
     if (decision == VoteDecision.GRANTED) {
       state.timer.delay();
       giveWay(rival);
@@ -143,7 +161,7 @@ final class Elections {
     boolean hasEqualLog =
         rival.lastIndex() == state.log.lastIndex() && rival.lastTerm() == state.log.lastTerm();
     if (state.role() == Role.PRE_CANDIDATE && (!hasEqualLog || rival.from() < state.self())) {
-      state.follow(state.term(), 0, "member " + rival.from() + " goes first");
+      state.becomeFollower(state.term(), NO_MEMBER, "member " + rival.from() + " goes first");
     }
   }
 
@@ -158,7 +176,7 @@ final class Elections {
     } else if (protectsLeader(request)) {
       return VoteDecision.HAS_LEADER;
     } else if (request.term() == state.term()
-        && state.vote() != 0
+        && state.vote() != NO_MEMBER
         && state.vote() != request.from()) {
       return VoteDecision.VOTED_FOR_OTHER;
     }
@@ -179,9 +197,10 @@ final class Elections {
   void onResponse(VoteResponse response) {
     if (!response.granted()) {
       if (response.term() > state.term()) {
-        state.follow(response.term(), 0, "member " + response.from() + " knows a newer term");
+        state.becomeFollower(
+            response.term(), NO_MEMBER, "member " + response.from() + " knows a newer term");
       }
-      ballot.record(response.from(), response.decision());
+      votes.record(response.from(), response.decision());
     } else if (response.preVote()
         ? state.role() == Role.PRE_CANDIDATE && response.term() == state.term() + 1
         : state.role() == Role.CANDIDATE && response.term() == state.term()) {

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.AppendRequest;
 import io.ashlar.raft.protocol.AppendResponse;
 import io.ashlar.raft.protocol.Entry;
@@ -16,15 +18,17 @@ import java.util.List;
  * durable index, so that the leader does not mistake a busy disk for a failed follower.
  */
 final class FollowerReplication {
+  private static final long NO_TERM = 0;
+
   private final MemberState state;
 
-  /** The confirmation that is due at the end of this turn; term 0 if there is none. */
-  private long dueTerm;
+  /** The term of the acknowledgement that is due at the end of this iteration, if there is one. */
+  private long dueTerm = NO_TERM;
 
   private long dueIndex;
   private long dueRound;
-  private boolean dueForEntries;
-  private boolean dueAtOnce;
+  private boolean isDueForEntries;
+  private boolean isDueImmediately;
 
   /** The newest round of reads that was acknowledged. */
   private long respondedRound;
@@ -35,15 +39,17 @@ final class FollowerReplication {
 
   /** Accepts entries that follow an entry which this member has, and rejects all others. */
   void onAppend(AppendRequest request) {
-    if (!acceptsLeader(request)) {
+    if (request.term() < state.term()) {
+      rejectStaleLeader(request);
       return;
     }
-    long previous = request.previousIndex();
-    if (previous < state.log.startIndex()) {
+    recognizeLeader(request);
+    long previousIndex = request.previousIndex();
+    if (previousIndex < state.log.startIndex()) {
       // A snapshot covers these entries, and only committed ones are in a snapshot.
-      confirm(request.term(), state.commitIndex(), request.round(), false);
+      scheduleAcknowledgement(request.term(), state.commitIndex(), request.round(), false);
       return;
-    } else if (state.log.termAt(previous) != request.previousTerm()) {
+    } else if (state.log.termAt(previousIndex) != request.previousTerm()) {
       reject(request);
       return;
     }
@@ -51,18 +57,20 @@ final class FollowerReplication {
     // Entries after those of this request may still differ from the leader's log (Figure 2, rule
     // 5).
     state.commit(Math.min(request.commitIndex(), request.lastIndex()));
-    long known = Math.max(request.lastIndex(), state.commitIndex());
-    confirm(request.term(), known, request.round(), !request.entries().isEmpty());
+    long matchIndex = Math.max(request.lastIndex(), state.commitIndex());
+    scheduleAcknowledgement(
+        request.term(), matchIndex, request.round(), !request.entries().isEmpty());
   }
 
-  /** Recognizes the sender as leader, unless its term is over (paper, section 5.1). */
-  private boolean acceptsLeader(Message message) {
-    if (message.term() < state.term()) {
-      // The response carries the newer term, so the old leader steps down.
-      state.send(new AppendResponse(state.self(), message.from(), state.term(), false, 0, 0, 0, 0));
-      return false;
-    } else if (message.term() == state.term()
-        && state.leader() != 0
+  /** The response carries the newer term, so the former leader steps down (paper, section 5.1). */
+  private void rejectStaleLeader(Message message) {
+    state.send(AppendResponse.staleTerm(state.self(), message.from(), state.term()));
+  }
+
+  /** Follows the sender, and restarts the election timer. */
+  private void recognizeLeader(Message message) {
+    if (message.term() == state.term()
+        && state.leader() != NO_MEMBER
         && state.leader() != message.from()) {
       throw new IllegalStateException(
           "members "
@@ -73,9 +81,8 @@ final class FollowerReplication {
               + state.term()
               + ": a member has lost its vote");
     }
-    state.follow(message.term(), message.from(), "member " + message.from() + " leads");
+    state.becomeFollower(message.term(), message.from(), "member " + message.from() + " leads");
     state.timer.restart();
-    return true;
   }
 
   /**
@@ -84,7 +91,7 @@ final class FollowerReplication {
    * 5.3).
    */
   private void reject(AppendRequest request) {
-    long hint = state.log.lastWithTermAtMost(request.previousIndex(), request.previousTerm());
+    long hintIndex = state.log.lastWithTermAtMost(request.previousIndex(), request.previousTerm());
     state.send(
         new AppendResponse(
             state.self(),
@@ -92,8 +99,8 @@ final class FollowerReplication {
             state.term(),
             false,
             request.previousIndex(),
-            hint,
-            state.log.termAt(hint),
+            hintIndex,
+            state.log.termAt(hintIndex),
             request.round()));
   }
 
@@ -130,9 +137,11 @@ final class FollowerReplication {
 
   /** Replaces the log by a snapshot that is on this member's disk (paper, section 7). */
   void onSnapshot(SnapshotRequest request) {
-    if (!acceptsLeader(request)) {
+    if (request.term() < state.term()) {
+      rejectStaleLeader(request);
       return;
     }
+    recognizeLeader(request);
     if (request.index() > state.commitIndex()) {
       if (state.log.termAt(request.index()) == request.indexTerm()) {
         // The log has all that the snapshot covers. The entries after it are valid, and stay.
@@ -141,45 +150,45 @@ final class FollowerReplication {
         state.restore(new SnapshotMark(request.index(), request.indexTerm()), request.membership());
       }
     }
-    confirm(request.term(), state.commitIndex(), 0, true);
+    scheduleAcknowledgement(request.term(), state.commitIndex(), AppendRequest.NO_ROUND, true);
   }
 
-  private void confirm(long term, long index, long round, boolean forEntries) {
+  private void scheduleAcknowledgement(long term, long index, long round, boolean forEntries) {
     if (dueTerm != term) {
       dueTerm = term;
       dueIndex = 0;
       dueRound = 0;
-      dueForEntries = false;
-      dueAtOnce = false;
+      isDueForEntries = false;
+      isDueImmediately = false;
     }
     dueIndex = Math.max(dueIndex, index);
     dueRound = Math.max(dueRound, round);
-    dueForEntries |= forEntries;
-    dueAtOnce |= !forEntries || round != respondedRound;
+    isDueForEntries |= forEntries;
+    isDueImmediately |= !forEntries || round != respondedRound;
   }
 
   /** Sends the confirmation of this turn. */
-  void endTurn() {
-    if (dueTerm == state.term() && state.leader() != 0 && !state.isLeader()) {
+  void endIteration() {
+    if (dueTerm == state.term() && state.leader() != NO_MEMBER && !state.isLeader()) {
       long durable = Math.min(dueIndex, state.disk.durableIndex());
-      if (dueAtOnce || durable == dueIndex) {
-        confirm(durable);
+      if (isDueImmediately || durable == dueIndex) {
+        acknowledge(durable);
         respondedRound = dueRound;
       }
-      if (dueForEntries && durable < dueIndex) {
-        confirm(dueIndex);
+      if (isDueForEntries && durable < dueIndex) {
+        acknowledge(dueIndex);
       }
     }
-    dueTerm = 0;
+    dueTerm = NO_TERM;
   }
 
-  private void confirm(long index) {
+  private void acknowledge(long index) {
     state.promise(
-        new AppendResponse(state.self(), state.leader(), state.term(), true, index, 0, 0, dueRound),
+        AppendResponse.acknowledgement(state.self(), state.leader(), state.term(), index, dueRound),
         index);
   }
 
   boolean hasOutput() {
-    return dueTerm != 0;
+    return dueTerm != NO_TERM;
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.AppendRequest;
 import io.ashlar.raft.protocol.AppendResponse;
 import io.ashlar.raft.protocol.Entry;
@@ -19,19 +21,19 @@ import org.jspecify.annotations.Nullable;
  * proposals of an iteration share their messages and their write. The leader sends them while its
  * own write is in progress (thesis, section 10.2.1).
  */
-final class Replication {
+final class LeaderReplication {
   private final MemberState state;
-  private final LeadershipTransfer handover;
+  private final LeadershipTransfer transfer;
   private final List<PeerProgress> peers = new ArrayList<>();
   private final IntToLongFunction durableIndexes = this::durableIndex;
   private final IntToLongFunction responseTimes = this::respondedAt;
-  private int sinceHeartbeat;
+  private int ticksSinceHeartbeat;
   private boolean heartbeatDue;
 
   /** Whether the commit index is sent although there is nothing else to send. */
-  private boolean announcing;
+  private boolean isCommitNoticeDue;
 
-  private boolean pending;
+  private boolean hasOutput;
 
   /** The entries that the state machine has not applied, except those inherited on the disk. */
   private final PendingBytes unapplied = new PendingBytes();
@@ -42,9 +44,9 @@ final class Replication {
   /** The limit for the bytes in flight to all followers together. */
   private long inflightLimit = Long.MAX_VALUE;
 
-  Replication(MemberState state) {
+  LeaderReplication(MemberState state) {
     this.state = state;
-    this.handover = new LeadershipTransfer(state);
+    this.transfer = new LeadershipTransfer(state);
     this.applied = state.log.startIndex();
   }
 
@@ -55,22 +57,22 @@ final class Replication {
    */
   void begin() {
     peers.clear();
-    handover.begin(0);
+    transfer.cancel();
     addPeers();
     unapplied.clear();
     unapplied.add(state.log.lastIndex(), state.log.bytesAfter(applied));
-    if (state.isFounding()) {
+    if (state.isBootstrapping()) {
       append(state.membership());
     } else {
       append(Entry.Type.COMMAND, new byte[0]);
     }
     heartbeatDue = true;
-    sinceHeartbeat = 0;
+    ticksSinceHeartbeat = 0;
   }
 
   private void addPeers() {
     for (Member member : state.membership().members()) {
-      if (member.id() != 0 && member.id() != state.self() && peer(member.id()) == null) {
+      if (member.id() != NO_MEMBER && member.id() != state.self() && peer(member.id()) == null) {
         peers.add(new PeerProgress(member.id(), state));
       }
     }
@@ -78,7 +80,7 @@ final class Replication {
 
   /** Appends an entry, unless the state machine is too far behind or the leadership moves. */
   long propose(Entry.Type type, byte[] command) {
-    if (handover.successor() != 0) {
+    if (transfer.isInProgress()) {
       return RaftCore.NOT_LEADER;
     }
     int bytes = command.length + Entry.OVERHEAD_BYTES;
@@ -94,7 +96,7 @@ final class Replication {
     state.log.append(entry);
     state.disk.onLogChange(entry.index());
     unapplied.add(entry.index(), entry.bytes());
-    pending = true;
+    hasOutput = true;
     return entry.index();
   }
 
@@ -110,7 +112,7 @@ final class Replication {
 
   /** Returns whether a change of the membership may begin. */
   boolean canChangeMembership() {
-    return isSettled() && !state.membership().isJoint() && handover.successor() == 0;
+    return isSettled() && !state.membership().isJoint() && !transfer.isInProgress();
   }
 
   /**
@@ -127,49 +129,49 @@ final class Replication {
       return;
     } else if (state.membership().isJoint()) {
       append(state.membership().leaveJoint());
-    } else if (!state.membership().isVoter(state.self()) && handover.successor() == 0) {
-      if (!transferTo(bestSuccessor())) {
+    } else if (!state.membership().isVoter(state.self()) && !transfer.isInProgress()) {
+      if (!tryTransferTo(bestSuccessor())) {
         stepDown("it was removed");
       }
     }
   }
 
-  /** Returns the responsive voter with the longest log, 0 if there is none. */
+  /** Returns the responsive voter with the longest log, or {@code NO_MEMBER} if there is none. */
   int bestSuccessor() {
     PeerProgress best = null;
     for (PeerProgress peer : peers) {
-      if (isCandidate(peer) && (best == null || peer.match() > best.match())) {
+      if (isEligibleSuccessor(peer) && (best == null || peer.match() > best.match())) {
         best = peer;
       }
     }
-    return best == null ? 0 : best.member;
+    return best == null ? NO_MEMBER : best.member;
   }
 
-  private boolean isCandidate(PeerProgress peer) {
+  private boolean isEligibleSuccessor(PeerProgress peer) {
     Member member = state.membership().find(peer.member);
     return member != null && member.isNewVoter() && peer.isReachable() && isResponsive(peer);
   }
 
-  boolean transferTo(int member) {
+  boolean tryTransferTo(int member) {
     PeerProgress peer = peer(member);
-    if (peer == null || !isCandidate(peer)) {
+    if (peer == null || !isEligibleSuccessor(peer)) {
       return false;
-    } else if (handover.successor() != member) {
-      handover.begin(member);
-      pending = true;
+    } else if (transfer.successor() != member) {
+      transfer.begin(member);
+      hasOutput = true;
     }
     return true;
   }
 
   boolean isTransferring() {
-    return handover.successor() != 0;
+    return transfer.isInProgress();
   }
 
   void onApplied(long index) {
     if (index > applied) {
       unapplied.removeUpTo(index);
       applied = index;
-      pending |= isTransferring();
+      hasOutput |= isTransferring();
     }
   }
 
@@ -220,19 +222,29 @@ final class Replication {
       stepDown("its disk has not finished a write for " + state.options.maxDiskTicks() + " ticks");
     } else if (!hearsMajority()) {
       stepDown("no majority responds");
-    } else if (handover.expires() && !state.membership().isVoter(state.self())) {
+    } else if (transfer.isOverdue() && !state.membership().isVoter(state.self())) {
+      transfer.cancel();
       stepDown("it was removed");
-    } else if (++sinceHeartbeat >= state.options.heartbeatTicks()) {
-      sinceHeartbeat = 0;
+    } else {
+      if (transfer.isOverdue()) {
+        transfer.cancel();
+      }
+      tickHeartbeat();
+    }
+  }
+
+  private void tickHeartbeat() {
+    if (++ticksSinceHeartbeat >= state.options.heartbeatTicks()) {
+      ticksSinceHeartbeat = 0;
       heartbeatDue = true;
-      pending = true;
+      hasOutput = true;
       dropRemovedPeers();
     } else {
       // Followers learn of a commit with the next entries, or at the next tick if there are none.
       for (PeerProgress peer : peers) {
-        announcing |= peer.lacksCommit(state.commitIndex());
+        isCommitNoticeDue |= peer.lacksCommit(state.commitIndex());
       }
-      pending |= announcing;
+      hasOutput |= isCommitNoticeDue;
     }
   }
 
@@ -244,7 +256,7 @@ final class Replication {
   }
 
   private void stepDown(String reason) {
-    state.follow(state.term(), 0, reason);
+    state.becomeFollower(state.term(), NO_MEMBER, reason);
   }
 
   /**
@@ -262,8 +274,11 @@ final class Replication {
    * ticks.
    */
   private long ticksUntilStepDown() {
-    int shortest = state.options.minElectionTicks();
-    int limit = Math.max(state.options.heartbeatTicks() + 1, shortest - Math.max(2, shortest / 10));
+    int minElectionTicks = state.options.minElectionTicks();
+    int limit =
+        Math.max(
+            state.options.heartbeatTicks() + 1,
+            minElectionTicks - Math.max(2, minElectionTicks / 10));
     return state.quorum().agreed(responseTimes) + limit - state.now();
   }
 
@@ -281,7 +296,7 @@ final class Replication {
         return 1;
       }
     }
-    return Math.min(state.options.heartbeatTicks() - sinceHeartbeat, ticksUntilStepDown());
+    return Math.min(state.options.heartbeatTicks() - ticksSinceHeartbeat, ticksUntilStepDown());
   }
 
   private boolean isResponsive(PeerProgress peer) {
@@ -300,7 +315,7 @@ final class Replication {
     } else {
       peer.onRejected(response);
     }
-    pending |=
+    hasOutput |=
         peer.canSend(windowBytes(peer))
             || peer.needsRead()
             || peer.needsSnapshot()
@@ -344,8 +359,8 @@ final class Replication {
     if (peer != null) {
       peer.onUnreachable();
     }
-    if (member == handover.successor() && state.membership().isVoter(state.self())) {
-      handover.begin(0);
+    if (member == transfer.successor() && state.membership().isVoter(state.self())) {
+      transfer.cancel();
     }
   }
 
@@ -370,7 +385,7 @@ final class Replication {
     for (PeerProgress peer : peers) {
       if (peer.cursor.awaits(read)) {
         peer.cursor.onRead(entries);
-        pending = true;
+        hasOutput = true;
       }
     }
   }
@@ -387,7 +402,7 @@ final class Replication {
   }
 
   boolean hasOutput() {
-    return pending;
+    return hasOutput;
   }
 
   /**
@@ -395,7 +410,7 @@ final class Replication {
    *
    * @param round the newest round with reads
    */
-  void endTurn(long round) {
+  void endIteration(long round) {
     for (PeerProgress peer : peers) {
       if (peer.needsSnapshot()) {
         sendSnapshot(peer, round);
@@ -404,43 +419,43 @@ final class Replication {
       }
     }
     if (isTransferring()) {
-      handover.signal(applied, matchIndex(handover.successor()), heartbeatDue);
+      transfer.maybeSendTimeoutNow(applied, matchIndex(transfer.successor()), heartbeatDue);
     }
     heartbeatDue = false;
-    announcing = false;
-    pending = false;
+    isCommitNoticeDue = false;
+    hasOutput = false;
   }
 
   private void sendEntries(PeerProgress peer, long round) {
-    boolean silent = true;
+    boolean hasSent = false;
     while (peer.canSend(windowBytes(peer))) {
-      long previous = peer.next() - 1;
-      send(peer, previous, peer.takeBatch());
-      silent = false;
+      long previousIndex = peer.next() - 1;
+      send(peer, previousIndex, peer.takeBatch());
+      hasSent = true;
     }
     if (peer.needsRead()) {
       peer.read();
     }
 
-    if (silent && isDue(peer, round)) {
+    if (!hasSent && needsHeartbeat(peer, round)) {
       send(peer, peer.next() - 1, List.of());
     }
   }
 
-  private boolean isDue(PeerProgress peer, long round) {
+  private boolean needsHeartbeat(PeerProgress peer, long round) {
     return heartbeatDue
         || peer.lacksRound(round)
-        || (announcing && peer.lacksCommit(state.commitIndex()));
+        || (isCommitNoticeDue && peer.lacksCommit(state.commitIndex()));
   }
 
-  private void send(PeerProgress peer, long previous, List<Entry> entries) {
+  private void send(PeerProgress peer, long previousIndex, List<Entry> entries) {
     state.send(
         new AppendRequest(
             state.self(),
             peer.member,
             state.term(),
-            previous,
-            state.log.termAt(previous),
+            previousIndex,
+            state.log.termAt(previousIndex),
             entries,
             state.commitIndex(),
             state.round()));
@@ -452,7 +467,8 @@ final class Replication {
    * log: every log begins with index 0.
    */
   private void sendSnapshot(PeerProgress peer, long round) {
-    if (peer.startsSnapshot(state.now())) {
+    if (peer.isSnapshotOfferDue()) {
+      peer.onSnapshotOffered();
       long index = state.log.startIndex();
       state.send(
           new SnapshotRequest(
@@ -465,8 +481,7 @@ final class Replication {
     }
     if (heartbeatDue || peer.lacksRound(round)) {
       state.send(
-          new AppendRequest(
-              state.self(), peer.member, state.term(), 0, 0, List.of(), 0, state.round()));
+          AppendRequest.bareHeartbeat(state.self(), peer.member, state.term(), state.round()));
       peer.onSent(0, state.round());
     }
   }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.TimeoutNow;
 
 /**
@@ -10,8 +12,7 @@ import io.ashlar.raft.protocol.TimeoutNow;
 final class LeadershipTransfer {
   private final MemberState state;
 
-  /** The successor, 0 if no transfer is in progress. */
-  private int successor;
+  private int successor = NO_MEMBER;
 
   private long begunAt;
   private boolean isSent;
@@ -24,20 +25,23 @@ final class LeadershipTransfer {
     return successor;
   }
 
-  /** Starts a transfer, or cancels it with 0. */
+  boolean isInProgress() {
+    return successor != NO_MEMBER;
+  }
+
   void begin(int member) {
     successor = member;
     begunAt = state.now();
     isSent = false;
   }
 
-  /** Cancels a transfer that has taken an election timeout, and returns whether it did. */
-  boolean expires() {
-    boolean isLate = successor != 0 && state.now() - begunAt > state.options.maxElectionTicks();
-    if (isLate) {
-      successor = 0;
-    }
-    return isLate;
+  void cancel() {
+    successor = NO_MEMBER;
+  }
+
+  /** Returns whether a transfer is in progress, and has taken more than an election timeout. */
+  boolean isOverdue() {
+    return isInProgress() && state.now() - begunAt > state.options.maxElectionTicks();
   }
 
   /**
@@ -45,7 +49,7 @@ final class LeadershipTransfer {
    *
    * @param isRepeated whether to send it again, because it may have been lost
    */
-  void signal(long applied, long successorMatch, boolean isRepeated) {
+  void maybeSendTimeoutNow(long applied, long successorMatch, boolean isRepeated) {
     if (Math.min(applied, successorMatch) == state.log.lastIndex() && (isRepeated || !isSent)) {
       isSent = true;
       state.send(new TimeoutNow(state.self(), successor, state.term()));

@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.protocol.Message;
@@ -77,10 +79,10 @@ final class MemberState {
 
   /** Returns the membership in effect. */
   Membership membership() {
-    return isFounding() ? founders : log.memberships.latest();
+    return isBootstrapping() ? founders : log.memberships.latest();
   }
 
-  boolean isFounding() {
+  boolean isBootstrapping() {
     return log.memberships.latest().members().isEmpty();
   }
 
@@ -155,26 +157,26 @@ final class MemberState {
    * no election can be necessary (thesis, section 4.2.3).
    */
   boolean hearsLeader() {
-    return isLeader() || (leader != 0 && timer.elapsed() < options.minElectionTicks());
+    return isLeader() || (leader != NO_MEMBER && timer.elapsed() < options.minElectionTicks());
   }
 
   /**
    * Becomes a follower, of a newer term if the given one is (paper, section 5.1).
    *
-   * @param newLeader 0 if unknown
+   * @param newLeader {@code NO_MEMBER} if unknown
    */
-  void follow(long newTerm, int newLeader, String reason) {
+  void becomeFollower(long newTerm, int newLeader, String reason) {
     if (role == Role.FOLLOWER && newTerm == term && newLeader == leader) {
       return;
     }
     if (newTerm > term) {
-      enter(newTerm, 0);
+      enter(newTerm, NO_MEMBER);
     }
     if (isLeader()) {
       timer.restart();
     }
     change(Role.FOLLOWER, newLeader, reason);
-    timer.draw(newLeader != 0);
+    timer.draw(newLeader != NO_MEMBER);
   }
 
   /** Gives this member's vote of the present term, at most once (paper, section 5.2). */
@@ -185,20 +187,20 @@ final class MemberState {
     }
     timer.restart();
     if (role != Role.FOLLOWER) {
-      change(Role.FOLLOWER, 0, "it voted for member " + candidate);
+      change(Role.FOLLOWER, NO_MEMBER, "it voted for member " + candidate);
     }
   }
 
   void becomePreCandidate(String reason) {
     restartTimer();
-    change(Role.PRE_CANDIDATE, 0, reason);
+    change(Role.PRE_CANDIDATE, NO_MEMBER, reason);
   }
 
   /** Begins a new term with a vote for itself (paper, section 5.2). */
   void becomeCandidate(String reason) {
     enter(term + 1, self());
     restartTimer();
-    change(Role.CANDIDATE, 0, reason);
+    change(Role.CANDIDATE, NO_MEMBER, reason);
   }
 
   void becomeLeader(String reason) {
@@ -220,7 +222,7 @@ final class MemberState {
   private void change(Role newRole, int newLeader, String reason) {
     role = newRole;
     leader = newLeader;
-    if (newLeader != 0) {
+    if (newLeader != NO_MEMBER) {
       timer.onLeader();
     }
     outbox.report(new RoleChange(role, term, leader, reason));

@@ -100,12 +100,12 @@ final class PeerProgress {
   }
 
   /** Returns whether to send the snapshot, again if there was no response for a while. */
-  boolean startsSnapshot(long now) {
-    if (now - options.maxElectionTicks() < sentSnapshotAt) {
-      return false;
-    }
-    sentSnapshotAt = now;
-    return true;
+  boolean isSnapshotOfferDue() {
+    return state.now() - options.maxElectionTicks() >= sentSnapshotAt;
+  }
+
+  void onSnapshotOffered() {
+    sentSnapshotAt = state.now();
   }
 
   long inflightBytes() {

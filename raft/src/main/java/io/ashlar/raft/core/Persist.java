@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number 1 for the first write of this core, then 2 and so on
  * @param term the member's term
- * @param vote the member that received this member's vote in that term, 0 if none
+ * @param vote the member that received this member's vote in that term, or {@code NO_MEMBER} if
+ *     none
  * @param snapshot if not null, the member has received a snapshot: its whole log is replaced by an
  *     empty one that continues after the snapshot, and the state machine is restored from the
  *     snapshot before it applies further entries

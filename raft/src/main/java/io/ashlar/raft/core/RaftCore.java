@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.AppendRequest;
 import io.ashlar.raft.protocol.AppendResponse;
 import io.ashlar.raft.protocol.Entry;
@@ -52,7 +54,7 @@ public final class RaftCore {
   private final MemberState state;
   private final Elections elections;
   private final FollowerReplication followerReplication;
-  private final Replication replication;
+  private final LeaderReplication leaderReplication;
   private final Reads reads;
 
   /**
@@ -60,8 +62,8 @@ public final class RaftCore {
    *
    * @param options the settings
    * @param membership the one in the member's snapshot. Without a snapshot: the initial one, equal
-   *     on all members, or {@link Membership#NONE} for a member that joins or {@linkplain #found
-   *     founds} a group
+   *     on all members, or {@link Membership#NONE} for a member that joins or {@linkplain
+   *     #bootstrap bootstraps} a group
    * @param stored the content of the member's disk
    * @param random the source of election timeouts
    */
@@ -69,13 +71,13 @@ public final class RaftCore {
       CoreOptions options, Membership membership, StoredState stored, RandomGenerator random) {
     state = new MemberState(options, membership, stored, random);
     followerReplication = new FollowerReplication(state);
-    replication = new Replication(state);
+    leaderReplication = new LeaderReplication(state);
     reads = new Reads(state, random);
     elections =
         new Elections(
             state,
             () -> {
-              replication.begin();
+              leaderReplication.begin();
               reads.begin();
             });
     if (state.membership().isQuorum(id -> id == state.self())) {
@@ -88,7 +90,7 @@ public final class RaftCore {
     state.tick();
     reads.tick();
     if (state.isLeader()) {
-      replication.tick();
+      leaderReplication.tick();
     } else {
       elections.tick();
     }
@@ -100,7 +102,8 @@ public final class RaftCore {
    * input.
    */
   public long ticksUntilDue() {
-    return Math.max(1, state.isLeader() ? replication.ticksUntilDue() : state.timer.remaining());
+    return Math.max(
+        1, state.isLeader() ? leaderReplication.ticksUntilDue() : state.timer.remaining());
   }
 
   /**
@@ -125,18 +128,12 @@ public final class RaftCore {
       elections.onRequest(request);
     } else if (message instanceof VoteResponse response) {
       elections.onResponse(response);
-    } else if (isOfThisTerm(message)) {
-      stepInTerm(message);
+    } else if (message.term() > state.term()) {
+      state.becomeFollower(
+          message.term(), NO_MEMBER, "member " + message.from() + " knows a newer term");
+    } else if (message.term() == state.term()) {
+      stepInTerm(message); // Messages of older terms are ignored (paper, section 5.1).
     }
-  }
-
-  /** Adopts a newer term and ignores what was said in an older one (paper, section 5.1). */
-  private boolean isOfThisTerm(Message message) {
-    if (message.term() > state.term()) {
-      state.follow(message.term(), 0, "member " + message.from() + " knows a newer term");
-      return false;
-    }
-    return message.term() == state.term();
   }
 
   private void stepInTerm(Message message) {
@@ -147,7 +144,7 @@ public final class RaftCore {
     } else if (message instanceof TimeoutNow) {
       elections.onTimeoutNow();
     } else if (message instanceof AppendResponse response && state.isLeader()) {
-      replication.onResponse(response);
+      leaderReplication.onResponse(response);
       reads.onConfirmed(response.from(), response.round());
     }
   }
@@ -179,7 +176,7 @@ public final class RaftCore {
     } else if (type == Entry.Type.MEMBERSHIP) {
       throw new IllegalArgumentException("a membership needs changeMembership");
     }
-    return state.isLeader() ? replication.propose(type, content) : NOT_LEADER;
+    return state.isLeader() ? leaderReplication.propose(type, content) : NOT_LEADER;
   }
 
   /**
@@ -188,8 +185,8 @@ public final class RaftCore {
    *
    * @param founders the initial members, or {@link Membership#NONE} to stop campaigning
    */
-  public void found(Membership founders) {
-    if (state.isFounding()) {
+  public void bootstrap(Membership founders) {
+    if (state.isBootstrapping()) {
       state.setFounders(founders);
       state.timer.expireSoon();
     }
@@ -200,7 +197,7 @@ public final class RaftCore {
    * the membership or the leadership in progress}
    */
   public boolean canChangeMembership() {
-    return state.isLeader() && replication.canChangeMembership();
+    return state.isLeader() && leaderReplication.canChangeMembership();
   }
 
   /**
@@ -221,7 +218,7 @@ public final class RaftCore {
         || next.members().stream().noneMatch(Member::isNewVoter)) {
       throw new IllegalArgumentException(next + " cannot follow " + state.membership());
     }
-    return replication.append(next);
+    return leaderReplication.append(next);
   }
 
   private static List<Integer> oldVoters(Membership membership) {
@@ -236,13 +233,23 @@ public final class RaftCore {
    * Starts a transfer of the leadership (thesis, section 3.10). Proposals are rejected with {@link
    * #NOT_LEADER} until it ends, at the latest after an election timeout.
    *
-   * @param successor a voter, or 0 for the one with the longest log
+   * @param successor a voter
    * @return false if this member does not lead, or if there is no such responsive voter
    */
-  public boolean transferLeadership(int successor) {
+  public boolean tryTransferLeadership(int successor) {
+    return state.isLeader() && leaderReplication.tryTransferTo(successor);
+  }
+
+  /**
+   * Starts a transfer to the responsive voter with the longest log, unless a transfer is in
+   * progress.
+   *
+   * @return whether a transfer is in progress now
+   */
+  public boolean tryTransferLeadership() {
     return state.isLeader()
-        && ((successor == 0 && replication.isTransferring())
-            || replication.transferTo(successor == 0 ? replication.bestSuccessor() : successor));
+        && (leaderReplication.isTransferring()
+            || leaderReplication.tryTransferTo(leaderReplication.bestSuccessor()));
   }
 
   /**
@@ -251,8 +258,8 @@ public final class RaftCore {
    * @param reason for the {@link RoleChange}
    */
   public void stepDown(String reason) {
-    if (state.isLeader() && replication.bestSuccessor() != 0) {
-      state.follow(state.term(), 0, reason);
+    if (state.isLeader() && leaderReplication.bestSuccessor() != NO_MEMBER) {
+      state.becomeFollower(state.term(), NO_MEMBER, reason);
     }
   }
 
@@ -273,7 +280,7 @@ public final class RaftCore {
    * @param id a positive number that no member has had
    */
   public void reincarnate(int id) {
-    state.follow(state.term(), 0, "it is a new incarnation");
+    state.becomeFollower(state.term(), NO_MEMBER, "it is a new incarnation");
     state.setSelf(id);
   }
 
@@ -311,7 +318,7 @@ public final class RaftCore {
   public void onPersisted(long number) {
     state.disk.confirm(number);
     if (state.isLeader()) {
-      replication.advanceCommit();
+      leaderReplication.advanceCommit();
     } else if (state.disk.isStateDurable()) {
       elections.onStateDurable();
     }
@@ -324,7 +331,7 @@ public final class RaftCore {
    */
   public void onApplied(long index) {
     state.committed.onApplied(index);
-    replication.onApplied(index);
+    leaderReplication.onApplied(index);
   }
 
   /**
@@ -336,9 +343,9 @@ public final class RaftCore {
   public void compact(long index) {
     if (index <= state.log.startIndex()) {
       return;
-    } else if (index > replication.applied()) {
+    } else if (index > leaderReplication.applied()) {
       throw new IllegalArgumentException(
-          "index=" + index + ", but only " + replication.applied() + " is applied");
+          "index=" + index + ", but only " + leaderReplication.applied() + " is applied");
     }
     state.log.forget(index);
   }
@@ -351,7 +358,7 @@ public final class RaftCore {
    * @param bytes the approximate limit. Entries that are not durable yet can exceed it
    */
   public void limitHeap(long bytes) {
-    long replicated = state.isLeader() ? replication.replicatedIndex() : Long.MAX_VALUE;
+    long replicated = state.isLeader() ? leaderReplication.replicatedIndex() : Long.MAX_VALUE;
     state.limitHeap(new HeapLimit(bytes), replicated, replicationBytes());
   }
 
@@ -362,7 +369,7 @@ public final class RaftCore {
    * @param bytes the approximate limit; positive
    */
   public void limitInflight(long bytes) {
-    replication.limitInflight(bytes);
+    leaderReplication.limitInflight(bytes);
   }
 
   /**
@@ -373,11 +380,11 @@ public final class RaftCore {
    * @throws IllegalStateException if one of them is not the log's entry at its index
    */
   public void onRead(LogRead read, List<Entry> entries) {
-    LogCursor own = state.committed.cursor();
-    if (own.awaits(read)) {
-      own.onRead(entries);
+    LogCursor applyCursor = state.committed.cursor();
+    if (applyCursor.awaits(read)) {
+      applyCursor.onRead(entries);
     } else if (state.isLeader()) {
-      replication.onRead(read, entries);
+      leaderReplication.onRead(read, entries);
     }
   }
 
@@ -391,7 +398,7 @@ public final class RaftCore {
   public boolean onReadFailed(LogRead read) {
     boolean isAwaited =
         state.committed.cursor().awaits(read)
-            || (state.isLeader() && replication.onReadFailed(read));
+            || (state.isLeader() && leaderReplication.onReadFailed(read));
     return isAwaited && read.firstIndex() > state.log.startIndex();
   }
 
@@ -405,15 +412,16 @@ public final class RaftCore {
   public void reportUnreachable(int member) {
     requirePeer(member);
     if (state.isLeader()) {
-      replication.onUnreachable(member);
+      leaderReplication.onUnreachable(member);
     } else if (state.leader() == member) {
-      state.follow(state.term(), 0, "the connection to leader " + member + " was lost");
-      long before =
+      state.becomeFollower(
+          state.term(), NO_MEMBER, "the connection to leader " + member + " was lost");
+      long votersBefore =
           state.membership().members().stream()
               .takeWhile(other -> other.id() != state.self())
               .filter(other -> other.isVoter() && other.id() != member)
               .count();
-      state.timer.hurry((int) before);
+      state.timer.hurry((int) votersBefore);
     }
   }
 
@@ -433,7 +441,7 @@ public final class RaftCore {
     return state.hasOutput()
         || followerReplication.hasOutput()
         || reads.hasOutput()
-        || (state.isLeader() && replication.hasOutput());
+        || (state.isLeader() && leaderReplication.hasOutput());
   }
 
   /**
@@ -443,11 +451,11 @@ public final class RaftCore {
    * @return the output; the caller must carry it out
    */
   public Output drain() {
-    long round = reads.endTurn();
+    long round = reads.endIteration();
     if (state.isLeader()) {
-      replication.endTurn(round);
+      leaderReplication.endIteration(round);
     }
-    followerReplication.endTurn();
+    followerReplication.endIteration();
     return state.outbox.take(state.takeUnwritten(), state.takeCommitted());
   }
 
@@ -468,7 +476,7 @@ public final class RaftCore {
   /**
    * Returns the leader that this member knows.
    *
-   * @return a member, 0 if none is known
+   * @return a member, or {@link Member#NO_MEMBER} if none is known
    */
   public int leader() {
     return state.leader();
@@ -512,12 +520,12 @@ public final class RaftCore {
   }
 
   private long replicationBytes() {
-    return state.isLeader() ? replication.heapBytes() : 0;
+    return state.isLeader() ? leaderReplication.heapBytes() : 0;
   }
 
   /** {@return the size of the entries that this leader has not applied; 0 on other members} */
   public long unappliedBytes() {
-    return state.isLeader() ? replication.unappliedBytes() : 0;
+    return state.isLeader() ? leaderReplication.unappliedBytes() : 0;
   }
 
   /**
@@ -529,13 +537,13 @@ public final class RaftCore {
     List<MemberStatus> peers = new ArrayList<>();
     for (Member other : state.membership().members()) {
       int member = other.id();
-      if (member != 0 && member != state.self()) {
+      if (member != NO_MEMBER && member != state.self()) {
         peers.add(
             new MemberStatus(
                 member,
                 state.silentTicks(member),
-                state.isLeader() ? replication.matchIndex(member) : 0,
-                state.isLeader() && replication.needsSnapshot(member),
+                state.isLeader() ? leaderReplication.matchIndex(member) : 0,
+                state.isLeader() && leaderReplication.needsSnapshot(member),
                 elections.decision(member)));
       }
     }

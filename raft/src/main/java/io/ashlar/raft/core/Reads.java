@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.ReadIndexRequest;
 import io.ashlar.raft.protocol.ReadIndexResponse;
 import java.util.ArrayDeque;
@@ -151,7 +153,7 @@ final class Reads {
    *
    * @return the newest round with reads, which each follower must receive
    */
-  long endTurn() {
+  long endIteration() {
     rejectThoseOfOldTerms();
     if (count > 0) {
       Batch batch = new Batch(state.self(), ++lastBatch, Arrays.copyOf(tickets, count), state);
@@ -174,7 +176,7 @@ final class Reads {
   private void start(Batch batch) {
     if (state.isLeader()) {
       unasked.add(batch);
-    } else if (state.leader() == 0) {
+    } else if (state.leader() == NO_MEMBER) {
       respond(batch, ReadReady.REJECTED);
     } else {
       waiting.add(batch);
@@ -193,7 +195,7 @@ final class Reads {
   }
 
   private boolean isOver(Batch batch) {
-    return batch.term != state.term() || state.leader() == 0;
+    return batch.term != state.term() || state.leader() == NO_MEMBER;
   }
 
   private void rejectAll(Deque<Batch> batches) {

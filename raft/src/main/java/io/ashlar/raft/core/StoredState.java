@@ -1,5 +1,7 @@
 package io.ashlar.raft.core;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.protocol.Entry;
 import java.util.List;
 
@@ -7,7 +9,8 @@ import java.util.List;
  * The content of a member's disk when it starts: the persistent state of the paper's Figure 2.
  *
  * @param term the newest term that the member has stored
- * @param vote the member that received this member's vote in that term, 0 if none
+ * @param vote the member that received this member's vote in that term, or {@code NO_MEMBER} if
+ *     none
  * @param snapshotIndex the last entry that the snapshot covers, 0 without a snapshot
  * @param snapshotTerm the term of that entry, 0 without a snapshot
  * @param entries entries after the snapshot, in the order of the log. A command that has the term
@@ -23,7 +26,7 @@ public record StoredState(
     List<Entry> entries,
     long lastIndex) {
 
-  private static final StoredState EMPTY = new StoredState(0, 0, 0, 0, List.of());
+  private static final StoredState EMPTY = new StoredState(0, NO_MEMBER, 0, 0, List.of());
 
   /**
    * Creates a state that omits no entry.

@@ -124,7 +124,7 @@
  * <table>
  * <caption>Each rule, the class that enforces it, and where it comes from</caption>
  * <tr><th>Rule</th><th>Class</th><th>Section</th></tr>
- * <tr><td>A newer term makes a follower of every member</td><td>{@code MemberState.follow}</td>
+ * <tr><td>A newer term makes a follower of every member</td><td>{@code MemberState.becomeFollower}</td>
  *     <td>5.1</td></tr>
  * <tr><td>Responses of older terms are ignored</td><td>{@code RaftCore.step}</td>
  *     <td>5.1</td></tr>
@@ -143,11 +143,11 @@
  * <tr><td>Logs that differ are compared by terms, not by entries</td><td>{@code TermRuns}</td>
  *     <td>5.3, end</td></tr>
  * <tr><td>A leader only appends to its log, and begins with an empty entry</td>
- *     <td>{@code Replication.begin}</td><td>5.3, 8</td></tr>
+ *     <td>{@code LeaderReplication.begin}</td><td>5.3, 8</td></tr>
  * <tr><td>A leader without a majority or a working disk steps down</td>
- *     <td>{@code Replication.tick}</td><td>thesis, 6.2</td></tr>
+ *     <td>{@code LeaderReplication.tick}</td><td>thesis, 6.2</td></tr>
  * <tr><td>Only entries of the leader's term are committed by counting</td>
- *     <td>{@code Replication.advanceCommit}</td><td>5.4.2</td></tr>
+ *     <td>{@code LeaderReplication.advanceCommit}</td><td>5.4.2</td></tr>
  * <tr><td>Nothing is promised before it is durable</td>
  *     <td>{@code MemberState}, {@code DiskProgress}</td>
  *     <td>5.1; thesis, 10.2.1</td></tr>

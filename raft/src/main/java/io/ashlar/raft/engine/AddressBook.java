@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.network.Addresses;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.core.RaftCore;
@@ -62,7 +64,7 @@ final class AddressBook {
 
   /** Disconnects former members. Called at regular intervals. */
   void check() {
-    if (!ownsPeers || core.membershipIndex() > core.commitIndex() || core.leader() == 0) {
+    if (!ownsPeers || core.membershipIndex() > core.commitIndex() || core.leader() == NO_MEMBER) {
       return;
     }
     Set<String> wanted = wanted().keySet();

@@ -81,7 +81,7 @@ final class Admission {
   }
 
   /** Removes the entries up to an index, which are applied. */
-  void applied(long index) {
+  void onApplied(long index) {
     markedIndex = Math.max(markedIndex, index);
     while (!marks.isEmpty() && marks.element().lastIndex <= index) {
       marks.remove();

@@ -27,26 +27,29 @@ import org.jspecify.annotations.Nullable;
  * follower and one disk write.
  */
 final class Applier {
+  /** The {@link #progress} of a state machine that has no work. */
+  static final long IDLE = -1;
+
   private final ReplicatedState state;
   private final Polls polls = new Polls();
   private final Executor stateThread;
   private final Executor loop;
   private final Consumer<SnapshotMark> onApplied;
   private final Consumer<Throwable> onFailure;
-  private final Runnable onCalls;
+  private final Runnable wakeLoop;
   private final EngineObserver observer;
 
   /** The tasks that are not finished, whose callers {@link #close} fails. For any thread. */
-  private final Queue<Task> open = new ConcurrentLinkedQueue<>();
+  private final Queue<Task> unfinishedTasks = new ConcurrentLinkedQueue<>();
 
   /** Why the state machine is not used any more. For any thread. */
-  private volatile @Nullable String end;
+  private volatile @Nullable String stopReason;
 
   /** The thread that responds to callers at the moment. Read by any thread. */
-  private volatile @Nullable Thread responding;
+  private volatile @Nullable Thread runningThread;
 
   /** Whether the callers have made further calls. Confined to the thread of the state machine. */
-  private boolean hasCalls;
+  private boolean isWakeUpDeferred;
 
   /** Counts finished tasks. Written by the thread of the state machine. */
   private volatile long finishedTasks;
@@ -87,7 +90,7 @@ final class Applier {
    * @param loop the event loop
    * @param onApplied is called in the event loop with the last entry that was applied
    * @param onFailure is called in the event loop if the state machine fails
-   * @param onCalls is called in the thread of the state machine after calls that were gathered
+   * @param wakeLoop is called in the thread of the state machine after calls that were gathered
    */
   Applier(
       ReplicatedState state,
@@ -95,7 +98,7 @@ final class Applier {
       Executor loop,
       Consumer<SnapshotMark> onApplied,
       Consumer<Throwable> onFailure,
-      Runnable onCalls,
+      Runnable wakeLoop,
       EngineObserver observer) {
     this.observer = observer;
     this.state = state;
@@ -103,39 +106,35 @@ final class Applier {
     this.loop = loop;
     this.onApplied = onApplied;
     this.onFailure = onFailure;
-    this.onCalls = onCalls;
+    this.wakeLoop = wakeLoop;
   }
 
-  /** Returns whether {@link #onCalls} will follow the present call. Called by any thread. */
-  boolean gathersCalls() {
-    if (Thread.currentThread() != responding) {
-      return false;
-    }
-    hasCalls = true;
-    return true;
+  /** Runs {@link #wakeLoop} after the current task. Called in the state machine thread. */
+  void deferWakeUp() {
+    isWakeUpDeferred = true;
   }
 
   /** Returns whether the calling thread is running the state machine or its callbacks. */
   boolean isCurrent() {
-    return Thread.currentThread() == responding;
+    return Thread.currentThread() == runningThread;
   }
 
   /** Runs a task after all that were added before. Called by any thread. */
   void execute(Task task) {
-    open.add(task);
+    unfinishedTasks.add(task);
     try {
       stateThread.execute(() -> run(task));
     } catch (RejectedExecutionException e) {
-      open.remove(task);
+      unfinishedTasks.remove(task);
       task.reject("this member is closed");
     }
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
   private void run(Task task) {
-    responding = Thread.currentThread();
+    runningThread = Thread.currentThread();
     try {
-      String reason = end;
+      String reason = stopReason;
       if (reason == null) {
         polls.beginTask();
         task.run();
@@ -143,13 +142,13 @@ final class Applier {
         task.reject(reason);
       }
     } finally {
-      responding = null;
+      runningThread = null;
       finishedTasks++;
-      open.remove(task);
+      unfinishedTasks.remove(task);
     }
-    if (hasCalls) {
-      hasCalls = false;
-      onCalls.run();
+    if (isWakeUpDeferred) {
+      isWakeUpDeferred = false;
+      wakeLoop.run();
     }
   }
 
@@ -177,20 +176,20 @@ final class Applier {
    * that closes this member, when the one of the state machine has ended or hangs.
    */
   void close(String reason) {
-    end = reason;
-    for (Task next = open.poll(); next != null; next = open.poll()) {
-      next.reject(reason);
+    stopReason = reason;
+    for (Task task = unfinishedTasks.poll(); task != null; task = unfinishedTasks.poll()) {
+      task.reject(reason);
     }
   }
 
-  /** Returns a number that grows while the state machine works, or -1 if it is idle. */
+  /** Returns a number that grows while the state machine works, or {@link #IDLE} if it is idle. */
   long progress() {
-    return open.isEmpty() ? -1 : finishedTasks + state.commands();
+    return unfinishedTasks.isEmpty() ? IDLE : finishedTasks + state.commands();
   }
 
   /** Returns the stack of the thread of the state machine. Called by any thread. */
   String stack() {
-    Thread thread = responding;
+    Thread thread = runningThread;
     return thread == null
         ? ""
         : Stream.of(thread.getStackTrace())
@@ -204,7 +203,7 @@ final class Applier {
   }
 
   /** Ends long polls that have waited long enough. Called at regular intervals. */
-  void check() {
+  void expirePolls() {
     if (!polls.isEmpty()) {
       execute(polls::check);
     }
@@ -230,9 +229,9 @@ final class Applier {
 
     @Override
     public void run() {
-      int next = 0;
+      int nextCaller = 0;
       for (Entry entry : entries) {
-        if (end != null) {
+        if (stopReason != null) {
           return; // closed meanwhile, which has failed the callers
         }
         Reply result;
@@ -244,12 +243,12 @@ final class Applier {
           return;
         }
         observer.applied(entry, result.status() == Reply.Status.LOST ? null : result.bytes());
-        if (next < callers.size() && callers.get(next).index == entry.index()) {
-          respond(callers.get(next++), entry, result);
+        if (nextCaller < callers.size() && callers.get(nextCaller).index == entry.index()) {
+          respond(callers.get(nextCaller++), entry, result);
         }
       }
       Entry last = entries.get(entries.size() - 1);
-      reach(new SnapshotMark(last.index(), last.term()));
+      advanceAppliedTo(new SnapshotMark(last.index(), last.term()));
     }
 
     @Override
@@ -265,7 +264,7 @@ final class Applier {
             : Reply.of(Reply.Status.BUSY, "another leader has replaced the command"));
   }
 
-  private void reach(SnapshotMark last) {
+  private void advanceAppliedTo(SnapshotMark last) {
     try {
       state.publish();
     } catch (Throwable e) {
@@ -278,7 +277,7 @@ final class Applier {
   }
 
   private void fail(Throwable cause) {
-    end = "the state machine has failed: " + cause;
+    stopReason = "the state machine has failed: " + cause;
     inLoop(() -> onFailure.accept(cause));
   }
 
@@ -300,7 +299,7 @@ final class Applier {
         return;
       }
       observer.restored(snapshot.mark());
-      reach(snapshot.mark());
+      advanceAppliedTo(snapshot.mark());
     });
   }
 

@@ -93,12 +93,12 @@ final class Backlog {
     } else if (message instanceof AppendRequest request) {
       return heartbeat(request, request.round());
     }
-    return message instanceof SnapshotRequest ? heartbeat(message, 0) : message;
+    return message instanceof SnapshotRequest
+        ? heartbeat(message, AppendRequest.NO_ROUND)
+        : message;
   }
 
-  /** Every log begins with index 0, so this request claims nothing about the follower's log. */
   private static AppendRequest heartbeat(Message request, long round) {
-    return new AppendRequest(
-        request.from(), request.to(), request.term(), 0, 0, List.of(), 0, round);
+    return AppendRequest.bareHeartbeat(request.from(), request.to(), request.term(), round);
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.raft.core.CoreStatus;
 import io.ashlar.raft.core.MemberStatus;
@@ -16,7 +18,7 @@ import java.util.Map;
 /**
  * Explains the state of a member: who leads or why there is no leader, and a line for each peer.
  */
-record Description(String self, RaftCore core, Network network, GroupBootstrap founding) {
+record Description(String self, RaftCore core, Network network, GroupBootstrap bootstrap) {
   String text() {
     CoreStatus status = core.status();
     StringBuilder text = new StringBuilder(summary());
@@ -39,7 +41,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
     } else if (core.role() == Role.LEADER) {
       return role + ", lag " + (core.lastIndex() - status.matchIndex());
     }
-    return core.leader() == 0 && status.lastDecision() != null
+    return core.leader() == NO_MEMBER && status.lastDecision() != null
         ? role + ", " + status.lastDecision()
         : role;
   }
@@ -53,7 +55,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
     } else if (!membership.members().isEmpty()
         && membership.members().stream().noneMatch(member -> member.name().equals(self))) {
       return self + " is no member of its group: it was removed, or is not added yet";
-    } else if (core.leader() != 0) {
+    } else if (core.leader() != NO_MEMBER) {
       return self
           + " follows "
           + network.nameOf(core.leader())
@@ -62,7 +64,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
     } else if (membership.members().isEmpty()) {
       return self
           + " "
-          + founding.describe()
+          + bootstrap.describe()
           + network.connected().values().stream()
               .map(peer -> advice(peer.membership()))
               .max(Comparator.naturalOrder())
@@ -106,7 +108,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
         .map(member ->
             new MemberReport(
                 member,
-                member.id() != 0 && member.id() == core.leader(),
+                member.id() != NO_MEMBER && member.id() == core.leader(),
                 network.isLive(member.id()),
                 lags.getOrDefault(member.id(), 0L)))
         .toList();
@@ -114,6 +116,8 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap f
 
   /** Returns the name of a leader that this member can reach, or an empty string. */
   String reachableLeader() {
-    return core.leader() != 0 && network.isLive(core.leader()) ? network.nameOf(core.leader()) : "";
+    return core.leader() != NO_MEMBER && network.isLive(core.leader())
+        ? network.nameOf(core.leader())
+        : "";
   }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.client.PendingRequests;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.wire.Reply;
@@ -75,7 +77,7 @@ final class Forwarding {
 
   /** Stops waiting for a leader that was replaced. */
   void tick(long nanos) {
-    if (core.leader() != 0) {
+    if (core.leader() != NO_MEMBER) {
       noteLeader(network.connectedName(core.leader()));
     }
     former.replaceAll((name, left) -> left - nanos);

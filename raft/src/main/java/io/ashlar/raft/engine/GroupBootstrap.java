@@ -37,7 +37,7 @@ final class GroupBootstrap {
       Membership next = isFounder() && missing().isEmpty() ? founders() : Membership.NONE;
       if (!next.equals(proposed)) {
         proposed = next;
-        core.found(next);
+        core.bootstrap(next);
       }
     }
   }

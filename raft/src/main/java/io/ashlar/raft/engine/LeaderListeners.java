@@ -27,12 +27,15 @@ import org.slf4j.LoggerFactory;
 public final class LeaderListeners {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
+  /** The token of a member that does not lead. */
+  static final long NO_TOKEN = 0;
+
   private final String name;
 
   /** Runs the listeners, one at a time. */
-  private final Executor listening;
+  private final Executor listenerThread;
 
-  /** The token while this member leads, otherwise 0. Written by the event loop. */
+  /** The token while this member leads, otherwise {@link #NO_TOKEN}. Written by the event loop. */
   private volatile long token;
 
   /** Written by the event loop. */
@@ -68,15 +71,15 @@ public final class LeaderListeners {
     }
   }
 
-  LeaderListeners(String name, Executor listening) {
+  LeaderListeners(String name, Executor listenerThread) {
     this.name = name;
-    this.listening = listening;
+    this.listenerThread = listenerThread;
   }
 
   /** Returns the fencing token if this member leads. */
   public OptionalLong token() {
     long current = token;
-    return current == 0 ? OptionalLong.empty() : OptionalLong.of(current);
+    return current == NO_TOKEN ? OptionalLong.empty() : OptionalLong.of(current);
   }
 
   /** Returns the leader as last known to this member. */
@@ -116,7 +119,7 @@ public final class LeaderListeners {
 
   private void executeUnlessClosed(Runnable task) {
     try {
-      listening.execute(task);
+      listenerThread.execute(task);
     } catch (RejectedExecutionException e) {
       throw new IllegalStateException(name + " is closed", e);
     }
@@ -134,8 +137,8 @@ public final class LeaderListeners {
   /** Called by the event loop. */
   void lost() {
     long ended = token;
-    if (ended != 0) {
-      setToken(0);
+    if (ended != NO_TOKEN) {
+      setToken(NO_TOKEN);
       announce(() -> {
         gains.current = null;
         losses.publish(ended);
@@ -153,7 +156,7 @@ public final class LeaderListeners {
 
   private void announce(Runnable change) {
     try {
-      listening.execute(change);
+      listenerThread.execute(change);
     } catch (RejectedExecutionException e) {
       // The application has ended the thread that it gave, and the listeners must still learn of
       // it.

@@ -25,8 +25,8 @@ final class LeaderThread {
   private volatile @Nullable Thread worker;
   private @Nullable Future<?> run;
 
-  /** The token of the present leadership, otherwise 0. Read by the thread of the task. */
-  private volatile long current;
+  /** The token of the current leadership, if there is one. Read by the thread of the task. */
+  private volatile long currentToken;
 
   LeaderThread(String name, LeaderTask task) {
     this.name = name;
@@ -51,14 +51,14 @@ final class LeaderThread {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  /** Starts the task for a leadership, or interrupts it with 0. */
+  /** Starts the task for a leadership, or interrupts it if there is no token. */
   void setToken(long token) {
-    current = token;
+    currentToken = token;
     if (run != null) {
       run.cancel(true);
       run = null;
     }
-    if (token != 0 && !executor.isShutdown()) {
+    if (token != LeaderListeners.NO_TOKEN && !executor.isShutdown()) {
       run = executor.submit(() -> lead(token));
     }
   }
@@ -79,10 +79,10 @@ final class LeaderThread {
    * the leadership has ended, because other code may interrupt the thread, too.
    */
   private void lead(long token) {
-    while (current == token && !isDone(token)) {
+    while (currentToken == token && !tryRunTask(token)) {
       Thread.interrupted();
       try {
-        if (current == token) {
+        if (currentToken == token) {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
@@ -91,12 +91,12 @@ final class LeaderThread {
     }
   }
 
-  private boolean isDone(long token) {
+  private boolean tryRunTask(long token) {
     try {
       task.run(token);
       return true;
     } catch (Throwable e) {
-      if (current == token) {
+      if (currentToken == token) {
         LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
       }
       return false;

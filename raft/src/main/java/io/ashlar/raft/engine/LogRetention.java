@@ -134,8 +134,8 @@ final class LogRetention {
 
   /** Returns whether a member has lost its directory, and has returned as another incarnation. */
   private boolean hasSuccessor(int id) {
-    Handshake present = network.connected().get(network.nameOf(id));
-    return present != null && present.id() != id;
+    Handshake current = network.connected().get(network.nameOf(id));
+    return current != null && current.id() != id;
   }
 
   private boolean mayKeepAfter(long index) {

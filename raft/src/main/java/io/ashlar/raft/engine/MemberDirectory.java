@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * starts with an empty one as a new incarnation.
  *
  * @param snapshot the one that the log names, or null
- * @param mayFound false if there is evidence of an earlier group
+ * @param mayBootstrap false if there is evidence of an earlier group
  * @param temporary a folder to delete at the end, or null
  */
 record MemberDirectory(
@@ -31,7 +31,7 @@ record MemberDirectory(
     MemberRecord record,
     SnapshotStore snapshots,
     @Nullable Snapshot snapshot,
-    boolean mayFound,
+    boolean mayBootstrap,
     @Nullable Path temporary) {
   static final String FOLDER = "raft";
   static final String DRAFT = "raft.new";
@@ -95,7 +95,7 @@ record MemberDirectory(
     }
   }
 
-  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayFound)
+  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayBootstrap)
       throws IOException {
     MemberStorage storage = MemberStorage.open(own, settings.segmentBytes());
     try {
@@ -123,7 +123,7 @@ record MemberDirectory(
       }
       snapshots.deleteUnfinished();
       snapshots.keepOnly(index);
-      return new MemberDirectory(storage, record, snapshots, newest, mayFound, null);
+      return new MemberDirectory(storage, record, snapshots, newest, mayBootstrap, null);
     } catch (Throwable e) {
       storage.close();
       throw e;

@@ -53,7 +53,7 @@ final class Network implements PeerHandler {
   private final RaftCore core;
   private final RollbackDetector rollbacks;
   private final Inputs inputs;
-  private final boolean mayFound;
+  private final boolean mayBootstrap;
   private final int version;
   private final MessageWriter writer = new MessageWriter();
 
@@ -91,13 +91,13 @@ final class Network implements PeerHandler {
       Peers peers,
       RaftCore core,
       RollbackDetector rollbacks,
-      boolean mayFound,
+      boolean mayBootstrap,
       Inputs inputs) {
     this.settings = settings;
     this.peers = peers;
     this.core = core;
     this.rollbacks = rollbacks;
-    this.mayFound = mayFound;
+    this.mayBootstrap = mayBootstrap;
     this.inputs = inputs;
     this.version = settings.stateMachine().version();
   }
@@ -205,7 +205,7 @@ final class Network implements PeerHandler {
 
   /** Returns whether this member may take part in founding a group. */
   boolean isNew() {
-    return mayFound && !hasSeenGroup && core.lastIndex() == 0;
+    return mayBootstrap && !hasSeenGroup && core.lastIndex() == 0;
   }
 
   Handshake handshakeFor(String name) {

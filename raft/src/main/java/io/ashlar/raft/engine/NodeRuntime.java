@@ -301,7 +301,7 @@ public final class NodeRuntime {
     }
     inLoop(
         () -> {
-          engine.end("is closed", null);
+          engine.stop("is closed", null);
           return true;
         },
         false);

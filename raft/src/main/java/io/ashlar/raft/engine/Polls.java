@@ -45,7 +45,7 @@ final class Polls {
       onReply.accept(failure(e));
       return;
     }
-    if (isComplete(poll)) {
+    if (tryComplete(poll)) {
       return;
     } else if (waiting.size() < MAX_POLLS) {
       waiting.add(poll);
@@ -59,7 +59,7 @@ final class Polls {
     return Reply.of(Reply.Status.REJECTED, "the query has failed: " + cause);
   }
 
-  private boolean isComplete(Poll poll) {
+  private boolean tryComplete(Poll poll) {
     if (resultBytes > MAX_RESULT_BYTES_PER_TASK) {
       poll.onReply.accept(BUSY);
       return true;
@@ -82,7 +82,7 @@ final class Polls {
   /** Completes those that have a result by now. */
   void evaluate() {
     if (!isEmpty) {
-      waiting.removeIf(this::isComplete);
+      waiting.removeIf(this::tryComplete);
       isEmpty = waiting.isEmpty();
     }
   }

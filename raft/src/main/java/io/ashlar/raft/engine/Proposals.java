@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.ProposalResult;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.client.Timeouts;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposals {
   /** Bounds an iteration, so that the event loop still ticks under any load. */
-  private static final int MAX_PER_TURN = 4_096;
+  private static final int MAX_PER_ITERATION = 4_096;
 
   private static final long MAX_WAITING_BYTES = 64L << 20;
 
@@ -82,23 +84,23 @@ final class Proposals {
 
   /** Drops the new ones. Called by any thread, once this member has stopped. */
   void rejectNew(String reason) {
-    for (Proposal next = added.poll(); next != null; next = added.poll()) {
-      next.complete(Reply.of(Reply.Status.BUSY, reason));
+    for (Proposal proposal = added.poll(); proposal != null; proposal = added.poll()) {
+      proposal.complete(Reply.of(Reply.Status.BUSY, reason));
     }
   }
 
   /** Submits the new ones, and returns whether some may be left for another iteration. */
   boolean submitNew() {
-    for (int count = 0; count < MAX_PER_TURN; count++) {
-      Proposal.Call next = added.poll();
-      if (next == null) {
+    for (int count = 0; count < MAX_PER_ITERATION; count++) {
+      Proposal.Call proposal = added.poll();
+      if (proposal == null) {
         return false;
       }
-      timeouts.add(next);
+      timeouts.add(proposal);
       if (waiting.isEmpty()) {
-        submit(next);
+        submit(proposal);
       } else {
-        park(next);
+        park(proposal);
       }
     }
     return true;
@@ -109,12 +111,12 @@ final class Proposals {
     while (!waiting.isEmpty() && waiting.element().isExpired) {
       waitingBytes -= size(waiting.remove());
     }
-    for (int left = core.leader() == 0 ? 0 : waiting.size(); left > 0; left--) {
-      Proposal.Call next = waiting.remove();
-      waitingBytes -= size(next);
-      if (!next.isExpired) {
-        next.isWaiting = false;
-        submit(next);
+    for (int left = core.leader() == NO_MEMBER ? 0 : waiting.size(); left > 0; left--) {
+      Proposal.Call proposal = waiting.remove();
+      waitingBytes -= size(proposal);
+      if (!proposal.isExpired) {
+        proposal.isWaiting = false;
+        submit(proposal);
       }
     }
   }
@@ -127,30 +129,32 @@ final class Proposals {
     return call.command.length + 128L;
   }
 
-  void submit(Proposal next) {
+  void submit(Proposal proposal) {
     if (core.role() != Role.LEADER) {
-      if (next instanceof Proposal.Attempt attempt && !attempt.mayForward) {
-        respond(next, Forwarding.NO_LEADER);
+      if (proposal instanceof Proposal.Attempt attempt && !attempt.mayForward) {
+        respond(proposal, Forwarding.NO_LEADER);
       } else {
-        forwarding.forward(next.kind, next.command, reply -> respond(next, reply));
+        forwarding.forward(proposal.kind, proposal.command, reply -> respond(proposal, reply));
       }
-    } else if (next.kind == Request.Kind.SESSION) {
+    } else if (proposal.kind == Request.Kind.SESSION) {
       // A rejected command still consumes its number, or the session would wait for it.
-      SessionCommand command = SessionCommand.decode(next.command);
-      String fault = command.isVoid() ? null : faultOf(command.bytes(), true);
+      SessionCommand command = SessionCommand.decode(proposal.command);
+      String reason = command.isVoid() ? null : rejectionReason(command.bytes(), true);
       append(
-          next, Entry.Type.SESSION, fault == null ? next.command : command.voided(fault).encode());
+          proposal,
+          Entry.Type.SESSION,
+          reason == null ? proposal.command : command.voided(reason).encode());
     } else {
-      String fault = faultOf(next.command, false);
-      if (fault == null) {
-        append(next, Entry.Type.COMMAND, next.command);
+      String reason = rejectionReason(proposal.command, false);
+      if (reason == null) {
+        append(proposal, Entry.Type.COMMAND, proposal.command);
       } else {
-        respond(next, Reply.of(Reply.Status.REJECTED, fault));
+        respond(proposal, Reply.of(Reply.Status.REJECTED, reason));
       }
     }
   }
 
-  private @Nullable String faultOf(byte[] command, boolean isCall) {
+  private @Nullable String rejectionReason(byte[] command, boolean isCall) {
     int version = core.membership().version();
     if (version == NoState.VERSION && (isCall || expectsState.getAsBoolean())) {
       return "at least one member " + NoState.MISSING;
@@ -171,21 +175,22 @@ final class Proposals {
     }
   }
 
-  private void append(Proposal next, Entry.Type type, byte[] content) {
+  private void append(Proposal proposal, Entry.Type type, byte[] content) {
     Reply rejection = admission.rejection(appended.size());
     if (rejection != null) {
-      respond(next, rejection);
+      respond(proposal, rejection);
       return;
     }
     long index = core.propose(type, content);
     if (index == RaftCore.NOT_LEADER) {
-      respond(next, Reply.of(Reply.Status.RETRY, "the leadership is being transferred"));
+      respond(proposal, Reply.of(Reply.Status.RETRY, "the leadership is being transferred"));
     } else if (index == RaftCore.OVERLOADED) {
-      respond(next, Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine"));
+      respond(
+          proposal, Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine"));
     } else {
-      next.index = index;
-      next.term = core.term();
-      appended.add(next);
+      proposal.index = index;
+      proposal.term = core.term();
+      appended.add(proposal);
     }
   }
 
@@ -200,14 +205,14 @@ final class Proposals {
 
   /** Fails all appended, uncommitted proposals: other members decide about them from now on. */
   void abandon(String reason) {
-    appended.forEach(next -> respond(next, Reply.of(Reply.Status.UNKNOWN, reason)));
+    appended.forEach(proposal -> respond(proposal, Reply.of(Reply.Status.UNKNOWN, reason)));
     appended.clear();
   }
 
   /** Fails all, because this member has stopped. */
-  void end(String reason) {
+  void stop(String reason) {
     abandon(reason);
-    waiting.forEach(next -> respond(next, Reply.of(Reply.Status.BUSY, reason)));
+    waiting.forEach(proposal -> respond(proposal, Reply.of(Reply.Status.BUSY, reason)));
     waiting.clear();
     rejectNew(reason);
   }

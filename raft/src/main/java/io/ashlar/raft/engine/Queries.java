@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.client.Timeouts;
 import io.ashlar.raft.core.RaftCore;
@@ -38,7 +40,7 @@ final class Queries {
   private final List<Query<?>> waiting = new ArrayList<>();
 
   /** Those that wait for their index, by ticket. */
-  private final Map<Long, List<Query<?>>> asked = new HashMap<>();
+  private final Map<Long, List<Query<?>>> awaitingIndex = new HashMap<>();
 
   /** Those that wait until an entry is on its way to the state machine. */
   private final Queue<Confirmed> confirmed = new ArrayDeque<>();
@@ -115,19 +117,19 @@ final class Queries {
         timeouts.add(next);
         queries.add(next);
       }
-      ask(queries);
+      requestReadIndex(queries);
     }
   }
 
-  private void ask(List<Query<?>> queries) {
-    asked.put(++lastTicket, queries);
+  private void requestReadIndex(List<Query<?>> queries) {
+    awaitingIndex.put(++lastTicket, queries);
     core.readIndex(lastTicket);
   }
 
   /** Retries those that no leader has confirmed. Called at each tick. */
   void retry() {
-    if (core.leader() != 0 && !waiting.isEmpty()) {
-      ask(new ArrayList<>(waiting));
+    if (core.leader() != NO_MEMBER && !waiting.isEmpty()) {
+      requestReadIndex(new ArrayList<>(waiting));
       waiting.clear();
     }
   }
@@ -143,7 +145,7 @@ final class Queries {
   }
 
   void onReadIndex(ReadReady response) {
-    List<Query<?>> queries = asked.remove(response.ticket());
+    List<Query<?>> queries = awaitingIndex.remove(response.ticket());
     if (queries == null) {
       return;
     } else if (response.isConfirmed()) {
@@ -168,13 +170,13 @@ final class Queries {
   }
 
   /** Rejects all, because this member has stopped. */
-  void end(String reason) {
+  void stop(String reason) {
     rejectNew(reason);
     List<Query<?>> all = new ArrayList<>(waiting);
-    asked.values().forEach(all::addAll);
+    awaitingIndex.values().forEach(all::addAll);
     confirmed.forEach(batch -> all.addAll(batch.queries));
     waiting.clear();
-    asked.clear();
+    awaitingIndex.clear();
     confirmed.clear();
     all.forEach(query -> query.reject(reason));
   }

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.ProposalResult;
@@ -47,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * Drives {@link RaftCore}: persists entries, sends messages and delivers ticks.
  *
  * <p>Messages, ticks and proposals are the inputs of the core. After each batch of them an
- * {@linkplain #turn iteration} carries out its output:
+ * {@linkplain #runIteration iteration} carries out its output:
  *
  * <pre>
  *   event loop     inputs > core > output > messages to other members
@@ -67,10 +69,7 @@ final class RaftEngine implements Network.Inputs {
   private static final Logger LOG = LoggerFactory.getLogger(RaftEngine.class);
 
   /** The interval of housekeeping. */
-  private static final long CHECK_MILLIS = 500;
-
-  /** A state machine without progress in so many checks counts as stuck. */
-  private static final int STUCK_CHECKS = 10;
+  private static final long HOUSEKEEPING_MILLIS = 500;
 
   private static final String NO_LOOP = "has lost its transport, which was closed";
 
@@ -89,7 +88,7 @@ final class RaftEngine implements Network.Inputs {
   private final RollbackDetector rollbacks;
   private final Network network;
   private final AddressBook addresses;
-  private final GroupBootstrap founding;
+  private final GroupBootstrap bootstrap;
   private final Reconfiguration reconfiguration;
   private final LearnerMonitor learners;
   private final Description description;
@@ -104,17 +103,18 @@ final class RaftEngine implements Network.Inputs {
   private final Snapshots snapshots;
   private final @Nullable Snapshot storedSnapshot;
   private final Backlog backlog;
+  private final StallDetector stalls;
   private final Requests requests;
   private final ClientServer clients;
   private final Caller caller;
   private final TickTimer timer;
-  private volatile @Nullable Future<?> checks;
+  private volatile @Nullable Future<?> housekeeping;
 
   /** The time since blocked callbacks were last looked for. */
   private long uncheckedNanos;
 
   /** Whether an iteration is scheduled. For any thread. */
-  private final AtomicBoolean turnDue = new AtomicBoolean();
+  private final AtomicBoolean isIterationScheduled = new AtomicBoolean();
 
   /** The last entry that the state machine was given. */
   private long handedOut;
@@ -125,16 +125,13 @@ final class RaftEngine implements Network.Inputs {
   /** The committed members of which the listeners know. */
   private List<Member> reportedMembers = List.of();
 
-  private long lastProgress;
-  private int stuckChecks;
-
   /** Completed when a member that is closing has handed over. Null until it closes. */
   private @Nullable CompletableFuture<Boolean> drained;
 
   /** Why this member takes no further part: it was closed, or it has failed. For any thread. */
-  private volatile @Nullable String end;
+  private volatile @Nullable String stopReason;
 
-  private final AtomicBoolean ending = new AtomicBoolean();
+  private final AtomicBoolean isStopping = new AtomicBoolean();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   RaftEngine(
@@ -179,13 +176,18 @@ final class RaftEngine implements Network.Inputs {
             state,
             threads.executor("state"),
             loop,
-            this::applied,
+            this::onApplied,
             this::fail,
-            this::turnSoon,
+            this::requestIteration,
             observer);
+    stalls = new StallDetector(settings.label(), applier, schedule, HOUSEKEEPING_MILLIS);
     disk =
         new DiskWriter(
-            directory.storage(), threads.executor(NodeThreads.DISK), loop, this::turn, this::fail);
+            directory.storage(),
+            threads.executor(NodeThreads.DISK),
+            loop,
+            this::runIteration,
+            this::fail);
     SnapshotThreads background =
         new SnapshotThreads(loop, threads.executor("snapshots"), threads.executor("reads"));
     reader =
@@ -193,17 +195,22 @@ final class RaftEngine implements Network.Inputs {
             core,
             directory.storage(),
             background.reader(),
-            input -> background.loop().execute(() -> turnAfter(input)),
+            input -> background.loop().execute(() -> runIterationAfter(input)),
             observer,
             this::onUnreadable);
     rollbacks = new RollbackDetector(core, disk, directory.record());
     network =
         new Network(
-            settings, peers, core, rollbacks, directory.mayFound() && !state.isOrphaned(), this);
+            settings,
+            peers,
+            core,
+            rollbacks,
+            directory.mayBootstrap() && !state.isOrphaned(),
+            this);
     addresses = new AddressBook(peers, settings.sharedPeers() == null, core, network, rollbacks);
-    founding = new GroupBootstrap(settings, core, network);
+    bootstrap = new GroupBootstrap(settings, core, network);
     reconfiguration = new Reconfiguration(settings, core, network);
-    description = new Description(name, core, network, founding);
+    description = new Description(name, core, network, bootstrap);
     roles = new RoleReporter(settings.label(), network::nameOf, leadership);
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(settings, core, network);
@@ -232,7 +239,7 @@ final class RaftEngine implements Network.Inputs {
             disk,
             network,
             background,
-            this::arrived,
+            this::installSnapshot,
             () -> clock.advance(0),
             this::fail);
     learners = new LearnerMonitor(settings.label(), settings.ticker(), snapshots.counters());
@@ -247,8 +254,8 @@ final class RaftEngine implements Network.Inputs {
                 reconfiguration,
                 snapshots,
                 description),
-            this::turnSoon);
-    clients = new ClientServer(peers, requests, this::turn);
+            this::requestIteration);
+    clients = new ClientServer(peers, requests, this::runIteration);
     caller =
         new Caller(
             new Caller.Settings(
@@ -264,7 +271,7 @@ final class RaftEngine implements Network.Inputs {
 
   /** Starts the algorithm, and begins to look for the other members. */
   void begin() {
-    guarded(() -> {
+    runOrStop(() -> {
       network.open();
       if (settings.servesClients()) {
         clients.advertise(core.membership(), core.membershipIndex());
@@ -272,16 +279,16 @@ final class RaftEngine implements Network.Inputs {
       }
       snapshots.begin(storedSnapshot);
       peersChanged();
-      long nanos = TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
-      checks =
+      long nanos = TimeUnit.MILLISECONDS.toNanos(HOUSEKEEPING_MILLIS);
+      housekeeping =
           loop.scheduleWithFixedDelay(
-              () -> guarded(this::check), nanos, nanos, TimeUnit.NANOSECONDS);
+              () -> runOrStop(this::runHousekeeping), nanos, nanos, TimeUnit.NANOSECONDS);
     });
-    turn();
+    runIteration();
   }
 
   /** Delivers the ticks that have passed. An input that restarts a timeout must come after them. */
-  private void catchUp() {
+  private void deliverTicks() {
     long ticks = timer.takeTicks();
     if (ticks == 0) {
       return;
@@ -318,54 +325,39 @@ final class RaftEngine implements Network.Inputs {
   }
 
   private void onTickDue() {
-    guarded(() -> {
-      turn();
-      if (drained != null && isDrained()) {
-        drained.complete(true);
+    runOrStop(() -> {
+      runIteration();
+      if (drained != null) {
+        continueDrain(drained);
       }
     });
   }
 
-  private void check() {
+  private void runHousekeeping() {
     timeouts.removeDone();
     caller.sweep();
     queries.sweep();
     snapshots.check();
     addresses.check();
-    applier.check();
-    checkProgress();
+    applier.expirePolls();
+    stepDownIfStalled();
     publishMembers();
     if (core.role() == Role.LEADER) {
       learners.check(roles.members());
     } else {
       learners.reset();
     }
-    if (roles.lacksLeader()) {
-      LOG.warn("{}", describe());
-    }
-    turn();
+    roles.maybeWarnOfMissingLeader(this::describe);
+    runIteration();
   }
 
   /**
    * A member whose state machine or snapshot hangs must not lead: every command would wait for it.
    */
-  private void checkProgress() {
-    long progress = applier.progress();
-    boolean isStuck = schedule.isFull() || (progress >= 0 && progress == lastProgress);
-    stuckChecks = isStuck ? stuckChecks + 1 : 0;
-    lastProgress = progress;
-    core.setEligible(stuckChecks < STUCK_CHECKS && drained == null);
-    if (stuckChecks == STUCK_CHECKS) {
-      LOG.warn(
-          "{}: {} for {} ms{}",
-          settings.label(),
-          schedule.isFull()
-              ? "the log is full, and has waited for a snapshot"
-              : "the state machine or a callback in its thread has made no progress",
-          STUCK_CHECKS * CHECK_MILLIS,
-          applier.stack());
-    }
-    if (stuckChecks >= STUCK_CHECKS) {
+  private void stepDownIfStalled() {
+    stalls.check();
+    core.setEligible(!stalls.isStalled() && drained == null);
+    if (stalls.isStalled()) {
       core.stepDown("its state machine makes no progress");
     }
   }
@@ -385,14 +377,14 @@ final class RaftEngine implements Network.Inputs {
   /** Called by any thread. */
   CompletableFuture<ProposalResult> propose(byte[] command, long timeoutNanos) {
     CompletableFuture<ProposalResult> result = proposals.add(command, timeoutNanos);
-    turnSoon();
+    requestIteration();
     return result;
   }
 
   /** Called by any thread. */
   <T> CompletableFuture<T> read(Supplier<T> query, long timeoutNanos) {
     CompletableFuture<T> result = queries.add(query, timeoutNanos);
-    turnSoon();
+    requestIteration();
     return result;
   }
 
@@ -400,30 +392,36 @@ final class RaftEngine implements Network.Inputs {
   CompletableFuture<Long> snapshot() {
     try {
       CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
-      CompletableFuture<Long> made = inLoop.thenCompose(now -> snapshots.make());
+      CompletableFuture<Long> snapshotIndex = inLoop.thenCompose(now -> snapshots.make());
       loop.execute(() -> inLoop.complete(true));
-      return made;
+      return snapshotIndex;
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(new IllegalStateException(name + " " + NO_LOOP, e));
     }
   }
 
   /** Schedules an iteration for new calls, or rejects them if this member has stopped. */
-  private void turnSoon() {
-    boolean isDue = applier.gathersCalls() || schedulesTurn();
-    String reason = isDue ? end : NO_LOOP;
+  private void requestIteration() {
+    boolean isScheduled = true;
+    if (applier.isCurrent()) {
+      applier.deferWakeUp();
+    } else {
+      isScheduled = tryScheduleIteration();
+    }
+    String reason = isScheduled ? stopReason : NO_LOOP;
     if (reason != null) {
       proposals.rejectNew(name + " " + reason);
       queries.rejectNew(name + " " + reason);
     }
   }
 
-  private boolean schedulesTurn() {
-    if (!turnDue.getAndSet(true)) {
+  /** Returns false if the event loop has been shut down. */
+  private boolean tryScheduleIteration() {
+    if (!isIterationScheduled.getAndSet(true)) {
       try {
-        loop.execute(this::turn);
+        loop.execute(this::runIteration);
       } catch (RejectedExecutionException e) {
-        turnDue.set(false);
+        isIterationScheduled.set(false);
         return false;
       }
     }
@@ -431,36 +429,36 @@ final class RaftEngine implements Network.Inputs {
   }
 
   /** Submits new calls, and carries out what the core has decided. */
-  private void turn() {
-    turnDue.set(false);
-    guarded(() -> {
-      timeouts.beginTurn();
-      catchUp();
+  private void runIteration() {
+    isIterationScheduled.set(false);
+    runOrStop(() -> {
+      timeouts.beginIteration();
+      deliverTicks();
       limits.enforce(core);
       requests.deliverReplies();
       caller.pump();
       if (proposals.submitNew()) {
-        turnSoon();
+        requestIteration();
       }
       queries.submitNew();
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
-      limits.use(end == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
-      noteMembership();
+      limits.use(stopReason == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
+      publishMembershipChanges();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
       timer.wakeWithin(ticksUntilDue());
     });
   }
 
-  private void turnAfter(Runnable input) {
-    guarded(input);
-    turn();
+  private void runIterationAfter(Runnable input) {
+    runOrStop(input);
+    runIteration();
   }
 
   @SuppressWarnings("ReferenceEquality") // runs in each iteration
-  private void noteMembership() {
+  private void publishMembershipChanges() {
     if (membership != core.membership()) {
       membership = core.membership();
       if (settings.servesClients()) {
@@ -482,21 +480,21 @@ final class RaftEngine implements Network.Inputs {
     Persist persist = output.persist();
     EncodedEntries entries = network.encode(persist == null ? List.of() : persist.entries());
     output.messages().forEach(network::send);
-    List<Message> later = output.messagesAfterPersist();
+    List<Message> afterPersist = output.messagesAfterPersist();
     SnapshotMark restored = persist == null ? null : persist.snapshot();
     if (persist != null) {
       schedule.onPersist(persist);
       long bytes = backlog.add(persist.entries());
       disk.add(
-          written -> written.write(persist, entries),
+          storage -> storage.write(persist, entries),
           () -> {
             backlog.onDurable(bytes);
             observer.persisted();
-            later.forEach(network::send);
+            afterPersist.forEach(network::send);
             core.onPersisted(persist.number());
           });
-    } else if (!later.isEmpty()) {
-      disk.afterEarlier(() -> later.forEach(network::send));
+    } else if (!afterPersist.isEmpty()) {
+      disk.afterEarlier(() -> afterPersist.forEach(network::send));
     }
     if (restored != null) {
       handedOut = restored.index();
@@ -512,23 +510,23 @@ final class RaftEngine implements Network.Inputs {
     output.reads().forEach(queries::onReadIndex);
     queries.runUpTo(handedOut);
     for (RoleChange change : output.roleChanges()) {
-      if (roles.change(change)) {
+      if (roles.onRoleChange(change)) {
         proposals.abandon("the leader was replaced before a majority had acknowledged the command");
       }
       reconfiguration.wake();
       publishMembers();
-      turnSoon(); // Calls may be waiting for a leader.
+      requestIteration(); // Calls may be waiting for a leader.
     }
   }
 
-  private void applied(SnapshotMark last) {
+  private void onApplied(SnapshotMark last) {
     appliedIndex = last.index();
     backlog.remove(appliedIndex);
-    admission.applied(appliedIndex);
-    if (end == null) {
+    admission.onApplied(appliedIndex);
+    if (stopReason == null) {
       core.onApplied(last.index());
-      roles.applied(last, core.term());
-      turn();
+      roles.onApplied(last, core.term());
+      runIteration();
     }
   }
 
@@ -548,18 +546,20 @@ final class RaftEngine implements Network.Inputs {
 
   @Override
   public void received(Message message) {
-    guarded(() -> {
-      catchUp();
-      Message taken = backlog.limit(message);
-      if (!(taken instanceof SnapshotRequest offer && snapshots.takes(offer))) {
-        core.step(taken);
+    runOrStop(() -> {
+      deliverTicks();
+      Message admitted = backlog.limit(message);
+      if (admitted instanceof SnapshotRequest offer && snapshots.needsDownload(offer)) {
+        snapshots.download(offer);
+      } else {
+        core.step(admitted);
       }
     });
   }
 
   @Override
   public void received(String from, EngineMessage message) {
-    if (end != null) {
+    if (stopReason != null) {
       return;
     } else if (message instanceof Response response) {
       forwarding.outstanding().complete(from, response);
@@ -574,41 +574,41 @@ final class RaftEngine implements Network.Inputs {
     }
   }
 
-  private void arrived(SnapshotRequest request) {
+  private void installSnapshot(SnapshotRequest request) {
     if (request.to() == network.id()) {
-      turnAfter(() -> core.step(request));
+      runIterationAfter(() -> core.step(request));
     }
   }
 
   @Override
   public void receivedAll() {
-    turn();
+    runIteration();
   }
 
   @Override
   public void peersChanged() {
     addresses.update();
-    founding.update();
+    bootstrap.update();
     reconfiguration.wake();
   }
 
   @Override
   public void lost(String peer, int id) {
     forwarding.outstanding().abandon(peer::equals, "the connection to " + peer + " was lost");
-    guarded(() -> {
-      catchUp();
+    runOrStop(() -> {
+      deliverTicks();
       core.reportUnreachable(id);
       snapshots.lost(id);
     });
-    turn();
+    runIteration();
   }
 
   @Override
   public void closed() {
-    if (end == null) {
+    if (stopReason == null) {
       LOG.warn(
           "{} {}. Close a member before its Peers and their transport", settings.label(), NO_LOOP);
-      end(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
+      stop(NO_LOOP, new IllegalStateException(name + " " + NO_LOOP));
     }
   }
 
@@ -616,23 +616,27 @@ final class RaftEngine implements Network.Inputs {
   void drain(CompletableFuture<Boolean> done) {
     drained = done;
     core.setEligible(false);
-    turn();
-    if (end != null || isDrained()) {
+    runIteration();
+    if (stopReason != null) {
+      done.complete(true);
+    } else {
+      continueDrain(done);
+    }
+  }
+
+  private void continueDrain(CompletableFuture<Boolean> done) {
+    if (!core.membership().isQuorum(network::isLive)) {
+      done.complete(true); // Nothing can be committed.
+      return;
+    }
+    boolean isTransferring = core.tryTransferLeadership();
+    if (!isTransferring && !caller.hasOpenCommands() && timeouts.countOpen(call -> true) == 0) {
       done.complete(true);
     }
   }
 
-  private boolean isDrained() {
-    if (!core.membership().isQuorum(network::isLive)) {
-      return true; // Nothing can be committed.
-    }
-    return !core.transferLeadership(0)
-        && !caller.hasOpenCommands()
-        && timeouts.countOpen(call -> true) == 0;
-  }
-
-  private void guarded(Runnable action) {
-    if (end == null) {
+  private void runOrStop(Runnable action) {
+    if (stopReason == null) {
       try {
         action.run();
       } catch (RuntimeException | Error e) {
@@ -643,52 +647,52 @@ final class RaftEngine implements Network.Inputs {
 
   /** Stops this member, because its disk or its state can no longer be trusted. */
   private void fail(Throwable cause) {
-    if (end == null) {
+    if (stopReason == null) {
       observer.failed(cause);
       LOG.error("{} stops and must be restarted", settings.label(), cause);
       Throwable reason = cause.getCause();
-      end("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
+      stop("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }
   }
 
   /** Ends this member's part in the cluster. Called by any thread if the event loop has ended. */
-  void end(String reason, @Nullable Throwable cause) {
-    if (ending.getAndSet(true)) {
+  void stop(String reason, @Nullable Throwable cause) {
+    if (isStopping.getAndSet(true)) {
       return;
     }
-    end = reason;
+    stopReason = reason;
     timer.cancel();
     limits.use(0);
-    Optional.ofNullable(checks).ifPresent(future -> future.cancel(false));
-    roles.end(reason);
+    Optional.ofNullable(housekeeping).ifPresent(future -> future.cancel(false));
+    roles.onStopped(reason);
     roles.publish(core, network.id(), appliedIndex);
     if (cause != null) {
       failure.complete(cause);
     }
     String text = name + " " + reason;
     forwarding.outstanding().abandon(peer -> true, text);
-    proposals.end(text);
-    queries.end(text);
+    proposals.stop(text);
+    queries.stop(text);
     caller.close(text);
-    snapshots.end(text);
+    snapshots.stop(text);
     timeouts.close();
     clients.close();
     network.close();
   }
 
-  /** Closes the log after all writes. Called by any thread, after {@link #end}. */
+  /** Closes the log after all writes. Called by any thread, after {@link #stop}. */
   CompletableFuture<?> closeFiles() {
     return disk.close();
   }
 
   /** Explains the state of this member. */
   String describe() {
-    if (end != null) {
-      return name + " " + end;
+    if (stopReason != null) {
+      return name + " " + stopReason;
     }
     return description.text()
         + (schedule.isFull() ? "\n  its log is full until it has made a snapshot" : "")
-        + (stuckChecks >= STUCK_CHECKS ? "\n  its state machine makes no progress" : "");
+        + (stalls.isStalled() ? "\n  its state machine makes no progress" : "");
   }
 
   // The following return objects for any thread.
@@ -726,8 +730,9 @@ final class RaftEngine implements Network.Inputs {
     }
 
     @Override
-    public boolean isReady(Request.Kind kind) {
-      return core.leader() != 0 || (kind == Request.Kind.CHANGE && reconfiguration.hasLeft());
+    public boolean tryPrepare(Request.Kind kind) {
+      return core.leader() != NO_MEMBER
+          || (kind == Request.Kind.CHANGE && reconfiguration.hasLeft());
     }
 
     @Override
@@ -737,7 +742,7 @@ final class RaftEngine implements Network.Inputs {
 
     @Override
     public void wake() {
-      turnSoon();
+      requestIteration();
     }
 
     @Override

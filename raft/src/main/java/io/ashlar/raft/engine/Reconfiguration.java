@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.raft.core.MemberStatus;
 import io.ashlar.raft.core.RaftCore;
@@ -55,17 +57,17 @@ final class Reconfiguration {
   /** Appends the next membership, if one is due. Called at each tick. */
   void tick() {
     if (isDue && core.canChangeMembership()) {
-      Membership present = core.membership();
+      Membership current = core.membership();
       List<Integer> learners =
-          present.members().stream()
+          current.members().stream()
               .filter(member -> member.status() == Member.Status.STAGING)
               .map(Member::id)
               .toList();
       rounds.advance(learners, core.term(), core.commitIndex());
-      Membership next = promote(present);
-      next = next.equals(present) ? admit(present) : next;
+      Membership next = withPromotion(current);
+      next = next.equals(current) ? withConnectedIncarnations(current) : next;
       isDue = !learners.isEmpty();
-      if (!next.equals(present)) {
+      if (!next.equals(current)) {
         append(next);
       }
     }
@@ -81,13 +83,13 @@ final class Reconfiguration {
         next.members().stream().map(member -> member.name() + " " + member.status()).toList());
   }
 
-  private Membership promote(Membership present) {
+  private Membership withPromotion(Membership current) {
     for (MemberStatus peer : core.status().peers()) {
-      Member learner = Objects.requireNonNull(present.find(peer.member()));
+      Member learner = Objects.requireNonNull(current.find(peer.member()));
       if (rounds.hasCaughtUp(learner.id(), peer.matchIndex())) {
         Membership next =
             without(
-                present,
+                current,
                 member ->
                     member.id() != learner.id()
                         && (member.name().equals(learner.name())
@@ -98,20 +100,20 @@ final class Reconfiguration {
         }
       }
     }
-    return present;
+    return current;
   }
 
   /** Binds names to the incarnations that are connected, and updates addresses and the version. */
-  private Membership admit(Membership present) {
-    Membership next = present;
+  private Membership withConnectedIncarnations(Membership current) {
+    Membership next = current;
     int version = Integer.MAX_VALUE;
-    for (Member member : present.members()) {
+    for (Member member : current.members()) {
       Handshake peer =
           member.id() == network.id()
               ? network.handshakeFor("")
               : network.connected().get(member.name());
       version = Math.min(version, peer == null ? 0 : peer.version());
-      if (peer == null || peer.version() < present.version()) {
+      if (peer == null || peer.version() < current.version()) {
         continue;
       }
       if (peer.id() == member.id()) {
@@ -125,11 +127,11 @@ final class Reconfiguration {
                     peer.address(),
                     member.status(),
                     member.replaces()));
-      } else if (!member.isVoter() && present.isVoter(peer.id())) {
+      } else if (!member.isVoter() && current.isVoter(peer.id())) {
         next = without(next, member::equals); // The voter is back, and its successor was a twin.
-      } else if (present.find(peer.id()) == null
+      } else if (current.find(peer.id()) == null
           && isSilent(member.id())
-          && isNewest(present, member)) {
+          && isNewest(current, member)) {
         Member.Status status = member.isVoter() ? Member.Status.STAGING : member.status();
         Member successor =
             new Member(peer.id(), member.name(), peer.address(), status, member.replaces());
@@ -137,7 +139,7 @@ final class Reconfiguration {
       }
     }
     return new Membership(
-        present.clusterId(), Math.max(version, present.version()), next.members());
+        current.clusterId(), Math.max(version, current.version()), next.members());
   }
 
   /** A twin may reach the leader first. It must not evict an incarnation that others still hear. */
@@ -184,13 +186,13 @@ final class Reconfiguration {
 
   /** Returns whether a change is the one that has removed this member. */
   boolean hasLeftBy(Change change) {
-    Membership present = core.membership();
-    Member member = newest(present, change.name());
+    Membership current = core.membership();
+    Member member = newest(current, change.name());
     boolean isDone =
         change.type() == Change.Type.REMOVE
             ? member == null
             : !change.replaces().isEmpty()
-                && newest(present, change.replaces()) == null
+                && newest(current, change.replaces()) == null
                 && member != null
                 && member.isVoter();
     return isDone && hasLeft() && change.isRetry() && core.membershipIndex() > change.basis();
@@ -203,10 +205,10 @@ final class Reconfiguration {
     } else if (!change.isRetry() && isOutdated(change) && change.type() != Change.Type.TRANSFER) {
       return new Reply(Reply.Status.RETRY, core.membershipIndex(), new byte[0]);
     }
-    Membership present = core.membership();
-    Member member = newest(present, change.name());
+    Membership current = core.membership();
+    Member member = newest(current, change.name());
     if (change.type() == Change.Type.ADD_VOTER || change.type() == Change.Type.ADD_LEARNER) {
-      return add(change, present, member);
+      return add(change, current, member);
     } else if (member == null) {
       return change.type() == Change.Type.REMOVE && change.isRetry()
           ? DONE
@@ -216,7 +218,7 @@ final class Reconfiguration {
     } else if (isOutdated(change)) {
       return overtaken(change);
     }
-    Membership next = without(present, other -> other.name().equals(change.name()));
+    Membership next = without(current, other -> other.name().equals(change.name()));
     if (!next.isQuorum(network::isLive)) {
       return rejected("without " + change.name() + ", the voters would have no live majority");
     }
@@ -224,21 +226,21 @@ final class Reconfiguration {
     return inProgress(change.name() + " is being removed");
   }
 
-  private Reply add(Change change, Membership present, @Nullable Member member) {
+  private Reply add(Change change, Membership current, @Nullable Member member) {
     String name = change.name();
     Member.Status status =
         change.type() == Change.Type.ADD_VOTER ? Member.Status.STAGING : Member.Status.LEARNER;
-    boolean replaces = newest(present, change.replaces()) != null;
+    boolean replaces = newest(current, change.replaces()) != null;
     if (member == null && !replaces && !change.replaces().isEmpty()) {
       return unknown(change.replaces());
     } else if (member == null
         || (member.status() == Member.Status.LEARNER && status != member.status())) {
       if (isOutdated(change)) {
         return overtaken(change);
-      } else if (present.members().size() >= RaftSettings.MAX_MEMBERS) {
+      } else if (current.members().size() >= RaftSettings.MAX_MEMBERS) {
         return rejected("the group has " + RaftSettings.MAX_MEMBERS + " members already");
       } else if (member == null
-          && present.members().stream()
+          && current.members().stream()
               .anyMatch(other ->
                   other.address().equals(change.address())
                       && !other.name().equals(change.replaces()))) {
@@ -246,15 +248,15 @@ final class Reconfiguration {
       }
       append(
           with(
-              present,
+              current,
               member,
               new Member(
-                  member == null ? 0 : member.id(),
+                  member == null ? NO_MEMBER : member.id(),
                   name,
                   change.address(),
                   status,
                   change.replaces())));
-    } else if ((!change.isRetry() || member.id() == 0)
+    } else if ((!change.isRetry() || member.id() == NO_MEMBER)
         && !member.address().equals(change.address())) {
       return rejected(name + " is a member already, at " + member.address());
     } else if (status == Member.Status.LEARNER) {
@@ -296,9 +298,10 @@ final class Reconfiguration {
     if (member.id() == network.id()) {
       return DONE;
     }
-    return member.isVoter() && core.transferLeadership(member.id())
-        ? inProgress(member.name() + " is taking over")
-        : rejected(member.name() + " is no voter that responds");
+    if (member.isVoter() && core.tryTransferLeadership(member.id())) {
+      return inProgress(member.name() + " is taking over");
+    }
+    return rejected(member.name() + " is no voter that responds");
   }
 
   private Reply unknown(String name) {

@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.core.Persist;
@@ -42,7 +44,7 @@ public final class Restoration {
 
   private final Cluster cluster;
   private final InstantSource clock;
-  private final Path own;
+  private final Path directory;
   private final Path draft;
   private final RandomGenerator random = new SecureRandom();
 
@@ -50,19 +52,19 @@ public final class Restoration {
   public Restoration(Cluster cluster, InstantSource clock) {
     this.cluster = cluster;
     this.clock = clock;
-    own =
+    directory =
         cluster
             .directory()
             .orElseThrow(() -> new IllegalArgumentException(cluster + " must have a directory"))
             .resolve(MemberDirectory.FOLDER);
-    draft = own.resolveSibling(MemberDirectory.DRAFT);
+    draft = directory.resolveSibling(MemberDirectory.DRAFT);
   }
 
   /** Creates the directory from a backup. */
   public void restore(Path backup) {
-    if (Files.exists(own)) {
+    if (Files.exists(directory)) {
       throw new StorageException(
-          own + " exists: stop the member, and move this directory away", null);
+          directory + " exists: stop the member, and move this directory away", null);
     }
     try (InputStream in = Files.newInputStream(backup)) {
       try {
@@ -74,7 +76,7 @@ public final class Restoration {
       throw new CorruptionException(
           backup + " is no intact backup, use another one: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw new StorageException("cannot restore " + backup + " to " + own, e);
+      throw new StorageException("cannot restore " + backup + " to " + directory, e);
     }
   }
 
@@ -98,21 +100,21 @@ public final class Restoration {
 
   /** Rewrites the directory of a survivor. */
   public void recover(StateMachine machine) {
-    Path old = own.resolveSibling("raft.old");
+    Path old = directory.resolveSibling("raft.old");
     try {
-      if (Files.notExists(own) && Files.exists(old) && Files.exists(draft)) {
+      if (Files.notExists(directory) && Files.exists(old) && Files.exists(draft)) {
         install(); // An earlier run was interrupted between its two renames.
         return;
       }
-      try (MemberStorage storage = MemberStorage.open(own, Tuning.DEFAULTS.segmentBytes())) {
+      try (MemberStorage storage = MemberStorage.open(directory, Tuning.DEFAULTS.segmentBytes())) {
         MemberRecord record = storage.member();
         StoredState stored = storage.stored();
         long last = stored.lastIndex();
         if (record == null || last == 0) {
           throw new StorageException(
-              own + " has no log: recover a member that has kept its disk", null);
+              directory + " has no log: recover a member that has kept its disk", null);
         }
-        MemberDirectory.requireOwner(record, cluster, own);
+        MemberDirectory.requireOwner(record, cluster, directory);
         ReplicatedState replayed = replay(storage, machine);
 
         SnapshotStore store = newStore();
@@ -122,10 +124,10 @@ public final class Restoration {
         finish(store, state, replayed.membership(), highest);
       }
       SnapshotStore.delete(old);
-      Files.move(own, old, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(directory, old, StandardCopyOption.ATOMIC_MOVE);
       install();
     } catch (IOException e) {
-      throw new StorageException("cannot recover " + own, e);
+      throw new StorageException("cannot recover " + directory, e);
     }
   }
 
@@ -134,7 +136,7 @@ public final class Restoration {
     long last = storage.stored().lastIndex();
     ReplicatedState state = new ReplicatedState(machine, last);
     if (index > 0) {
-      SnapshotStore store = new SnapshotStore(own.resolve(MemberDirectory.SNAPSHOTS));
+      SnapshotStore store = new SnapshotStore(directory.resolve(MemberDirectory.SNAPSHOTS));
       // Even if it is not restored: the new snapshot would give a corrupt table a valid checksum.
       state.restore(store.verify(index));
     }
@@ -165,13 +167,14 @@ public final class Restoration {
     try (MemberStorage storage = MemberStorage.open(draft, Tuning.DEFAULTS.segmentBytes())) {
       storage.write(
           MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(random)));
-      storage.write(new Persist(1, start, 0, mark, List.of()), EncodedEntries.of(List.of()));
+      storage.write(
+          new Persist(1, start, NO_MEMBER, mark, List.of()), EncodedEntries.of(List.of()));
       storage.sync();
     }
   }
 
   private void install() throws IOException {
-    Files.move(draft, own, StandardCopyOption.ATOMIC_MOVE);
-    SnapshotStore.fsync(own.toAbsolutePath().getParent());
+    Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
+    SnapshotStore.fsync(directory.toAbsolutePath().getParent());
   }
 }

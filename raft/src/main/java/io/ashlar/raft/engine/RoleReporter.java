@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
@@ -13,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -27,7 +30,7 @@ final class RoleReporter {
   private static final Logger LOG = LoggerFactory.getLogger(RoleReporter.class);
 
   /** After so many checks without a leader the log says why there is none. */
-  private static final int PATIENT_CHECKS = 10;
+  private static final int FIRST_WARNING_CHECKS = 10;
 
   /** A member in the texts of the algorithm, which knows only ids. */
   private static final Pattern ID = Pattern.compile("\\b(?:member|leader) (\\d+)\\b");
@@ -47,7 +50,7 @@ final class RoleReporter {
   /** Counts the elections in which this member was a candidate. For any thread. */
   private final LongAdder candidacies = new LongAdder();
 
-  private RoleChange latest = new RoleChange(Role.FOLLOWER, 0, 0, "");
+  private RoleChange latest = new RoleChange(Role.FOLLOWER, 0, NO_MEMBER, "");
   private int checksWithoutLeader;
 
   /** Read by any thread. */
@@ -65,7 +68,7 @@ final class RoleReporter {
    *
    * @return whether this member has just lost its leadership
    */
-  boolean change(RoleChange next) {
+  boolean onRoleChange(RoleChange next) {
     RoleChange previous = latest;
     latest = next;
     boolean hasLost = previous.role() == Role.LEADER && next.role() != Role.LEADER;
@@ -75,7 +78,7 @@ final class RoleReporter {
     if (next.role() == Role.CANDIDATE) {
       candidacies.increment();
     }
-    leadership.setLeader(next.leader() == 0 ? null : names.apply(next.leader()));
+    leadership.setLeader(next.leader() == NO_MEMBER ? null : names.apply(next.leader()));
     // A member without a majority asks again and again.
     if (next.role() != previous.role()
         || next.term() != previous.term()
@@ -104,23 +107,25 @@ final class RoleReporter {
    * Reports the leadership once this member has applied an entry of its own term, and so all
    * commands of earlier leaders.
    */
-  void applied(SnapshotMark last, long term) {
+  void onApplied(SnapshotMark last, long term) {
     if (latest.role() == Role.LEADER && last.term() == term && leadership.token().isEmpty()) {
       leadership.gained(term);
     }
   }
 
-  /** Called at regular intervals. Returns whether a missing leader has to be explained now. */
-  boolean lacksLeader() {
+  /** Logs why there is no leader, if that has lasted for a while. Called at regular intervals. */
+  void maybeWarnOfMissingLeader(Supplier<String> explanation) {
     checksWithoutLeader = leadership.leader().isPresent() ? 0 : checksWithoutLeader + 1;
-    return checksWithoutLeader % REPEAT_CHECKS == PATIENT_CHECKS;
+    if (checksWithoutLeader % REPEAT_CHECKS == FIRST_WARNING_CHECKS) {
+      LOG.warn("{}", explanation.get());
+    }
   }
 
   /** This member takes no further part. */
-  void end(String reason) {
+  void onStopped(String reason) {
     leadership.lost();
     leadership.setLeader(null);
-    latest = new RoleChange(Role.FOLLOWER, latest.term(), 0, reason);
+    latest = new RoleChange(Role.FOLLOWER, latest.term(), NO_MEMBER, reason);
   }
 
   /** Sets the status that other threads see. */

@@ -33,7 +33,7 @@ final class SnapshotDownload {
   /** No piece is requested while so many are waiting for the disk. */
   private static final int MAX_UNWRITTEN = 4;
 
-  private static final int MAX_PATIENCE = 64;
+  private static final int MAX_OFFERS_PER_RETRY = 64;
 
   /** The progress is logged after so many checks, which take 10 seconds. */
   private static final int LOG_CHECKS = 20;
@@ -53,12 +53,12 @@ final class SnapshotDownload {
   private long offset;
 
   private long total;
-  private int unwritten;
-  private boolean progress;
+  private int unwrittenPieces;
+  private boolean hasProgressed;
   private int checks;
 
   /** A request is repeated after so many offers without progress. */
-  private int patience = 1;
+  private int offersPerRetry = 1;
 
   private int idleOffers;
 
@@ -78,7 +78,7 @@ final class SnapshotDownload {
      *
      * @param request the leader's offer, with what the snapshot covers
      */
-    void arrived(SnapshotRequest request, Snapshot snapshot);
+    void onDownloaded(SnapshotRequest request, Snapshot snapshot);
   }
 
   SnapshotDownload(
@@ -96,14 +96,14 @@ final class SnapshotDownload {
   }
 
   /** A leader offers its snapshot. */
-  void offered(SnapshotRequest next) {
+  void onOffer(SnapshotRequest next) {
     if (offer == null || offer.term() != next.term()) {
-      patience = 1;
+      offersPerRetry = 1;
     }
-    idleOffers = unwritten > 0 || progress ? 0 : idleOffers + 1;
+    idleOffers = unwrittenPieces > 0 || hasProgressed ? 0 : idleOffers + 1;
     offer = next;
-    progress = false;
-    if (idleOffers >= patience) {
+    hasProgressed = false;
+    if (idleOffers >= offersPerRetry) {
       idleOffers = 0;
       owner.fetch(next.from(), new SnapshotFetch(id, wasCorrupt ? SnapshotFetch.CORRUPT : offset));
       wasCorrupt = false;
@@ -113,7 +113,7 @@ final class SnapshotDownload {
   /** The connection to a member was lost, and with it any request or piece in transit. */
   void lost(int member) {
     if (offer != null && offer.from() == member) {
-      patience = 1;
+      offersPerRetry = 1;
     }
   }
 
@@ -140,11 +140,11 @@ final class SnapshotDownload {
     SnapshotRequest current = offer;
     boolean isNext = piece.id() == id ? piece.offset() == offset : piece.offset() == 0;
     boolean isFirst = piece.offset() == 0;
-    boolean hasCapacity = isFirst ? unwritten == 0 : unwritten < MAX_UNWRITTEN;
+    boolean hasCapacity = isFirst ? unwrittenPieces == 0 : unwrittenPieces < MAX_UNWRITTEN;
     if (current == null || current.from() != from) {
       return;
     } else if (piece.id() == id && piece.offset() < offset) {
-      patience = Math.min(2 * patience, MAX_PATIENCE);
+      offersPerRetry = Math.min(2 * offersPerRetry, MAX_OFFERS_PER_RETRY);
       return;
     } else if (!hasCapacity || !isNext) {
       return;
@@ -155,14 +155,14 @@ final class SnapshotDownload {
     offset = piece.offset() + piece.bytes().length;
     total = piece.total();
     counters.remainingDownloadBytes = total - offset;
-    progress = true;
-    if (++unwritten < MAX_UNWRITTEN) {
+    hasProgressed = true;
+    if (++unwrittenPieces < MAX_UNWRITTEN) {
       fetchNext();
     }
     snapshotThread.execute(() -> {
       write(isFirst, piece);
       loop.execute(() -> {
-        if (unwritten-- == MAX_UNWRITTEN) {
+        if (unwrittenPieces-- == MAX_UNWRITTEN) {
           fetchNext();
         }
       });
@@ -200,7 +200,7 @@ final class SnapshotDownload {
         Snapshot snapshot = current.complete();
         receiver = null;
         Membership membership = snapshot.membership();
-        loop.execute(() -> end(snapshot, membership));
+        loop.execute(() -> finishDownload(snapshot, membership));
       }
     } catch (IOException | RuntimeException | Error e) {
       discard(); // the disk may be full
@@ -230,8 +230,8 @@ final class SnapshotDownload {
     id = 0;
     offset = 0;
     total = 0;
-    progress = false;
-    patience = 1;
+    hasProgressed = false;
+    offersPerRetry = 1;
     counters.remainingDownloadBytes = 0;
   }
 
@@ -241,7 +241,7 @@ final class SnapshotDownload {
     }
   }
 
-  private void end(Snapshot snapshot, Membership membership) {
+  private void finishDownload(Snapshot snapshot, Membership membership) {
     SnapshotRequest current = offer;
     reset();
     offer = null;
@@ -259,7 +259,7 @@ final class SnapshotDownload {
               snapshot.mark().index(),
               snapshot.mark().term(),
               membership);
-      owner.arrived(request, snapshot);
+      owner.onDownloaded(request, snapshot);
     }
   }
 }

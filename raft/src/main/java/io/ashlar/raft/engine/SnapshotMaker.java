@@ -41,7 +41,7 @@ final class SnapshotMaker {
   private boolean isUrgent;
 
   /** Why this member makes no snapshots any more. */
-  private @Nullable IllegalStateException end;
+  private @Nullable IllegalStateException stopCause;
 
   /**
    * Creates a maker.
@@ -105,11 +105,11 @@ final class SnapshotMaker {
    * @return the last entry that it covers
    */
   CompletableFuture<Long> make() {
-    CompletableFuture<Long> present = running;
-    if (end != null) {
-      return CompletableFuture.failedFuture(end);
-    } else if (present != null) {
-      return present;
+    CompletableFuture<Long> inProgress = running;
+    if (stopCause != null) {
+      return CompletableFuture.failedFuture(stopCause);
+    } else if (inProgress != null) {
+      return inProgress;
     }
     CompletableFuture<Long> next = new CompletableFuture<>();
     running = next;
@@ -145,7 +145,7 @@ final class SnapshotMaker {
       task.write();
       Snapshot snapshot = store.complete(folder, id, applied.index(), applied.term());
       loop.execute(() -> {
-        if (end == null) {
+        if (stopCause == null) {
           LOG.info(
               "{} has a snapshot up to entry {}, {} bytes",
               name,
@@ -170,7 +170,7 @@ final class SnapshotMaker {
 
   private void fail(Throwable cause) {
     loop.execute(() -> {
-      if (end != null) {
+      if (stopCause != null) {
         return; // Closing the member has interrupted the snapshot.
       }
       counters.failed.increment();
@@ -191,15 +191,15 @@ final class SnapshotMaker {
   }
 
   /** Makes no snapshots any more, and fails the requests that wait for one. */
-  void end(String reason) {
-    end = new IllegalStateException(reason);
+  void stop(String reason) {
+    stopCause = new IllegalStateException(reason);
     if (running != null) {
-      running.completeExceptionally(end);
+      running.completeExceptionally(stopCause);
     }
   }
 
   /** Ends a snapshot that the log names durably. */
-  void marked(Snapshot snapshot) {
+  void onRecorded(Snapshot snapshot) {
     counters.made.increment();
     schedule.onSnapshot(snapshot.length(), snapshot.cost());
     CompletableFuture<Long> done = running;

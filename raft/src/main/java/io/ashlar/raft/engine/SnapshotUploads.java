@@ -1,5 +1,7 @@
 package io.ashlar.raft.engine;
 
+import static io.ashlar.raft.protocol.Member.NO_MEMBER;
+
 import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.core.Role;
 import io.ashlar.raft.snapshot.Snapshot;
@@ -122,7 +124,7 @@ final class SnapshotUploads {
 
   private boolean isDownloading(int member) {
     if (core.role() != Role.LEADER) {
-      return core.leader() == 0; // This member may be elected again.
+      return core.leader() == NO_MEMBER; // This member may be elected again.
     }
     return core.status().peers().stream()
         .anyMatch(peer -> peer.member() == member && peer.matchIndex() < indexSentTo(member));
@@ -260,7 +262,7 @@ final class SnapshotUploads {
           "{} cannot send a snapshot, because the files of its state machine are corrupt, and hands over the leadership. Empty its directory and its state once all other members vote: {}",
           name,
           failure.toString());
-      core.transferLeadership(0);
+      core.tryTransferLeadership();
     }
     corrupt = snapshot;
     if (pins.values().removeIf(snapshot::equals)) {

@@ -48,13 +48,13 @@ final class Snapshots implements SnapshotDownload.Owner {
   private final SnapshotUploads uploads;
   private final SnapshotDownload download;
   private final LogRetention retention;
-  private final Consumer<SnapshotRequest> onArrived;
+  private final Consumer<SnapshotRequest> installSnapshot;
 
   /** Appends an entry, so that the next snapshot has another index than the last one. */
   private final Runnable appendEntry;
 
   /** A snapshot from the leader that the core has not accepted yet. */
-  private @Nullable Snapshot arrived;
+  private @Nullable Snapshot downloaded;
 
   /** The last entry of the newest snapshot that the log names, or is about to name. */
   private long index;
@@ -62,7 +62,7 @@ final class Snapshots implements SnapshotDownload.Owner {
   /**
    * Creates the snapshots of a member.
    *
-   * @param onArrived hands the leader's offer to the core, once the snapshot is on this disk
+   * @param installSnapshot hands the leader's offer to the core, once the snapshot is on this disk
    * @param onFailure stops the member
    */
   Snapshots(
@@ -75,7 +75,7 @@ final class Snapshots implements SnapshotDownload.Owner {
       DiskWriter disk,
       Network network,
       SnapshotThreads threads,
-      Consumer<SnapshotRequest> onArrived,
+      Consumer<SnapshotRequest> installSnapshot,
       Runnable appendEntry,
       Consumer<Throwable> onFailure) {
     this.core = core;
@@ -84,7 +84,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     this.disk = disk;
     this.network = network;
     this.loop = threads.loop();
-    this.onArrived = onArrived;
+    this.installSnapshot = installSnapshot;
     this.appendEntry = appendEntry;
     String name = settings.label();
     SnapshotStore store = directory.snapshots();
@@ -97,9 +97,10 @@ final class Snapshots implements SnapshotDownload.Owner {
             settings.random(),
             schedule,
             counters,
-            this::made,
+            this::recordInLog,
             onFailure);
-    uploads = new SnapshotUploads(settings, core, limits, network, store, threads, this::replace);
+    uploads =
+        new SnapshotUploads(settings, core, limits, network, store, threads, this::replaceSnapshot);
     download = new SnapshotDownload(name, store, threads, counters, this);
     retention =
         new LogRetention(name, core, directory.storage(), disk, network, uploads, limits, counters);
@@ -151,11 +152,11 @@ final class Snapshots implements SnapshotDownload.Owner {
   }
 
   /** Makes no snapshots any more. */
-  void end(String reason) {
-    maker.end(reason);
+  void stop(String reason) {
+    maker.stop(reason);
   }
 
-  private void made(Snapshot snapshot) {
+  private void recordInLog(Snapshot snapshot) {
     SnapshotMark mark = snapshot.mark();
     disk.add(
         storage -> {
@@ -168,11 +169,11 @@ final class Snapshots implements SnapshotDownload.Owner {
             index = mark.index();
             retention.onSnapshot(snapshot);
           }
-          maker.marked(snapshot);
+          maker.onRecorded(snapshot);
         });
   }
 
-  private void replace() {
+  private void replaceSnapshot() {
     maker.replaceSoon();
     appendEntry.run();
   }
@@ -181,19 +182,20 @@ final class Snapshots implements SnapshotDownload.Owner {
   void onUnreadable(long entry, Throwable cause) {
     retention.onUnreadable(entry, cause);
     if (entry > index) {
-      replace();
+      replaceSnapshot();
     }
   }
 
   // Between members
 
-  /** Returns whether a message was an offer that needs a download first. */
-  boolean takes(SnapshotRequest offer) {
-    if (offer.term() < core.term() || offer.index() <= core.commitIndex()) {
-      return false;
-    }
-    download.offered(offer);
-    return true;
+  /** Returns whether a snapshot must be downloaded before the core can accept its offer. */
+  boolean needsDownload(SnapshotRequest offer) {
+    return offer.term() >= core.term() && offer.index() > core.commitIndex();
+  }
+
+  /** Starts or continues the download of an offered snapshot. */
+  void download(SnapshotRequest offer) {
+    download.onOffer(offer);
   }
 
   void received(String from, EngineMessage message) {
@@ -220,15 +222,15 @@ final class Snapshots implements SnapshotDownload.Owner {
   }
 
   @Override
-  public void arrived(SnapshotRequest request, Snapshot snapshot) {
-    arrived = snapshot;
-    onArrived.accept(request);
+  public void onDownloaded(SnapshotRequest request, Snapshot snapshot) {
+    downloaded = snapshot;
+    installSnapshot.accept(request);
   }
 
   /** The core has replaced its log by a snapshot that has arrived. */
   void restore(SnapshotMark mark) {
-    Snapshot snapshot = arrived;
-    arrived = null;
+    Snapshot snapshot = downloaded;
+    downloaded = null;
     if (snapshot == null || !snapshot.mark().equals(mark)) {
       throw new IllegalStateException("the snapshot " + mark + " is not on the disk");
     }

@@ -18,12 +18,14 @@
  * <tr><td>Open and close a member</td>
  *     <td>{@code NodeRuntime}, {@code NodeThreads}, {@code MemberDirectory}, {@code RaftSettings},
  *     {@code Tuning}</td><td>the caller's</td></tr>
- * <tr><td>Drive the core</td><td>{@code RaftEngine}, {@code TickTimer}, {@code ReplicatedClock}</td>
+ * <tr><td>Drive the core</td><td>{@code RaftEngine}, {@code TickTimer}, {@code ReplicatedClock},
+ *     {@code StallDetector}</td>
  *     <td>event loop</td></tr>
  * <tr><td>Talk to other members</td>
  *     <td>{@code Network}, {@code AddressBook}, {@code RollbackDetector}</td><td>event loop</td></tr>
- * <tr><td>Found a group and change its members</td>
- *     <td>{@code GroupBootstrap}, {@code Reconfiguration}</td><td>event loop</td></tr>
+ * <tr><td>Bootstrap a group and change its members</td>
+ *     <td>{@code GroupBootstrap}, {@code Reconfiguration}, {@code CatchUpRounds},
+ *     {@code LearnerMonitor}</td><td>event loop</td></tr>
  * <tr><td>Accept commands and queries</td>
  *     <td>{@code ClientServer}, {@code Requests}, {@code Proposals}, {@code Proposal},
  *     {@code Queries}, {@code Forwarding}</td><td>event loop</td></tr>

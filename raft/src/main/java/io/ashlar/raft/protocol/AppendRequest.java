@@ -28,6 +28,14 @@ public record AppendRequest(
     long commitIndex,
     long round)
     implements Message {
+  /** The round of a message that confirms no reads. */
+  public static final long NO_ROUND = 0;
+
+  /** Returns a heartbeat that every follower accepts, because every log begins with index 0. */
+  public static AppendRequest bareHeartbeat(int from, int to, long term, long round) {
+    return new AppendRequest(from, to, term, 0, 0, List.of(), 0, round);
+  }
+
   /**
    * Returns the index of the last entry that the follower has if it accepts this request.
    *

@@ -23,7 +23,7 @@ class SessionTest implements Route {
   private final Session session = new Session(this, 1 << 20, () -> {});
 
   @Override
-  public boolean isReady(Request.Kind kind) {
+  public boolean tryPrepare(Request.Kind kind) {
     return true;
   }
 

@@ -163,8 +163,8 @@ class MembershipTest {
   @Test
   void transferThatDoesNotFinishIsCancelled() {
     RaftCore leader = leader("VVVL");
-    assertThat(leader.transferLeadership(4)).isFalse();
-    assertThat(leader.transferLeadership(2)).isTrue();
+    assertThat(leader.tryTransferLeadership(4)).isFalse();
+    assertThat(leader.tryTransferLeadership(2)).isTrue();
 
     for (int tick = 0; tick < 40; tick++) {
       leader.tick();

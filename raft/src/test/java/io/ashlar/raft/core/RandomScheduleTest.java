@@ -224,7 +224,9 @@ class RandomScheduleTest {
         case REPORT_UNREACHABLE -> member.input(core -> core.reportUnreachable(other));
         case TRANSFER_LEADERSHIP ->
             member.input(core -> {
-              if (core.transferLeadership(random.nextBoolean() ? other : 0)) {
+              if (random.nextBoolean()
+                  ? core.tryTransferLeadership(other)
+                  : core.tryTransferLeadership()) {
                 history.count("a transfer");
               }
             });

@@ -36,8 +36,10 @@ class ApplierTest {
     for (int index = 1; index <= 3; index++) {
       entries.add(new Entry(index, 1, new byte[1]));
       Proposal.Call call = call(index);
-      call.result.thenAccept(
-          response -> events.add(applier.gathersCalls() ? "call that waits" : "immediate call"));
+      call.result.thenAccept(response -> {
+        events.add(applier.isCurrent() ? "call that waits" : "immediate call");
+        applier.deferWakeUp();
+      });
       callers.add(call);
     }
 
@@ -46,7 +48,7 @@ class ApplierTest {
     assertThat(events)
         .containsExactly(
             "call that waits", "call that waits", "call that waits", "all applied", "turn");
-    assertThat(applier.gathersCalls()).isFalse();
+    assertThat(applier.isCurrent()).isFalse();
   }
 
   private static CompletableFuture<ProposalResult> apply(Applier applier, long index) {

@@ -40,12 +40,12 @@ class RoleReporterTest {
 
   @Test
   void eachChangeOfRoleOrTermIsLoggedWithItsReason() {
-    roles.change(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 21 ticks"));
-    roles.change(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 43 ticks"));
-    roles.change(new RoleChange(Role.CANDIDATE, 1, 0, "a majority would vote for it"));
-    roles.change(new RoleChange(Role.LEADER, 1, 1, "a majority voted for it"));
-    roles.change(new RoleChange(Role.FOLLOWER, 1, 0, "no majority responds"));
-    roles.change(new RoleChange(Role.FOLLOWER, 2, 2, "member 2 leads"));
+    roles.onRoleChange(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 21 ticks"));
+    roles.onRoleChange(new RoleChange(Role.PRE_CANDIDATE, 0, 0, "no leader for 43 ticks"));
+    roles.onRoleChange(new RoleChange(Role.CANDIDATE, 1, 0, "a majority would vote for it"));
+    roles.onRoleChange(new RoleChange(Role.LEADER, 1, 1, "a majority voted for it"));
+    roles.onRoleChange(new RoleChange(Role.FOLLOWER, 1, 0, "no majority responds"));
+    roles.onRoleChange(new RoleChange(Role.FOLLOWER, 2, 2, "member 2 leads"));
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
@@ -62,9 +62,11 @@ class RoleReporterTest {
   void missingLeaderIsExplainedOnceAfterFiveSeconds() {
     List<Integer> explained = new ArrayList<>();
     for (int check = 1; check <= 100; check++) {
-      if (roles.lacksLeader()) {
-        explained.add(check);
-      }
+      int number = check;
+      roles.maybeWarnOfMissingLeader(() -> {
+        explained.add(number);
+        return "no leader";
+      });
     }
 
     assertThat(explained).containsExactly(10);

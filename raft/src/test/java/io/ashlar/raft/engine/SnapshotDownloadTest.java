@@ -61,7 +61,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   }
 
   @Override
-  public void arrived(SnapshotRequest request, Snapshot snapshot) {
+  public void onDownloaded(SnapshotRequest request, Snapshot snapshot) {
     assertThat(snapshot.manifest()).isEqualTo(sent.manifest());
     arrivals.add(request);
   }
@@ -86,7 +86,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
   @Test
   void passesTheOfferToTheCoreWithTheDownloadedSnapshotsIndex() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
 
     respondUntilItHasArrived();
 
@@ -97,7 +97,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   void requestsOnlyAFewPiecesAheadOfTheDisk() throws IOException {
     List<Runnable> writes = new ArrayList<>();
     snapshotThread = writes::add;
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     for (int i = 0; i < 10; i++) {
       respond();
     }
@@ -115,7 +115,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   void discardsThePiecesAfterOneThatCouldNotBeWritten() throws IOException {
     List<Runnable> writes = new ArrayList<>();
     snapshotThread = writes::add;
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     SnapshotPiece corrupt = piece(0);
     corrupt.bytes()[0] = -1;
     download.received(LEADER, corrupt);
@@ -125,20 +125,20 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     writes.forEach(Runnable::run);
 
     assertThat(Files.list(disk.getPath("/beta"))).isEmpty();
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respondUntilItHasArrived();
   }
 
   @Test
   void resumesAfterALostPiece() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respond();
     respond();
     SnapshotFetch lost = fetches.get(fetches.size() - 1);
-    download.offered(OFFER); // there was progress since the last offer
+    download.onOffer(OFFER); // there was progress since the last offer
     assertThat(fetches).hasSize(3);
 
-    download.offered(OFFER);
+    download.onOffer(OFFER);
 
     assertThat(fetches).hasSize(4).last().isEqualTo(lost);
     assertThat(lost).isEqualTo(new SnapshotFetch(99, 2 * PIECE));
@@ -148,24 +148,24 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   /** Each repeated request put another copy of the piece on the link, which slowed it further. */
   @Test
   void repeatsRequestsLessOftenOnceAPieceHasArrivedTwice() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respond();
     download.received(LEADER, piece(0));
-    download.offered(OFFER); // there was progress since the last offer
+    download.onOffer(OFFER); // there was progress since the last offer
 
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     assertThat(fetches).hasSize(2);
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     assertThat(fetches).hasSize(3);
 
     download.lost(LEADER);
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     assertThat(fetches).hasSize(4);
   }
 
   @Test
   void deletesAnUnfinishedDownloadAfterCatchingUpFromTheLog() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respond();
     download.check(OFFER.index() - 1);
     assertThat(counters.remainingDownloadBytes()).isEqualTo(sent.length() - PIECE);
@@ -180,7 +180,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   void ignoresPiecesThatItHasNotAskedFor() throws IOException {
     download.received(LEADER, piece(0));
     assertThat(fetches).isEmpty();
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respond();
 
     download.received(LEADER, piece(0));
@@ -193,7 +193,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
   @Test
   void neverMixesThePiecesOfTwoSnapshots() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     respond();
     respond();
     sent = snapshot(50, 100);
@@ -206,13 +206,13 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
 
   @Test
   void beginsAgainAfterCorruption() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     SnapshotPiece piece = new SnapshotPiece(99, 0, sent.length(), sent.read(0, 1_000));
     piece.bytes()[20] ^= 1;
     download.received(LEADER, piece);
     assertThat(arrivals).isEmpty();
 
-    download.offered(OFFER);
+    download.onOffer(OFFER);
 
     assertThat(fetches).last().isEqualTo(new SnapshotFetch(0, SnapshotFetch.CORRUPT));
     respondUntilItHasArrived();
@@ -221,7 +221,7 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
   /** Each attempt would otherwise leave a whole snapshot behind, until the disk is full. */
   @Test
   void leavesNothingBehindWhenTheDiskFails() throws IOException {
-    download.offered(OFFER);
+    download.onOffer(OFFER);
     disk.injectAt(
         1,
         FileFault.ioError(),

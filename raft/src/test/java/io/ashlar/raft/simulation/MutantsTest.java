@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("generated")
 public class MutantsTest {
-  private static final String LEADER = "core/Replication";
+  private static final String LEADER = "core/LeaderReplication";
   private static final String FOLLOWER = "core/FollowerReplication";
   private static final String ELECTIONS = "core/Elections";
   private static final String STATE = "core/MemberState";
@@ -67,8 +67,8 @@ public class MutantsTest {
         new Mutant(
             "a vote is forgotten when a leader of the same term appears",
             STATE,
-            "    if (newTerm > term) {\n      enter(newTerm, 0);",
-            "    if (newTerm >= term) {\n      enter(newTerm, 0);",
+            "    if (newTerm > term) {\n      enter(newTerm, NO_MEMBER);",
+            "    if (newTerm >= term) {\n      enter(newTerm, NO_MEMBER);",
             "1"),
         // After any restart, the member can vote twice in one term.
         new Mutant(
@@ -105,8 +105,8 @@ public class MutantsTest {
         new Mutant(
             "a follower acknowledges its whole log",
             FOLLOWER,
-            "long known = Math.max(request.lastIndex(), state.commitIndex());",
-            "long known = state.log.lastIndex();",
+            "long matchIndex = Math.max(request.lastIndex(), state.commitIndex());",
+            "long matchIndex = state.log.lastIndex();",
             "1"),
         // The follower applies entries that the leader does not have (Figure 2).
         new Mutant(
@@ -265,7 +265,7 @@ public class MutantsTest {
             "a snapshot is acknowledged before the log names it",
             "engine/Snapshots",
             "    SnapshotMark mark = snapshot.mark();\n",
-            "    SnapshotMark mark = snapshot.mark();\n    maker.marked(snapshot);\n",
+            "    SnapshotMark mark = snapshot.mark();\n    maker.onRecorded(snapshot);\n",
             "simulation.RaftSimulationTest.snapshotIsNotAcknowledgedBeforeTheLogNamesIt"),
         // A call outlives its deadline.
         new Mutant(
