@@ -213,7 +213,8 @@ public final class RaftNodeBuilder {
    */
   public RaftNodeBuilder administrators(String... names) {
     if (peers != null) {
-      throw new IllegalStateException(peers + " have their administrators already");
+      throw new IllegalStateException(
+          peers + " are shared: set the administrators on their builder");
     }
     this.administrators = List.of(names);
     return this;
@@ -229,7 +230,7 @@ public final class RaftNodeBuilder {
    */
   public RaftNodeBuilder transport(Transport transport) {
     if (peers != null) {
-      throw new IllegalStateException(peers + " have a transport already");
+      throw new IllegalStateException(peers + " are shared: set the transport on their builder");
     }
     this.transport = Objects.requireNonNull(transport, "transport");
     return this;

@@ -40,7 +40,7 @@ public interface Snapshotter {
    * @param getter returns the whole state
    * @param setter replaces the whole state
    * @param <S> the type of the value
-   * @return a snapshotter that calls both functions in the thread of the state machine
+   * @return a snapshotter that calls both functions in the state machine thread
    * @throws IllegalArgumentException if the class cannot be encoded
    */
   static <S> Snapshotter ofValue(Class<S> type, Supplier<S> getter, Consumer<S> setter) {

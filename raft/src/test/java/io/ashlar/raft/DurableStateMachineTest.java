@@ -200,7 +200,8 @@ class DurableStateMachineTest {
     String follower = stopWithStateAheadOfTheLog(500);
 
     assertThatThrownBy(() -> group.result(group.node(follower).snapshotAsync()))
-        .hasRootCauseMessage("the member has not caught up with its state yet");
+        .hasRootCauseMessage(
+            "the member has not caught up with its state yet: its log is empty, or behind its state machine");
 
     cut.end();
     assertThat(sumOn(follower)).isEqualTo(21);

@@ -152,7 +152,7 @@ class RaftNodeBuilderTest {
         }
       }
       assertThatThrownBy(() -> RaftNode.builder(peers).transport(peers.transport()))
-          .hasMessageContaining("have a transport already");
+          .hasMessageContaining("set the transport on their builder");
     }
   }
 

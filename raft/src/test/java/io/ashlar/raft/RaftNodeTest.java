@@ -264,7 +264,8 @@ class RaftNodeTest {
 
       assertThat(result(results.get(0))).isInstanceOf(ProposalResult.Committed.class);
       assertThat(result(results.get(8)))
-          .isEqualTo(new ProposalResult.Dropped("too many commands wait for the state machine"));
+          .isEqualTo(
+              new ProposalResult.Dropped("too many commands are waiting for the state machine"));
     }
   }
 
@@ -317,7 +318,7 @@ class RaftNodeTest {
                   && cluster.node("alpha").describe().contains("is connected"));
       assertThat(cluster.node("alpha").describe())
           .startsWith(
-              "alpha is new and has not joined yet: all of [alpha, beta, gamma] must meet once");
+              "alpha is new and has not joined yet: all of [alpha, beta, gamma] must be connected");
 
       cluster.start("gamma");
 

@@ -221,7 +221,7 @@ class ScriptedLeaderTest {
     }
 
     assertThat(result(results.get(8)))
-        .isEqualTo(new ProposalResult.Dropped("too many commands wait for the leader"));
+        .isEqualTo(new ProposalResult.Dropped("too many commands are waiting for the leader"));
   }
 
   /** The leader does not wait for it, so the entries would fill its memory. */

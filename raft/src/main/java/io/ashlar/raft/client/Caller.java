@@ -184,7 +184,7 @@ public final class Caller {
     } else if (queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
       queuedBytes.addAndGet(-size);
       String reason =
-          settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of open requests";
+          settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of requests in flight";
       return CompletableFuture.failedFuture(
           new CallRejectedException(
               settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
@@ -376,7 +376,7 @@ public final class Caller {
   public <T extends @Nullable Object> T await(Supplier<CompletableFuture<T>> call) {
     if (route.mustNotBlock()) {
       throw new IllegalStateException(
-          "a blocking call in a thread that "
+          "a blocking call would deadlock in this thread, which "
               + settings.name
               + " needs: use the asynchronous method");
     }

@@ -20,7 +20,7 @@ public interface Route {
    */
   void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply);
 
-  /** Notes that a call has failed or timed out. Called by any thread. */
+  /** Records that a call has failed or timed out. Called by any thread. */
   default void failed(Request.Kind kind) {}
 
   /** Schedules a call of {@link Caller#pump}. Called by any thread. */

@@ -161,7 +161,8 @@ final class Session {
     expire();
     List<ClientCall> stale = List.copyOf(unsent);
     unsent.clear();
-    String reason = "the group was founded again without its state; the command was not sent to it";
+    String reason =
+        "the group was bootstrapped again without its state; the command was not sent to it";
     stale.forEach(call -> call.result.completeExceptionally(new NoLeaderException(reason)));
   }
 

@@ -46,7 +46,7 @@ public final class Timeouts {
   private final ScheduledExecutorService loop;
   private final LongSupplier ticker;
 
-  /** Not the thread of the state machine, which may be the reason for the timeout. */
+  /** Not the state machine thread, which may be the reason for the timeout. */
   private final Executor callbacks;
 
   private final Supplier<String> situation;
@@ -55,7 +55,7 @@ public final class Timeouts {
   private @Nullable Future<?> timer;
   private long timerDeadline;
 
-  /** The time of the present turn, if it was read. */
+  /** The time of the current iteration, if it was read. */
   private long now;
 
   private boolean hasTime;

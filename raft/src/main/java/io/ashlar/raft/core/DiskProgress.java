@@ -30,13 +30,13 @@ final class DiskProgress {
     this.durableIndex = durableIndex;
   }
 
-  /** Notes that the log has changed from an index on. */
+  /** Records that the log has changed from an index on. */
   void onLogChange(long firstIndex) {
     unwritten = Math.min(unwritten, firstIndex);
     durableIndex = Math.min(durableIndex, firstIndex - 1);
   }
 
-  /** Notes that term or vote have changed. */
+  /** Records that term or vote have changed. */
   void onStateChange() {
     stateUnwritten = true;
   }
@@ -63,7 +63,8 @@ final class DiskProgress {
   /** Ends all writes up to a number. */
   void confirm(long number) {
     if (number > lastNumber) {
-      throw new IllegalArgumentException("write " + number + " of " + lastNumber);
+      throw new IllegalArgumentException(
+          "write " + number + " was never started; the last one is " + lastNumber);
     }
     Write last = null;
     while (!writes.isEmpty() && writes.element().number <= number) {
@@ -80,12 +81,12 @@ final class DiskProgress {
     durableIndex = Math.max(durableIndex, index);
   }
 
-  /** Returns the last entry of the present log that the disk holds, with all before it. */
+  /** Returns the last entry of the current log that the disk holds, with all before it. */
   long durableIndex() {
     return durableIndex;
   }
 
-  /** Returns whether the disk holds the present term and vote. */
+  /** Returns whether the disk holds the current term and vote. */
   boolean isStateDurable() {
     return !stateUnwritten && stateNumber <= confirmed;
   }

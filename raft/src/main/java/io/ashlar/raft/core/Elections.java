@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * How members choose a leader (paper, section 5.2; thesis, chapter 3).
  *
- * <p>A member that hears no leader first asks whether it would win: the pre-vote (thesis, section
- * 9.6). Only with a majority of such responses does it begin a new term, vote for itself and ask
- * for real votes. So a member behind a broken link raises no terms, and cannot depose a leader when
- * it comes back.
+ * <p>A member whose election timer expires first holds a pre-vote, which asks whether it would win
+ * (thesis, section 9.6). Only if a majority grants the pre-vote does it begin a new term, vote for
+ * itself and ask for real votes. So a member behind a broken link raises no terms, and cannot
+ * depose a leader when it comes back.
  *
  * <p>Split brain within one term is impossible, because a majority must vote, each member votes
  * once in a term, and its disk remembers the vote.
@@ -97,7 +97,7 @@ final class Elections {
     }
   }
 
-  /** Counts the own vote, which is as good as any other once the disk holds it. */
+  /** Counts this member's vote for itself, once that vote is durable. */
   void onStateDurable() {
     if (state.role() == Role.CANDIDATE) {
       countVote(state.self(), VoteDecision.GRANTED);
@@ -141,21 +141,21 @@ final class Elections {
 
   /**
    * Decides whether this member or a rival stands for election first. Members that lose their
-   * leader at the same time would otherwise agree to each other, begin the next term together and
-   * each vote for itself. Then all of them would wait for a whole timeout.
+   * leader at the same time would otherwise grant each other's pre-votes, begin the next term
+   * together and each vote for itself. Then all of them would wait for a whole timeout.
    */
   private void avoidSplitVote(VoteRequest rival, VoteDecision decision) {
     if (decision == VoteDecision.GRANTED) {
       state.timer.delay();
       giveWay(rival);
     } else if (decision == VoteDecision.NEWER_LOG && state.role() != Role.CANDIDATE) {
-      state.timer.expireSoon(); // this member has better chances
+      state.timer.expireSoon(); // This member is more likely to win.
     }
   }
 
   /**
-   * Stops this member's own question if it asks at the same time as a rival. The member with the
-   * older log stops, or the one with the greater number if the logs are equal.
+   * Abandons this member's pre-vote if a rival holds one at the same time. The member with the
+   * older log stops, or the one with the greater id if the logs are equal.
    */
   private void giveWay(VoteRequest rival) {
     boolean hasEqualLog =
@@ -193,7 +193,7 @@ final class Elections {
         || (request.lastTerm() == lastTerm && request.lastIndex() >= state.log.lastIndex());
   }
 
-  /** Counts a response to this member's present question, and to no other one. */
+  /** Counts a response only if it belongs to this member's current pre-vote or election. */
   void onResponse(VoteResponse response) {
     if (!response.granted()) {
       if (response.term() > state.term()) {

@@ -86,9 +86,9 @@ final class FollowerReplication {
   }
 
   /**
-   * Rejects entries and names the last place where both logs can agree. The leader's log has older
-   * terms before it, this one may have, too; so one response skips a whole term (end of section
-   * 5.3).
+   * Rejects entries and hints at the last index where both logs can match. The leader's earlier
+   * entries cannot have a term above {@code previousTerm}, so one response skips all entries with
+   * newer terms (end of section 5.3).
    */
   private void reject(AppendRequest request) {
     long hintIndex = state.log.lastWithTermAtMost(request.previousIndex(), request.previousTerm());
@@ -135,7 +135,7 @@ final class FollowerReplication {
     state.disk.onLogChange(first);
   }
 
-  /** Replaces the log by a snapshot that is on this member's disk (paper, section 7). */
+  /** Replaces the log with a snapshot that is on this member's disk (paper, section 7). */
   void onSnapshot(SnapshotRequest request) {
     if (request.term() < state.term()) {
       rejectStaleLeader(request);
@@ -144,7 +144,8 @@ final class FollowerReplication {
     recognizeLeader(request);
     if (request.index() > state.commitIndex()) {
       if (state.log.termAt(request.index()) == request.indexTerm()) {
-        // The log has all that the snapshot covers. The entries after it are valid, and stay.
+        // The log has all entries that the snapshot covers. The entries after it are valid, and
+        // stay.
         state.commit(request.index());
       } else {
         state.restore(new SnapshotMark(request.index(), request.indexTerm()), request.membership());
@@ -167,7 +168,7 @@ final class FollowerReplication {
     isDueImmediately |= !forEntries || round != respondedRound;
   }
 
-  /** Sends the confirmation of this turn. */
+  /** Sends the acknowledgement of this iteration. */
   void endIteration() {
     if (dueTerm == state.term() && state.leader() != NO_MEMBER && !state.isLeader()) {
       long durable = Math.min(dueIndex, state.disk.durableIndex());

@@ -35,7 +35,10 @@ final class LeaderReplication {
 
   private boolean hasOutput;
 
-  /** The entries that the state machine has not applied, except those inherited on the disk. */
+  /**
+   * The entries that the state machine has not applied, except for entries of earlier terms that
+   * are only on the disk.
+   */
   private final PendingBytes unapplied = new PendingBytes();
 
   private long applied;
@@ -52,8 +55,8 @@ final class LeaderReplication {
 
   /**
    * Begins a term of leadership with an entry of its own. Entries of earlier terms can only be
-   * committed together with one of this term (paper, section 5.4.2), and no client may ever send
-   * one (section 8). The first entry of a new group is its membership.
+   * committed together with one of this term (paper, section 5.4.2), and the leader cannot rely on
+   * a client to send one (section 8). The first entry of a new group is its membership.
    */
   void begin() {
     peers.clear();
@@ -78,7 +81,10 @@ final class LeaderReplication {
     }
   }
 
-  /** Appends an entry, unless the state machine is too far behind or the leadership moves. */
+  /**
+   * Appends an entry, unless the state machine is too far behind or a leadership transfer is in
+   * progress.
+   */
   long propose(Entry.Type type, byte[] command) {
     if (transfer.isInProgress()) {
       return RaftCore.NOT_LEADER;
@@ -101,7 +107,7 @@ final class LeaderReplication {
   }
 
   long append(Membership next) {
-    // A removed member that returns may have lost the entries that it had confirmed.
+    // A removed member that returns may have lost the entries that it had acknowledged.
     peers.removeIf(
         peer -> state.membership().find(peer.member) == null && next.find(peer.member) != null);
     long index = append(Entry.Type.MEMBERSHIP, next.encode());
@@ -116,14 +122,17 @@ final class LeaderReplication {
   }
 
   /**
-   * Returns whether the membership is committed, and no competing one of an earlier leader can
-   * still be: an entry of this term is committed.
+   * Returns whether the membership is committed, and an entry of this term too. The latter rules
+   * out that a competing membership from an earlier leader is still committed.
    */
   private boolean isSettled() {
     return state.hasCommittedInTerm() && state.isMembershipCommitted();
   }
 
-  /** Continues a change: leaves a joint membership, or the group. */
+  /**
+   * Takes the next step of a membership change: ends the joint membership, or hands over if this
+   * leader was removed.
+   */
   private void continueChange() {
     if (!isSettled()) {
       return;
@@ -323,10 +332,11 @@ final class LeaderReplication {
   }
 
   /**
-   * Commits what a majority of disks holds. Only an entry of the present term is committed by
-   * counting, and all before it with it (paper, section 5.4.2). Figure 8 shows how a majority can
-   * hold an entry of an older term that a later leader still replaces. A leader that is removing
-   * itself is no voter, so the quorum does not count its disk.
+   * Commits the entries that are durable on a majority. Only an entry of the current term is
+   * committed by counting replicas, which commits all earlier entries too (paper, section 5.4.2).
+   * Figure 8 shows how a majority can hold an entry of an older term that a later leader still
+   * replaces. A leader that is removing itself is not a voter, so the quorum does not count its
+   * disk.
    */
   void advanceCommit() {
     long agreed = state.quorum().agreed(durableIndexes);
@@ -406,7 +416,7 @@ final class LeaderReplication {
   }
 
   /**
-   * Sends each follower what it needs next.
+   * Sends each follower its next entries, a snapshot offer or a heartbeat.
    *
    * @param round the newest round with reads
    */

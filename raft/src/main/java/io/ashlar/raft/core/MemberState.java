@@ -31,7 +31,7 @@ final class MemberState {
   private final Map<Integer, Long> heardAt = new HashMap<>();
   private int self;
 
-  /** The members of a group that this member is founding. They count until the log has any. */
+  /** The members of a group that this member is bootstrapping. They count until the log has any. */
   private Membership founders = Membership.NONE;
 
   /** The membership for which {@link #quorum} was computed. */
@@ -179,7 +179,7 @@ final class MemberState {
     timer.draw(newLeader != NO_MEMBER);
   }
 
-  /** Gives this member's vote of the present term, at most once (paper, section 5.2). */
+  /** Gives this member's vote of the current term, at most once (paper, section 5.2). */
   void voteFor(int candidate) {
     if (vote != candidate) {
       vote = candidate;
@@ -238,7 +238,7 @@ final class MemberState {
     outbox.send(message, disk.isStateDurable() && index <= disk.durableIndex());
   }
 
-  /** Returns the number that all requests of this leader carry at present. */
+  /** Returns the number that all requests of this leader carry now. */
   long round() {
     return round;
   }
@@ -254,7 +254,7 @@ final class MemberState {
     return commitIndex;
   }
 
-  /** Returns whether an entry of the present term is committed, so that all before it are known. */
+  /** Returns whether an entry of the current term is committed, so that all before it are known. */
   boolean hasCommittedInTerm() {
     return log.termAt(commitIndex) == term;
   }
@@ -263,7 +263,7 @@ final class MemberState {
     commitIndex = Math.max(commitIndex, index);
   }
 
-  /** Replaces the whole log by a snapshot (paper, section 7). */
+  /** Replaces the whole log with a snapshot (paper, section 7). */
   void restore(SnapshotMark snapshot, Membership membership) {
     disk.onLogChange(commitIndex + 1);
     log.restart(snapshot.index(), snapshot.term(), membership);

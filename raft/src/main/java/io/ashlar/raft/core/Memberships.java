@@ -40,7 +40,7 @@ final class Memberships {
     byIndex.headMap(byIndex.floorKey(index), false).clear();
   }
 
-  /** Replaces all by the membership of a snapshot. */
+  /** Replaces all with the membership of a snapshot. */
   void restart(long index, Membership membership) {
     byIndex.clear();
     append(index, membership);

@@ -152,7 +152,7 @@ public final class RaftCore {
   /**
    * Appends a command to the log, if this member leads. That does not mean that the command will be
    * committed: another leader may replace the entry. It is committed if {@link Output#committed}
-   * returns an entry with this index and the present term.
+   * returns an entry with this index and the current term.
    *
    * @param command at least one byte; must not change afterwards
    * @return the index of the entry, {@link #NOT_LEADER} or {@link #OVERLOADED}
@@ -172,9 +172,9 @@ public final class RaftCore {
    */
   public long propose(Entry.Type type, byte[] content) {
     if (content.length == 0) {
-      throw new IllegalArgumentException("a command has at least one byte");
+      throw new IllegalArgumentException("a command must have at least one byte");
     } else if (type == Entry.Type.MEMBERSHIP) {
-      throw new IllegalArgumentException("a membership needs changeMembership");
+      throw new IllegalArgumentException("a membership cannot be proposed: use changeMembership");
     }
     return state.isLeader() ? leaderReplication.propose(type, content) : NOT_LEADER;
   }
@@ -300,7 +300,7 @@ public final class RaftCore {
   }
 
   /**
-   * Asks for the index that the state machine must have applied before it may serve a linearizable
+   * Requests the index that the state machine must have applied before it may serve a linearizable
    * read. The response comes in {@link Output#reads}, on leaders and followers alike.
    *
    * @param ticket returned with the response
@@ -389,8 +389,8 @@ public final class RaftCore {
   }
 
   /**
-   * Reports that entries could not be read. A read for a follower is repeated after a heartbeat,
-   * unless the entries are compacted meanwhile. A read for the state machine is not repeated.
+   * Reports that entries could not be read. A read for a follower is retried after a heartbeat,
+   * unless the entries are compacted meanwhile. A read for the state machine is not retried.
    *
    * @param read the request
    * @return false if the entries are no longer needed
@@ -404,7 +404,7 @@ public final class RaftCore {
 
   /**
    * Reports that a connection to a member was lost. If the member was the leader, this one soon
-   * asks the others for an election. They agree if they have lost the leader, too.
+   * starts a pre-vote, which the others grant if they have lost the leader, too.
    *
    * @param member the other member
    * @throws IllegalArgumentException if there is no such other member

@@ -26,7 +26,7 @@ final class Reads {
   /** The newest round that each follower has acknowledged. */
   private final Map<Integer, Long> confirmed = new HashMap<>();
 
-  /** The reads of this turn. */
+  /** The reads of this iteration. */
   private long[] tickets = new long[16];
 
   private int count;
@@ -149,7 +149,7 @@ final class Reads {
   }
 
   /**
-   * Starts the reads of this turn.
+   * Starts the reads of this iteration.
    *
    * @return the newest round with reads, which each follower must receive
    */

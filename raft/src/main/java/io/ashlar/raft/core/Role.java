@@ -1,6 +1,6 @@
 package io.ashlar.raft.core;
 
-/** The present role of a member (paper, section 5.1). */
+/** The current role of a member (paper, section 5.1). */
 public enum Role {
   /** Accepts the entries of a leader, or waits for one. */
   FOLLOWER,

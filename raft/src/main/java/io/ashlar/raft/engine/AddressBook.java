@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * addresses take precedence. Confined to the event loop.
  */
 final class AddressBook {
-  /** A removed member stays connected for so many checks, to learn of its removal. */
+  /** A removed member stays connected for this many checks, to learn of its removal. */
   private static final int GRACE_CHECKS = 10;
 
   private final Peers peers;

@@ -39,7 +39,7 @@ final class Admission {
   private final long maxWaitingTicks;
   private final long electionTicks;
 
-  /** The ends of the log that are not applied, at most one for each tick, the oldest first. */
+  /** When the unapplied entries were appended: at most one mark for each tick, the oldest first. */
   private final Queue<Mark> marks = new ArrayDeque<>();
 
   /** The entries up to this one are marked or applied. */
@@ -89,7 +89,7 @@ final class Admission {
   }
 
   /**
-   * Returns the rejection of a further command, or null if it is admitted.
+   * Returns the rejection of a new command, or null if it is admitted.
    *
    * @param uncommitted the number of commands that this leader has appended and not committed
    */
@@ -101,9 +101,9 @@ final class Admission {
       boolean mayWait = uncommitted < maxUncommitted && now - leadsSince < electionTicks;
       return Reply.of(
           mayWait ? Reply.Status.RETRY : Reply.Status.BUSY,
-          "too many commands wait for a majority");
+          "too many commands are waiting for a majority");
     } else if (core.unappliedBytes() > limits.unappliedBytes()) {
-      return Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine");
+      return Reply.of(Reply.Status.BUSY, "too many commands are waiting for the state machine");
     }
     return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks
         ? Reply.of(

@@ -39,25 +39,30 @@ final class Applier {
   private final Runnable wakeLoop;
   private final EngineObserver observer;
 
-  /** The tasks that are not finished, whose callers {@link #close} fails. For any thread. */
+  /**
+   * The tasks that are not finished, whose callers {@link #close} fails. Accessed by any thread.
+   */
   private final Queue<Task> unfinishedTasks = new ConcurrentLinkedQueue<>();
 
-  /** Why the state machine is not used any more. For any thread. */
+  /** Why the state machine has been stopped, or null while it runs. Accessed by any thread. */
   private volatile @Nullable String stopReason;
 
-  /** The thread that responds to callers at the moment. Read by any thread. */
+  /** The thread that is running a task, or null between tasks. Read by any thread. */
   private volatile @Nullable Thread runningThread;
 
-  /** Whether the callers have made further calls. Confined to the thread of the state machine. */
+  /**
+   * Whether callbacks have made new calls during the current task. Confined to the state machine
+   * thread.
+   */
   private boolean isWakeUpDeferred;
 
-  /** Counts finished tasks. Written by the thread of the state machine. */
+  /** Counts finished tasks. Written by the state machine thread. */
   private volatile long finishedTasks;
 
-  /** The last entry that was applied. Confined to the thread of the state machine. */
+  /** The last entry that was applied. Confined to the state machine thread. */
   private SnapshotMark applied = new SnapshotMark(0, 0);
 
-  /** Work for the thread of the state machine. */
+  /** Work for the state machine thread. */
   @FunctionalInterface
   interface Task {
     /** Does the work. */
@@ -67,7 +72,7 @@ final class Applier {
      * Fails the callers that wait for abandoned work. Can be called after {@link #run} has begun,
      * and by any thread.
      *
-     * @param reason that the state machine has failed, or that this member is closed
+     * @param reason describes the state machine's failure, or says that this member is closed
      */
     default void reject(String reason) {}
   }
@@ -75,7 +80,7 @@ final class Applier {
   /** Begins a snapshot of the state as it is after some entry. */
   interface SnapshotStart {
     /**
-     * Called in the thread of the state machine.
+     * Called in the state machine thread.
      *
      * @param state the state
      * @param applied the last entry that was applied to it
@@ -90,7 +95,8 @@ final class Applier {
    * @param loop the event loop
    * @param onApplied is called in the event loop with the last entry that was applied
    * @param onFailure is called in the event loop if the state machine fails
-   * @param wakeLoop is called in the thread of the state machine after calls that were gathered
+   * @param wakeLoop is called in the state machine thread after a task whose callbacks have made
+   *     new calls
    */
   Applier(
       ReplicatedState state,
@@ -119,7 +125,7 @@ final class Applier {
     return Thread.currentThread() == runningThread;
   }
 
-  /** Runs a task after all that were added before. Called by any thread. */
+  /** Runs a task after all earlier tasks. Called by any thread. */
   void execute(Task task) {
     unfinishedTasks.add(task);
     try {
@@ -153,8 +159,8 @@ final class Applier {
   }
 
   /**
-   * Responds to a caller in the thread of the state machine, where its further stages cannot delay
-   * the event loop. Called by any thread.
+   * Responds to a caller in the state machine thread, where its dependent stages cannot delay the
+   * event loop. Called by any thread.
    */
   void respond(Runnable response) {
     execute(
@@ -172,8 +178,8 @@ final class Applier {
   }
 
   /**
-   * Uses the state machine no more, and fails all callers that still wait. Called by the thread
-   * that closes this member, when the one of the state machine has ended or hangs.
+   * Stops using the state machine, and fails all callers that still wait. Called by the thread that
+   * closes this member, when the state machine thread has ended or hangs.
    */
   void close(String reason) {
     stopReason = reason;
@@ -187,7 +193,7 @@ final class Applier {
     return unfinishedTasks.isEmpty() ? IDLE : finishedTasks + state.commands();
   }
 
-  /** Returns the stack of the thread of the state machine. Called by any thread. */
+  /** Returns the stack of the state machine thread. Called by any thread. */
   String stack() {
     Thread thread = runningThread;
     return thread == null
@@ -197,7 +203,7 @@ final class Applier {
             .collect(Collectors.joining());
   }
 
-  /** Starts a query of a client. Called in the thread of the state machine. */
+  /** Starts a query of a client. Called in the state machine thread. */
   void poll(byte[] query, Consumer<Reply> onReply) {
     polls.start(state.machine(), query, onReply);
   }
@@ -212,7 +218,7 @@ final class Applier {
   /**
    * Applies entries.
    *
-   * @param callers those that have proposed some of the entries, in the same order
+   * @param callers the proposals that wait for some of these entries, in log order
    */
   void apply(List<Entry> entries, List<Proposal> callers) {
     execute(new Batch(entries, callers));
@@ -232,7 +238,7 @@ final class Applier {
       int nextCaller = 0;
       for (Entry entry : entries) {
         if (stopReason != null) {
-          return; // closed meanwhile, which has failed the callers
+          return; // The member was closed, which has failed the callers.
         }
         Reply result;
         try {
@@ -289,7 +295,7 @@ final class Applier {
     }
   }
 
-  /** Replaces the state by that of a snapshot. */
+  /** Restores the state from a snapshot. */
   void restore(Snapshot snapshot) {
     execute(() -> {
       try {
@@ -303,7 +309,7 @@ final class Applier {
     });
   }
 
-  /** Begins a snapshot after everything that was added before. */
+  /** Begins a snapshot after all earlier tasks. */
   void snapshot(SnapshotStart start) {
     execute(() -> start.begin(state, applied));
   }

@@ -41,8 +41,8 @@ final class Backlog {
   /**
    * Creates an empty backlog.
    *
-   * @param maxBytes while more bytes wait, no further entries are taken
-   * @param maxUnwrittenBytes the same for the entries that wait for the disk
+   * @param maxBytes the limit for the entries that wait for the state machine
+   * @param maxUnwrittenBytes the limit for the entries that wait for the disk
    */
   Backlog(
       RaftCore core,
@@ -68,7 +68,7 @@ final class Backlog {
     return bytes;
   }
 
-  /** Notes that entries of a size that {@link #add} has returned are durable. */
+  /** Records that entries of a size that {@link #add} has returned are durable. */
   void onDurable(long bytes) {
     unwrittenBytes -= bytes;
   }
@@ -84,7 +84,7 @@ final class Backlog {
     return core.commitIndex() > appliedIndex && unapplied.bytes() > maxBytes.getAsLong();
   }
 
-  /** Returns a message as the algorithm gets it: a request of the leader may become a heartbeat. */
+  /** Returns the message to pass to the core, which is a heartbeat if the backlog is full. */
   Message limit(Message message) {
     if (!isTooLarge()
         && unwrittenBytes <= maxUnwrittenBytes.getAsLong()

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The channels of clients outside the group. Confined to the event loop. */
 final class ClientServer {
-  /** The requests of all clients that are in progress, including their overhead. */
+  /** The maximum size of all clients' in-flight requests, including their overhead. */
   private static final long MAX_OPEN_BYTES = RaftSettings.bufferBytes();
 
   private static final int OVERHEAD_BYTES = 256;
@@ -114,7 +114,7 @@ final class ClientServer {
         respond(
             peer.name(),
             request,
-            Reply.of(Reply.Status.BUSY, "too many requests of clients are in progress"));
+            Reply.of(Reply.Status.BUSY, "too many client requests are in flight"));
         return;
       }
       openBytes += size;

@@ -37,7 +37,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap b
   private String details(Member member, MemberStatus status) {
     String role = member.isVoter() ? "" : ", is a learner";
     if (isReplaced(member)) {
-      return ", but not with its former directory";
+      return ", but has lost its former directory";
     } else if (core.role() == Role.LEADER) {
       return role + ", lag " + (core.lastIndex() - status.matchIndex());
     }
@@ -54,7 +54,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap b
       return self + " leads" + term;
     } else if (!membership.members().isEmpty()
         && membership.members().stream().noneMatch(member -> member.name().equals(self))) {
-      return self + " is no member of its group: it was removed, or is not added yet";
+      return self + " is not a member of its group: it was removed, or has not been added yet";
     } else if (core.leader() != NO_MEMBER) {
       return self
           + " follows "

@@ -32,13 +32,13 @@ final class DiskWriter {
   private final Runnable onDurable;
   private final Consumer<Throwable> onFailure;
 
-  /** Those that the disk thread has not taken yet. */
+  /** The changes that the disk thread has not taken yet. */
   private final Queue<Change> waiting = new ConcurrentLinkedQueue<>();
 
   /** How many changes are not durable. The disk thread has work while there are some. */
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger pendingCount = new AtomicInteger();
 
-  /** How many changes have no callback yet. */
+  /** The number of changes whose callbacks have not run yet. */
   private int unreported;
 
   /**
@@ -71,7 +71,7 @@ final class DiskWriter {
   void add(Consumer<MemberStorage> write, Runnable durable) {
     unreported++;
     waiting.add(new Change(write, durable));
-    if (open.getAndIncrement() == 0) {
+    if (pendingCount.getAndIncrement() == 0) {
       thread.execute(this::writeAll);
     }
   }
@@ -87,7 +87,7 @@ final class DiskWriter {
 
   /** Writes until no change is left. */
   private void writeAll() {
-    int count = open.get();
+    int count = pendingCount.get();
     while (count > 0) {
       List<Change> batch = new ArrayList<>(count);
       try {
@@ -98,13 +98,12 @@ final class DiskWriter {
         }
         storage.sync();
       } catch (RuntimeException | Error e) {
-        // The state of the disk is unknown. The changes stay open, so nothing is ever written
-        // again.
+        // The state of the disk is unknown. The changes stay pending, which blocks all writes.
         loop.execute(() -> onFailure.accept(e));
         return;
       }
       loop.execute(() -> report(batch));
-      count = open.addAndGet(-count);
+      count = pendingCount.addAndGet(-count);
     }
   }
 
@@ -118,11 +117,11 @@ final class DiskWriter {
     try {
       closing = CompletableFuture.runAsync(storage::close, thread);
     } catch (RejectedExecutionException e) {
-      // The thread was given by the application, which has ended it.
+      // The application has shut down the executor that it supplied.
       closing = CompletableFuture.runAsync(storage::close, Runnable::run);
     }
     return closing.exceptionally(failure -> {
-      LOG.warn("the log of a member could not be closed in order", failure);
+      LOG.warn("could not close the Raft log cleanly", failure);
       return null;
     });
   }

@@ -22,7 +22,7 @@ public interface EngineObserver {
   /** The log was opened. Called by the thread that builds the node. */
   default void opened(MemberStorage storage) {}
 
-  /** The algorithm starts with what the disk holds. */
+  /** The core starts with the recovered state. */
   default void joined(int id, StoredState stored) {}
 
   /** The member continues under a new id, because its directory was rolled back. */
@@ -41,13 +41,13 @@ public interface EngineObserver {
   default void sent(Message message, int bytes) {}
 
   /**
-   * An entry was applied. Called in the thread of the state machine.
+   * An entry was applied. Called in the state machine thread.
    *
    * @param result null if this member does not know it, because it has skipped the command
    */
   default void applied(Entry entry, byte @Nullable [] result) {}
 
-  /** A snapshot was restored. Called in the thread of the state machine. */
+  /** A snapshot was restored. Called in the state machine thread. */
   default void restored(SnapshotMark snapshot) {}
 
   /** The member stops because of a failure. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Forwarding {
   static final Reply NO_LEADER = Reply.of(Reply.Status.RETRY, "no leader is reachable");
 
-  /** So many bytes may wait for leaders. A leader accepts no more either. */
+  /** The maximum size of the forwarded requests in flight, which equals a leader's own limit. */
   private static final long MAX_BYTES = 64L << 20;
 
   /** The minimum time for which a former leader's replies are awaited. */
@@ -30,7 +30,7 @@ final class Forwarding {
   private final PendingRequests outstanding;
 
   /** The former leaders with open requests, and the time left for each. */
-  private final Map<String, Long> former = new TreeMap<>();
+  private final Map<String, Long> graceNanosByFormerLeader = new TreeMap<>();
 
   private @Nullable String lastLeader;
   private int lastLeaderId;
@@ -47,7 +47,7 @@ final class Forwarding {
     if (leader == null) {
       onReply.accept(NO_LEADER);
     } else if (outstanding.bytes() > 0 && outstanding.bytes() + bytes.length > MAX_BYTES) {
-      onReply.accept(Reply.of(Reply.Status.BUSY, "too many commands wait for the leader"));
+      onReply.accept(Reply.of(Reply.Status.BUSY, "too many commands are waiting for the leader"));
     } else {
       noteLeader(leader);
       network.send(leader, outstanding.add(leader, kind, bytes, onReply));
@@ -57,9 +57,9 @@ final class Forwarding {
   private void noteLeader(@Nullable String leader) {
     if (!Objects.equals(leader, lastLeader)) {
       if (lastLeader != null) {
-        former.put(lastLeader, graceNanos(lastLeaderId));
+        graceNanosByFormerLeader.put(lastLeader, graceNanos(lastLeaderId));
       }
-      former.keySet().removeIf(name -> name.equals(leader));
+      graceNanosByFormerLeader.keySet().removeIf(name -> name.equals(leader));
       lastLeader = leader;
     }
     lastLeaderId = core.leader();
@@ -80,10 +80,10 @@ final class Forwarding {
     if (core.leader() != NO_MEMBER) {
       noteLeader(network.connectedName(core.leader()));
     }
-    former.replaceAll((name, left) -> left - nanos);
-    for (String name : List.copyOf(former.keySet())) {
-      if (former.getOrDefault(name, 1L) <= 0) {
-        former.remove(name);
+    graceNanosByFormerLeader.replaceAll((name, left) -> left - nanos);
+    for (String name : List.copyOf(graceNanosByFormerLeader.keySet())) {
+      if (graceNanosByFormerLeader.getOrDefault(name, 1L) <= 0) {
+        graceNanosByFormerLeader.remove(name);
         outstanding.abandon(name::equals, name + " was replaced as the leader");
       }
     }

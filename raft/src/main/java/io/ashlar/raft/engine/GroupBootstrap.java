@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides whether this member founds a new group.
+ * Decides whether this member bootstraps a new group.
  *
- * <p>An empty directory does not show whether it is new or was lost. So a group is founded only
- * while <i>all</i> founders are connected and new, and only by the first of them. Two emptied
+ * <p>An empty directory does not show whether it is new or was lost. So a group is bootstrapped
+ * only while <i>all</i> founders are connected and new, and only by the first of them. Two emptied
  * members of three therefore never start a second group. A member with a restored backup takes the
  * place of the first founder.
  *
@@ -81,9 +81,9 @@ final class GroupBootstrap {
   String describe() {
     if (!isRestored()
         && !(network.isNew() && settings.founders().contains(settings.cluster().self()))) {
-      return "has no log and founds no group: it waits until a leader adds or heals it";
+      return "has no log and cannot bootstrap a group: it waits until a leader adds or heals it";
     }
-    return "is %s and has not joined yet: all of %s must meet once, with the same members and%s empty directories and state machines; it waits for %s"
+    return "is %s and has not joined yet: all of %s must be connected at the same time, with the same members and%s empty directories and state machines; it waits for %s"
         .formatted(
             isRestored() ? "restored" : "new",
             settings.founders(),

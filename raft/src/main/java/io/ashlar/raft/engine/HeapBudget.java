@@ -20,7 +20,7 @@ public final class HeapBudget {
   private final long totalBytes;
   private final AtomicInteger busyGroups = new AtomicInteger();
 
-  /** Creates a budget of so many bytes. */
+  /** Creates a budget of this many bytes. */
   public HeapBudget(long totalBytes) {
     this.totalBytes = totalBytes;
   }
@@ -49,7 +49,7 @@ public final class HeapBudget {
       }
     }
 
-    /** Returns how many bytes the group may hold at present. */
+    /** Returns how many bytes the group may hold now. */
     long bytes() {
       return totalBytes / (busyGroups.get() + (isBusy ? 0 : 1));
     }

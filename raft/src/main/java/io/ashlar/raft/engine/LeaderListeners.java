@@ -54,7 +54,7 @@ public final class LeaderListeners {
   private final class Topic<T> {
     final List<Consumer<? super T>> listeners = new ArrayList<>();
 
-    /** The event that a new listener receives, because it still holds. */
+    /** The event that a new listener receives, because it describes the current state. */
     @Nullable T current;
 
     void subscribe(Consumer<? super T> listener) {
@@ -158,8 +158,7 @@ public final class LeaderListeners {
     try {
       listenerThread.execute(change);
     } catch (RejectedExecutionException e) {
-      // The application has ended the thread that it gave, and the listeners must still learn of
-      // it.
+      // The application has shut down its executor, but the listeners still need the event.
       change.run();
     }
   }
@@ -196,8 +195,8 @@ public final class LeaderListeners {
     try {
       listener.accept(value);
     } catch (Throwable e) {
-      // The others must learn of the change, too: one of them ends the work of a former leader.
-      LOG.error("{}: a listener of the leadership has failed", name, e);
+      // The other listeners must still run, because one may stop the work of a former leader.
+      LOG.error("{}: a leadership listener has failed", name, e);
     }
   }
 }

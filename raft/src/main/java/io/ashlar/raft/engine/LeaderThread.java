@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class LeaderThread {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderThread.class);
 
-  /** How long a task that has failed pauses. */
+  /** The delay before a failed task is restarted. */
   private static final long PAUSE_MILLIS = 1_000;
 
   private final String name;
@@ -64,7 +64,7 @@ final class LeaderThread {
   }
 
   /**
-   * Ends the task for good. Called by any thread.
+   * Stops the task permanently. Called by any thread.
    *
    * @return completed when the task has returned; immediately for the task itself
    */
@@ -75,8 +75,9 @@ final class LeaderThread {
   }
 
   /**
-   * Runs the task, again if it fails: no other member would do the work. The token decides whether
-   * the leadership has ended, because other code may interrupt the thread, too.
+   * Runs the task, and restarts it after a failure, because no other member would do the work. The
+   * token decides whether the leadership has ended, because other code may interrupt the thread,
+   * too.
    */
   private void lead(long token) {
     while (currentToken == token && !tryRunTask(token)) {
@@ -86,7 +87,7 @@ final class LeaderThread {
           Thread.sleep(PAUSE_MILLIS);
         }
       } catch (InterruptedException e) {
-        LOG.debug("{}: the pause of the leader's task was interrupted", name);
+        LOG.debug("{}: the delay before restarting the leader task was interrupted", name);
       }
     }
   }
@@ -97,7 +98,7 @@ final class LeaderThread {
       return true;
     } catch (Throwable e) {
       if (currentToken == token) {
-        LOG.error("{}: the task of the leader has failed in term {}", name, token, e);
+        LOG.error("{}: the leader task has failed in term {}", name, token, e);
       }
       return false;
     }

@@ -16,7 +16,7 @@ final class LogLimits {
   /** A larger cache saves no reads, because the leader admits only half as many bytes. */
   private static final long MAX_CACHE_BYTES = 128L << 20;
 
-  /** So many bytes of entries may wait for the state machine of a follower. */
+  /** This many bytes of entries may wait for the state machine of a follower. */
   private static final long MAX_BACKLOG_BYTES = 64L << 20;
 
   /** A group needs some commands in flight however many others share its heap. */
@@ -47,7 +47,7 @@ final class LogLimits {
     share.use(heapBytes);
   }
 
-  /** Returns the length of the log between two snapshots that cost so many bytes each. */
+  /** Returns the length of the log between two snapshots that cost this many bytes each. */
   double intervalBytes(long snapshotCost) {
     return withinShare((double) Math.max(maxLogBytes, snapshotCost), 0.5);
   }

@@ -70,7 +70,7 @@ final class LogRetention {
     this.counters = counters;
   }
 
-  /** Notes the newest snapshot that the log names durably. */
+  /** Records the newest snapshot that the log refers to durably. */
   void onSnapshot(Snapshot snapshot) {
     snapshotIndex = snapshot.mark().index();
     snapshotBytes = snapshot.length();

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The verified content of a member's directory. A corrupt directory is set aside, and the member
  * starts with an empty one as a new incarnation.
  *
- * @param snapshot the one that the log names, or null
+ * @param snapshot the snapshot that the log refers to, or null
  * @param mayBootstrap false if there is evidence of an earlier group
  * @param temporary a folder to delete at the end, or null
  */
@@ -62,10 +62,10 @@ record MemberDirectory(
 
   private static MemberDirectory openOrSetAside(RaftSettings settings) throws IOException {
     Path parent = settings.cluster().directory().orElseThrow();
-    Path own = parent.resolve(FOLDER);
-    Path aside = parent.resolve(CORRUPT);
+    Path directory = parent.resolve(FOLDER);
+    Path quarantine = parent.resolve(CORRUPT);
     StoreKind.NODE.requireNoOtherIn(parent);
-    if (!Files.exists(own)) {
+    if (!Files.exists(directory)) {
       if (Files.exists(parent.resolve(DRAFT))) {
         throw new StorageException(
             parent.resolve(DRAFT)
@@ -75,36 +75,36 @@ record MemberDirectory(
       requireMayStartEmpty(settings.cluster()); // before any file exists that would block a restore
     }
     try {
-      return read(settings, own, !Files.exists(aside));
+      return read(settings, directory, !Files.exists(quarantine));
     } catch (CorruptionException e) {
       if (settings.cluster().members().size() == 1) {
         throw new CorruptionException(
-            own
+            directory
                 + " is corrupt, and no other member is configured to heal from: list the others, or restore a backup with RaftRecovery",
             e);
       }
       LOG.warn(
           "{} moves its corrupt directory to {}, and gets the state from the others: {}",
           settings.label(),
-          aside,
+          quarantine,
           e.getMessage());
-      SnapshotStore.delete(aside);
-      Files.move(own, aside, StandardCopyOption.ATOMIC_MOVE);
+      SnapshotStore.delete(quarantine);
+      Files.move(directory, quarantine, StandardCopyOption.ATOMIC_MOVE);
       SnapshotStore.fsync(parent);
-      return read(settings, own, false);
+      return read(settings, directory, false);
     }
   }
 
-  private static MemberDirectory read(RaftSettings settings, Path own, boolean mayBootstrap)
+  private static MemberDirectory read(RaftSettings settings, Path directory, boolean mayBootstrap)
       throws IOException {
-    MemberStorage storage = MemberStorage.open(own, settings.segmentBytes());
+    MemberStorage storage = MemberStorage.open(directory, settings.segmentBytes());
     try {
       settings.observer().opened(storage);
       MemberRecord stored = storage.member();
       if (stored != null) {
-        requireOwner(stored, settings.cluster(), own);
-      } else if (Files.exists(own.resolve(SNAPSHOTS))) {
-        throw new CorruptionException("the log in " + own + " is missing");
+        requireOwner(stored, settings.cluster(), directory);
+      } else if (Files.exists(directory.resolve(SNAPSHOTS))) {
+        throw new CorruptionException("the log in " + directory + " is missing");
       }
       if (storage.stored().lastIndex() == 0) {
         requireMayStartEmpty(settings.cluster());
@@ -113,7 +113,7 @@ record MemberDirectory(
           (stored != null ? stored : newRecord(settings)).withStart(settings.random().nextLong());
       storage.write(record);
       storage.sync();
-      SnapshotStore snapshots = new SnapshotStore(own.resolve(SNAPSHOTS));
+      SnapshotStore snapshots = new SnapshotStore(directory.resolve(SNAPSHOTS));
       long index = storage.stored().snapshotIndex();
       Snapshot newest = index == 0 ? null : snapshots.open(index);
       ReplicatedState state =
@@ -134,7 +134,7 @@ record MemberDirectory(
     if (cluster.members().size() == 1 && !cluster.bootstraps()) {
       throw new IllegalStateException(
           cluster.self()
-              + " has an empty directory and lists only itself. If it has lost its disk, list the other members. To found a new cluster, set the bootstrap option (Cluster.withBootstrap)");
+              + " has an empty directory and lists only itself. If it has lost its disk, list the other members. To bootstrap a new cluster, set the bootstrap option (Cluster.withBootstrap)");
     }
   }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The channel of this member on the connections of its node. A connection belongs to one
  * incarnation of a peer, so a message to a lost incarnation never reaches its successor. Messages
- * to a member that is not connected are dropped: the algorithm retransmits what matters.
+ * to a member that is not connected are dropped: the core retransmits them if necessary.
  *
  * <p>Confined to the event loop, except where a method says otherwise.
  */
@@ -65,7 +65,7 @@ final class Network implements PeerHandler {
   private @Nullable Channel channel;
   private boolean isClosed;
 
-  /** Whether a peer has shown that there is a group. This member then never founds one. */
+  /** Whether a peer has shown that there is a group. This member then never bootstraps one. */
   private boolean hasSeenGroup;
 
   /** Receives the events of the network. */
@@ -192,7 +192,7 @@ final class Network implements PeerHandler {
     peers.flush();
   }
 
-  /** Sends the present handshake to all peers. */
+  /** Sends the current handshake to all peers. */
   void announce() {
     connected.keySet().forEach(name -> send(name, handshakeFor(name)));
   }
@@ -203,7 +203,7 @@ final class Network implements PeerHandler {
         || connected.values().stream().anyMatch(peer -> peer.version() > NoState.VERSION);
   }
 
-  /** Returns whether this member may take part in founding a group. */
+  /** Returns whether this member may take part in bootstrapping a group. */
   boolean isNew() {
     return mayBootstrap && !hasSeenGroup && core.lastIndex() == 0;
   }
@@ -252,7 +252,7 @@ final class Network implements PeerHandler {
       reincarnate();
     } else if (isSuperseded(handshake)) {
       LOG.info(
-          "{} is no member of its group, and continues as a new incarnation", settings.label());
+          "{} is not a member of its group, and continues as a new incarnation", settings.label());
       reincarnate();
     } else if (handshake.progress().isBehind(rollbacks.of(name))) {
       admission.reject(
@@ -265,8 +265,9 @@ final class Network implements PeerHandler {
 
   /**
    * Returns whether a peer that is at least as current as this directory no longer lists its id.
-   * That id must not join again. The directory may be an old copy even if no present member can
-   * tell, and one that returns with a memory of its later state would then expel a voter.
+   * That id must not join again. The directory may be an old copy even if no connected member can
+   * detect that. If an absent member that has seen its later state returned, it would then reject a
+   * voter.
    */
   private boolean isSuperseded(Handshake peer) {
     return rollbacks.isIdFromEarlierStart()

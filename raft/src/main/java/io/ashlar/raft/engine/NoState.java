@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * The state machine of a group that only elects a leader. Its empty snapshots keep the log short.
  *
  * <p>Its version is below that of all other state machines. A member that lacks its state machine
- * by mistake therefore stops before it can replace the group's state by an empty snapshot.
+ * by mistake therefore stops before it can replace the group's state with an empty snapshot.
  */
 public final class NoState implements StateMachine {
   static final int VERSION = 0;

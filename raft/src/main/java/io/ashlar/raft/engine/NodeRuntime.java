@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeRuntime {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-  /** The time for a handover and for open commands. */
+  /** How long closing waits for the leadership transfer and for in-flight commands. */
   private static final long DRAIN_MILLIS = 3_000;
 
   private static final long CLOSE_TIMEOUT_MILLIS = 3_000;
@@ -44,7 +44,7 @@ public final class NodeRuntime {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-  /** The thread of the event loop, once it has begun. */
+  /** The event loop thread, once it has begun. */
   private volatile @Nullable Thread loopThread;
 
   private NodeRuntime(
@@ -107,7 +107,7 @@ public final class NodeRuntime {
     engine.begin();
   }
 
-  /** With an emptied directory, such a member would found a second group. */
+  /** With an emptied directory, such a member would bootstrap a second group. */
   private void warnIfAlone(List<String> members) {
     if (members.size() > 1
         && (settings.cluster().bootstraps() || settings.isInMemory())
@@ -175,7 +175,7 @@ public final class NodeRuntime {
         .thenAcceptAsync(
             listener, task -> Threads.daemon(settings.label() + "-failure", task).start())
         .exceptionally(e -> {
-          LOG.error("{}: a listener of the failure has failed", settings.label(), e);
+          LOG.error("{}: a failure listener has failed", settings.label(), e);
           return null;
         });
   }
@@ -192,9 +192,9 @@ public final class NodeRuntime {
     } else if (closed.get()) {
       return failedAsClosed();
     }
-    long left = timeLeftNanos();
-    return left > 0
-        ? engine.propose(command, left)
+    long timeoutNanos = timeLeftNanos();
+    return timeoutNanos > 0
+        ? engine.propose(command, timeoutNanos)
         : CompletableFuture.completedFuture(new ProposalResult.Dropped("the deadline has passed"));
   }
 
@@ -203,9 +203,9 @@ public final class NodeRuntime {
     if (closed.get()) {
       return failedAsClosed();
     }
-    long left = timeLeftNanos();
-    return left > 0
-        ? engine.read(query, left)
+    long timeoutNanos = timeLeftNanos();
+    return timeoutNanos > 0
+        ? engine.read(query, timeoutNanos)
         : CompletableFuture.failedFuture(new DeadlineExceededException(name));
   }
 
@@ -257,7 +257,7 @@ public final class NodeRuntime {
    * Runs a task in the event loop and waits for it, but not indefinitely. An interrupt does not
    * shorten that: a node must also be closed by threads that were interrupted.
    */
-  private <T> T inLoop(Supplier<T> task, T otherwise) {
+  private <T> T inLoop(Supplier<T> task, T fallback) {
     Executor loop = isInLoop() ? Runnable::run : peers.executor();
     CompletableFuture<T> result;
     try {
@@ -269,13 +269,13 @@ public final class NodeRuntime {
     return result
         .exceptionally(failure -> {
           LOG.error("{} has failed", name, failure);
-          return otherwise;
+          return fallback;
         })
-        .completeOnTimeout(otherwise, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(fallback, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
   }
 
-  /** Returns whether this is the thread of the event loop. Other transports have threads, too. */
+  /** Returns whether this is the event loop thread. Other transports have threads, too. */
   private boolean isInLoop() {
     Thread own = loopThread;
     return peers.transport().isTransportThread() && (own == null || own == Thread.currentThread());

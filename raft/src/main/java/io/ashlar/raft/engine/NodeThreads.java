@@ -20,14 +20,16 @@ final class NodeThreads {
   private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
   private final String name;
-  private final @Nullable Function<String, Executor> given;
+  private final @Nullable Function<String, Executor> suppliedExecutors;
   private final CallbackExecutor callbacks;
-  private final List<OwnThread> own = new ArrayList<>();
+  private final List<OwnThread> ownedThreads = new ArrayList<>();
 
-  NodeThreads(String name, @Nullable Function<String, Executor> given) {
+  NodeThreads(String name, @Nullable Function<String, Executor> suppliedExecutors) {
     this.name = name;
-    this.given = given;
-    this.callbacks = new CallbackExecutor(name, given == null ? null : given.apply("callbacks"));
+    this.suppliedExecutors = suppliedExecutors;
+    this.callbacks =
+        new CallbackExecutor(
+            name, suppliedExecutors == null ? null : suppliedExecutors.apply("callbacks"));
   }
 
   /** Returns the executor for timeouts and for the futures of the member's client. */
@@ -37,18 +39,18 @@ final class NodeThreads {
 
   /** Returns the thread for a purpose: the given one, or a new daemon. */
   Executor executor(String purpose) {
-    if (given != null) {
-      return given.apply(purpose);
+    if (suppliedExecutors != null) {
+      return suppliedExecutors.apply(purpose);
     }
     OwnThread thread = new OwnThread(name + "-" + purpose, !purpose.equals(DISK));
-    own.add(thread);
+    ownedThreads.add(thread);
     return thread;
   }
 
   /** Ends the threads after their work, or interrupts them after a while. */
   void close() {
-    own.forEach(ThreadPoolExecutor::shutdown);
-    own.forEach(OwnThread::awaitEnd);
+    ownedThreads.forEach(ThreadPoolExecutor::shutdown);
+    ownedThreads.forEach(OwnThread::awaitEnd);
   }
 
   private static final class OwnThread extends ThreadPoolExecutor {
@@ -75,8 +77,9 @@ final class NodeThreads {
     }
 
     /**
-     * Waits for the end, also if the caller is interrupted: it may be the task of a leader that
-     * steps down by this. A callback that closes its node does not wait for itself.
+     * Waits for termination even if the caller is interrupted, because a leader task that closes
+     * its own node is interrupted by that. A callback that closes its node does not wait for
+     * itself.
      */
     void awaitEnd() {
       if (Thread.currentThread() != thread

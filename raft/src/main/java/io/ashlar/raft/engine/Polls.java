@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Long polls that wait for a change of the state. Confined to the thread of the state machine. */
+/** Long polls that wait for a change of the state. Confined to the state machine thread. */
 final class Polls {
   private static final int MAX_POLLS = 100_000;
 
-  /** A poll ends after so many checks, so that its client notices a lost leader. */
+  /** A poll ends after this many checks, so that its client notices a lost leader. */
   private static final int MAX_CHECKS = 4;
 
   /**
@@ -79,7 +79,7 @@ final class Polls {
     return true;
   }
 
-  /** Completes those that have a result by now. */
+  /** Completes the polls that now have a result. */
   void evaluate() {
     if (!isEmpty) {
       waiting.removeIf(this::tryComplete);

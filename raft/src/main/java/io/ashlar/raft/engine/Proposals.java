@@ -47,7 +47,7 @@ final class Proposals {
   /** Whether any member is known to have a state machine. */
   private final BooleanSupplier expectsState;
 
-  /** New ones, from any thread. */
+  /** The calls that the event loop has not seen yet. Any thread adds to this queue. */
   private final Queue<Proposal.Call> added = new ConcurrentLinkedQueue<>();
 
   /** Calls that wait for a leader. */
@@ -55,7 +55,7 @@ final class Proposals {
 
   private long waitingBytes;
 
-  /** In the order of the log. */
+  /** The proposals that this leader has appended, in log order. */
   private final Deque<Proposal> appended = new ArrayDeque<>();
 
   Proposals(
@@ -75,21 +75,24 @@ final class Proposals {
     this.forwarding = forwarding;
   }
 
-  /** Adds a command of a caller of this member. Called by any thread. */
+  /** Adds a local caller's command. Called by any thread. */
   CompletableFuture<ProposalResult> add(byte[] command, long timeoutNanos) {
     Proposal.Call call = new Proposal.Call(command, timeoutNanos);
     added.add(call);
     return call.result;
   }
 
-  /** Drops the new ones. Called by any thread, once this member has stopped. */
+  /**
+   * Rejects the calls that were not submitted yet. Called by any thread, once this member has
+   * stopped.
+   */
   void rejectNew(String reason) {
     for (Proposal proposal = added.poll(); proposal != null; proposal = added.poll()) {
       proposal.complete(Reply.of(Reply.Status.BUSY, reason));
     }
   }
 
-  /** Submits the new ones, and returns whether some may be left for another iteration. */
+  /** Submits the new calls, and returns whether some may be left for another iteration. */
   boolean submitNew() {
     for (int count = 0; count < MAX_PER_ITERATION; count++) {
       Proposal.Call proposal = added.poll();
@@ -106,7 +109,7 @@ final class Proposals {
     return true;
   }
 
-  /** Retries those that wait for a leader. Called at each tick. */
+  /** Retries the calls that wait for a leader. Called at each tick. */
   void retry() {
     while (!waiting.isEmpty() && waiting.element().isExpired) {
       waitingBytes -= size(waiting.remove());
@@ -186,7 +189,8 @@ final class Proposals {
       respond(proposal, Reply.of(Reply.Status.RETRY, "the leadership is being transferred"));
     } else if (index == RaftCore.OVERLOADED) {
       respond(
-          proposal, Reply.of(Reply.Status.BUSY, "too many commands wait for the state machine"));
+          proposal,
+          Reply.of(Reply.Status.BUSY, "too many commands are waiting for the state machine"));
     } else {
       proposal.index = index;
       proposal.term = core.term();
@@ -194,7 +198,7 @@ final class Proposals {
     }
   }
 
-  /** Removes and returns those up to an index, which are about to be applied. */
+  /** Removes and returns the proposals up to an index, which are about to be applied. */
   List<Proposal> takeUpTo(long index) {
     List<Proposal> taken = new ArrayList<>();
     while (!appended.isEmpty() && appended.getFirst().index <= index) {
@@ -203,13 +207,13 @@ final class Proposals {
     return taken;
   }
 
-  /** Fails all appended, uncommitted proposals: other members decide about them from now on. */
+  /** Fails all appended, uncommitted proposals, whose outcome now depends on the next leader. */
   void abandon(String reason) {
     appended.forEach(proposal -> respond(proposal, Reply.of(Reply.Status.UNKNOWN, reason)));
     appended.clear();
   }
 
-  /** Fails all, because this member has stopped. */
+  /** Fails all proposals, because this member has stopped. */
   void stop(String reason) {
     abandon(reason);
     waiting.forEach(proposal -> respond(proposal, Reply.of(Reply.Status.BUSY, reason)));
@@ -229,7 +233,7 @@ final class Proposals {
 
   private void park(Proposal.Call call) {
     if (waitingBytes + size(call) > MAX_WAITING_BYTES) {
-      respond(call, Reply.of(Reply.Status.BUSY, "too many commands wait for a leader"));
+      respond(call, Reply.of(Reply.Status.BUSY, "too many commands are waiting for a leader"));
     } else {
       call.isWaiting = true;
       waiting.add(call);

@@ -33,16 +33,16 @@ final class Queries {
   private final Applier applier;
   private final Timeouts timeouts;
 
-  /** New ones, from any thread. */
+  /** The queries that the event loop has not seen yet. Any thread adds to this queue. */
   private final Queue<Query<?>> added = new ConcurrentLinkedQueue<>();
 
-  /** Those that wait for a leader. */
+  /** The queries that wait for a leader. */
   private final List<Query<?>> waiting = new ArrayList<>();
 
-  /** Those that wait for their index, by ticket. */
+  /** The queries that wait for their index, by ticket. */
   private final Map<Long, List<Query<?>>> awaitingIndex = new HashMap<>();
 
-  /** Those that wait until an entry is on its way to the state machine. */
+  /** The queries that wait until an entry is on its way to the state machine. */
   private final Queue<Confirmed> confirmed = new ArrayDeque<>();
 
   private long lastTicket;
@@ -102,14 +102,14 @@ final class Queries {
     return next.result();
   }
 
-  /** Rejects all new ones. Called by any thread, once this member has stopped. */
+  /** Rejects all new queries. Called by any thread, once this member has stopped. */
   void rejectNew(String reason) {
     for (Query<?> next = added.poll(); next != null; next = added.poll()) {
       next.reject(reason);
     }
   }
 
-  /** Requests the index for the new ones. */
+  /** Requests the index for the new queries. */
   void submitNew() {
     if (!added.isEmpty()) {
       List<Query<?>> queries = new ArrayList<>();
@@ -126,7 +126,7 @@ final class Queries {
     core.readIndex(lastTicket);
   }
 
-  /** Retries those that no leader has confirmed. Called at each tick. */
+  /** Retries the queries that no leader has confirmed. Called at each tick. */
   void retry() {
     if (core.leader() != NO_MEMBER && !waiting.isEmpty()) {
       requestReadIndex(new ArrayList<>(waiting));
@@ -138,7 +138,7 @@ final class Queries {
     return !waiting.isEmpty();
   }
 
-  /** Releases those that have timed out. */
+  /** Releases the queries that have timed out. */
   void sweep() {
     waiting.removeIf(Query::isDone);
     confirmed.removeIf(batch -> batch.queries.stream().allMatch(Query::isDone));
@@ -154,11 +154,14 @@ final class Queries {
       queries.stream().filter(query -> !query.isDone()).forEach(waiting::add);
     } else {
       applier.respond(
-          () -> queries.forEach(query -> query.reject("too many reads wait for a leader")));
+          () -> queries.forEach(query -> query.reject("too many reads are waiting for a leader")));
     }
   }
 
-  /** Runs the queries that need no entry after the given one, which is with the state machine. */
+  /**
+   * Runs the queries that need no entry after the given one, which has been handed to the state
+   * machine.
+   */
   void runUpTo(long handedOut) {
     for (Iterator<Confirmed> all = confirmed.iterator(); all.hasNext(); ) {
       Confirmed next = all.next();
@@ -169,7 +172,7 @@ final class Queries {
     }
   }
 
-  /** Rejects all, because this member has stopped. */
+  /** Rejects all queries, because this member has stopped. */
   void stop(String reason) {
     rejectNew(reason);
     List<Query<?>> all = new ArrayList<>(waiting);

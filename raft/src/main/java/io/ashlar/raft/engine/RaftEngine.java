@@ -110,10 +110,10 @@ final class RaftEngine implements Network.Inputs {
   private final TickTimer timer;
   private volatile @Nullable Future<?> housekeeping;
 
-  /** The time since blocked callbacks were last looked for. */
+  /** The time since the last check for blocked callbacks. */
   private long uncheckedNanos;
 
-  /** Whether an iteration is scheduled. For any thread. */
+  /** Whether an iteration is scheduled. Accessed by any thread. */
   private final AtomicBoolean isIterationScheduled = new AtomicBoolean();
 
   /** The last entry that the state machine was given. */
@@ -122,13 +122,13 @@ final class RaftEngine implements Network.Inputs {
   private long appliedIndex;
   private Membership membership = Membership.NONE;
 
-  /** The committed members of which the listeners know. */
+  /** The committed members that were last reported to the listeners. */
   private List<Member> reportedMembers = List.of();
 
   /** Completed when a member that is closing has handed over. Null until it closes. */
   private @Nullable CompletableFuture<Boolean> drained;
 
-  /** Why this member takes no further part: it was closed, or it has failed. For any thread. */
+  /** Why this member has stopped, or null while it runs. Accessed by any thread. */
   private volatile @Nullable String stopReason;
 
   private final AtomicBoolean isStopping = new AtomicBoolean();
@@ -428,7 +428,7 @@ final class RaftEngine implements Network.Inputs {
     return true;
   }
 
-  /** Submits new calls, and carries out what the core has decided. */
+  /** Submits new calls, and carries out the core's output. */
   private void runIteration() {
     isIterationScheduled.set(false);
     runOrStop(() -> {
@@ -612,7 +612,7 @@ final class RaftEngine implements Network.Inputs {
     }
   }
 
-  /** Hands over the leadership, and completes the future when no command is open any more. */
+  /** Hands over the leadership, and completes the future when no command is in flight. */
   void drain(CompletableFuture<Boolean> done) {
     drained = done;
     core.setEligible(false);
@@ -655,7 +655,10 @@ final class RaftEngine implements Network.Inputs {
     }
   }
 
-  /** Ends this member's part in the cluster. Called by any thread if the event loop has ended. */
+  /**
+   * Stops this member, and fails all pending calls. Called by any thread if the event loop has
+   * ended.
+   */
   void stop(String reason, @Nullable Throwable cause) {
     if (isStopping.getAndSet(true)) {
       return;
@@ -695,7 +698,7 @@ final class RaftEngine implements Network.Inputs {
         + (stalls.isStalled() ? "\n  its state machine makes no progress" : "");
   }
 
-  // The following return objects for any thread.
+  // The following accessors may be called by any thread.
 
   RoleReporter roles() {
     return roles;

@@ -45,7 +45,7 @@ public record RaftSettings(
   /** The default time source. */
   public static final LongSupplier SYSTEM_TICKER = System::nanoTime;
 
-  /** An election timeout is at least so many ticks of the algorithm. */
+  /** An election timeout is at least this many ticks of the algorithm. */
   private static final int MIN_TICKS = 15;
 
   private static final long MAX_BUFFER_BYTES = 64L << 20;

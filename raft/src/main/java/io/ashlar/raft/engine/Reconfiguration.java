@@ -35,7 +35,7 @@ final class Reconfiguration {
   private final Network network;
   private final CatchUpRounds rounds;
 
-  /** Whether there may be something to do. */
+  /** Whether the next tick must look for a membership change. */
   private boolean isDue;
 
   Reconfiguration(RaftSettings settings, RaftCore core, Network network) {
@@ -142,7 +142,10 @@ final class Reconfiguration {
         current.clusterId(), Math.max(version, current.version()), next.members());
   }
 
-  /** A twin may reach the leader first. It must not evict an incarnation that others still hear. */
+  /**
+   * A twin, which is a second process with the same name, may reach the leader first. It must not
+   * evict an incarnation that others still hear.
+   */
   private boolean isSilent(int id) {
     return network.connected().values().stream().noneMatch(peer -> peer.connected().contains(id));
   }
@@ -277,7 +280,7 @@ final class Reconfiguration {
     return rejected(
         "the change of "
             + change.name()
-            + " was cancelled or overtaken by another change: check the members, and repeat it if necessary");
+            + " was cancelled or overtaken by another change: check the members, and retry it if necessary");
   }
 
   private String pendingReason(String name) {
@@ -301,7 +304,7 @@ final class Reconfiguration {
     if (member.isVoter() && core.tryTransferLeadership(member.id())) {
       return inProgress(member.name() + " is taking over");
     }
-    return rejected(member.name() + " is no voter that responds");
+    return rejected(member.name() + " is not a voter, or does not respond");
   }
 
   private Reply unknown(String name) {

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Everything that the log determines: the application's state machine, the sessions and the
- * membership. Confined to the thread of the state machine, except where a method says otherwise.
+ * membership. Confined to the state machine thread, except where a method says otherwise.
  */
 public final class ReplicatedState {
   private static final byte[] NO_RESULT = new byte[0];

@@ -30,7 +30,8 @@ final class Requests {
    */
   private static final long MAX_QUEUED_REPLY_BYTES = RaftSettings.bufferBytes();
 
-  private static final Reply BUSY = Reply.of(Reply.Status.BUSY, "too many results wait to be sent");
+  private static final Reply BUSY =
+      Reply.of(Reply.Status.BUSY, "too many results are waiting to be sent");
 
   /** The parts of the engine that do the work. */
   record Parts(
@@ -117,7 +118,7 @@ final class Requests {
     }
   }
 
-  /** Runs an action in the thread of the state machine, once that is up to date. */
+  /** Runs an action in the state machine thread, once that is up to date. */
   private void afterReadIndex(Runnable action, Consumer<Reply> onReply) {
     AtomicBoolean isDecided = new AtomicBoolean();
     Supplier<Boolean> query =

@@ -30,9 +30,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Writes the directory of the member that founds a restored group: a snapshot at the first index of
- * a new epoch, with a new cluster id and no members. It is built beside the real directory and then
- * renamed, so an interrupted run can be repeated.
+ * Writes the directory of the member that bootstraps a restored group: a snapshot at the first
+ * index of a new epoch, with a new cluster id and no members. It is built beside the real directory
+ * and then renamed, so an interrupted run can be repeated.
  */
 public final class Restoration {
   /** Epochs count seconds. No group commits 2^22 entries in each second of its life. */
@@ -70,11 +70,11 @@ public final class Restoration {
       try {
         restore(in);
       } finally {
-        SnapshotStore.delete(draft); // A partial one would keep the member from starting.
+        SnapshotStore.delete(draft); // A partial draft would keep the member from starting.
       }
     } catch (CorruptionException e) {
       throw new CorruptionException(
-          backup + " is no intact backup, use another one: " + e.getMessage(), e);
+          backup + " is not an intact backup; use another one: " + e.getMessage(), e);
     } catch (IOException e) {
       throw new StorageException("cannot restore " + backup + " to " + directory, e);
     }
@@ -137,7 +137,7 @@ public final class Restoration {
     ReplicatedState state = new ReplicatedState(machine, last);
     if (index > 0) {
       SnapshotStore store = new SnapshotStore(directory.resolve(MemberDirectory.SNAPSHOTS));
-      // Even if it is not restored: the new snapshot would give a corrupt table a valid checksum.
+      // Always verify, because the new snapshot would give a corrupt table a valid checksum.
       state.restore(store.verify(index));
     }
     while (index < last) {

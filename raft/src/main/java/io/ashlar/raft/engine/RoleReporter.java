@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 final class RoleReporter {
   private static final Logger LOG = LoggerFactory.getLogger(RoleReporter.class);
 
-  /** After so many checks without a leader the log says why there is none. */
+  /** A missing leader is logged after this many consecutive checks. */
   private static final int FIRST_WARNING_CHECKS = 10;
 
-  /** A member in the texts of the algorithm, which knows only ids. */
+  /** Matches a member id in the core's messages, so that the log can show the name instead. */
   private static final Pattern ID = Pattern.compile("\\b(?:member|leader) (\\d+)\\b");
 
   /** The log repeats the explanation once a minute. */
@@ -47,7 +47,7 @@ final class RoleReporter {
 
   private final LeaderListeners leadership;
 
-  /** Counts the elections in which this member was a candidate. For any thread. */
+  /** Counts the elections in which this member was a candidate. Accessed by any thread. */
   private final LongAdder candidacies = new LongAdder();
 
   private RoleChange latest = new RoleChange(Role.FOLLOWER, 0, NO_MEMBER, "");
@@ -79,7 +79,7 @@ final class RoleReporter {
       candidacies.increment();
     }
     leadership.setLeader(next.leader() == NO_MEMBER ? null : names.apply(next.leader()));
-    // A member without a majority asks again and again.
+    // A member without a majority repeats its pre-vote, which is logged only once.
     if (next.role() != previous.role()
         || next.term() != previous.term()
         || next.leader() != previous.leader()) {
@@ -94,7 +94,7 @@ final class RoleReporter {
         switch (next.role()) {
           case LEADER -> "leads";
           case CANDIDATE -> "asks for votes";
-          case PRE_CANDIDATE -> "asks whether it would get votes";
+          case PRE_CANDIDATE -> "starts a pre-vote";
           case FOLLOWER -> leader == null ? "waits for a leader" : "follows " + leader;
         };
     String reason =
@@ -121,7 +121,7 @@ final class RoleReporter {
     }
   }
 
-  /** This member takes no further part. */
+  /** Reports that this member has stopped. */
   void onStopped(String reason) {
     leadership.lost();
     leadership.setLeader(null);

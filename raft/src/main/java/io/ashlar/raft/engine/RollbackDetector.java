@@ -65,7 +65,7 @@ final class RollbackDetector {
     }
   }
 
-  /** Notes an acknowledgement, which the sender's disk backs. */
+  /** Records an acknowledgement, which proves that the entries are durable on the sender. */
   void note(String name, AppendResponse response) {
     ObservedProgress known = of(name);
     if (response.accepted() && response.term() >= known.term()) {
@@ -85,7 +85,7 @@ final class RollbackDetector {
     }
   }
 
-  /** Stores what was noted since the last write, if anything. */
+  /** Persists the observed progress if it has changed. */
   void save() {
     if (!seen.equals(record.observations())) {
       store(() -> {});

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * replicated time, or as the least recently used one. They need not agree on the kept results,
  * which are dropped beyond a limit in bytes.
  *
- * <p>Confined to the thread of the state machine.
+ * <p>Confined to the state machine thread.
  */
 final class Sessions {
   static final long IDLE_MILLIS = 60_000;
@@ -31,7 +31,7 @@ final class Sessions {
 
   static final Reply LOST = Reply.of(Reply.Status.LOST, "its result is no longer stored");
 
-  /** The least recently used one first. */
+  /** The sessions by id, in LRU order. */
   private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   private long nowMillis;
@@ -41,7 +41,7 @@ final class Sessions {
     long usedMillis;
     long lastSequence;
 
-    /** Those of the commands up to {@link #lastSequence}. */
+    /** The results of the commands up to {@link #lastSequence}. */
     final Deque<Reply> results = new ArrayDeque<>();
   }
 

@@ -30,12 +30,12 @@ import org.slf4j.LoggerFactory;
 final class SnapshotDownload {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
 
-  /** No piece is requested while so many are waiting for the disk. */
+  /** No piece is requested while this many pieces are waiting for the disk. */
   private static final int MAX_UNWRITTEN = 4;
 
   private static final int MAX_OFFERS_PER_RETRY = 64;
 
-  /** The progress is logged after so many checks, which take 10 seconds. */
+  /** The progress is logged after this many checks, which take 10 seconds. */
   private static final int LOG_CHECKS = 20;
 
   private final String name;
@@ -57,7 +57,7 @@ final class SnapshotDownload {
   private boolean hasProgressed;
   private int checks;
 
-  /** A request is repeated after so many offers without progress. */
+  /** A request is repeated after this many offers without progress. */
   private int offersPerRetry = 1;
 
   private int idleOffers;
@@ -68,7 +68,7 @@ final class SnapshotDownload {
   /** Confined to the snapshot thread. */
   private @Nullable SnapshotReceiver receiver;
 
-  /** The engine. */
+  /** Sends the requests of a download, and receives its result. */
   interface Owner {
     /** Asks a member for a piece. */
     void fetch(int member, SnapshotFetch fetch);
@@ -76,7 +76,7 @@ final class SnapshotDownload {
     /**
      * A snapshot is complete and durable.
      *
-     * @param request the leader's offer, with what the snapshot covers
+     * @param request the leader's offer, updated to the index and the membership of this snapshot
      */
     void onDownloaded(SnapshotRequest request, Snapshot snapshot);
   }
@@ -213,7 +213,7 @@ final class SnapshotDownload {
     }
   }
 
-  /** Deletes what was written. Runs in the snapshot thread. */
+  /** Deletes the partial download. Runs in the snapshot thread. */
   private void discard() {
     SnapshotReceiver old = receiver;
     receiver = null;

@@ -40,7 +40,7 @@ final class SnapshotMaker {
   private boolean isLastAttempt;
   private boolean isUrgent;
 
-  /** Why this member makes no snapshots any more. */
+  /** The failure for new requests once this member has stopped, otherwise null. */
   private @Nullable IllegalStateException stopCause;
 
   /**
@@ -127,11 +127,12 @@ final class SnapshotMaker {
     return next;
   }
 
-  /** Runs in the thread of the state machine. */
+  /** Runs in the state machine thread. */
   private void begin(ReplicatedState state, SnapshotMark applied, Path folder, long id) {
     try {
       if (applied.index() == 0 || state.isAheadOf(applied.index())) {
-        throw new IllegalStateException("the member has not caught up with its state yet");
+        throw new IllegalStateException(
+            "the member has not caught up with its state yet: its log is empty, or behind its state machine");
       }
       SnapshotTask task = state.snapshot(folder);
       snapshotThread.execute(() -> write(task, applied, folder, id));
@@ -190,7 +191,7 @@ final class SnapshotMaker {
     });
   }
 
-  /** Makes no snapshots any more, and fails the requests that wait for one. */
+  /** Stops taking snapshots, and fails the requests that wait for one. */
   void stop(String reason) {
     stopCause = new IllegalStateException(reason);
     if (running != null) {
@@ -198,7 +199,7 @@ final class SnapshotMaker {
     }
   }
 
-  /** Ends a snapshot that the log names durably. */
+  /** Completes a snapshot once its index is durable in the log. */
   void onRecorded(Snapshot snapshot) {
     counters.made.increment();
     schedule.onSnapshot(snapshot.length(), snapshot.cost());

@@ -65,7 +65,7 @@ final class SnapshotSchedule {
     beginInterval();
   }
 
-  /** Notes a write, which can replace a part of the log that the member had at its start. */
+  /** Records a write, which can replace a part of the log that the member had at its start. */
   void onPersist(Persist persist) {
     if (persist.snapshot() != null) {
       storedIndex = 0;
@@ -81,13 +81,13 @@ final class SnapshotSchedule {
     handedOut = entries.get(entries.size() - 1).index();
   }
 
-  /** Notes that a snapshot of all committed entries begins, which may still fail. */
+  /** Records that a snapshot of all committed entries begins, which may still fail. */
   void beginInterval() {
     attemptPosition = position;
     fraction = random.nextDouble(0.5, 1);
   }
 
-  /** Notes that the snapshot that began last is durable. */
+  /** Records that the snapshot that began last is durable. */
   void onSnapshot(long bytes, long cost) {
     coveredPosition = attemptPosition;
     snapshotBytes = bytes;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * disk.
  *
  * <p>A receiver compares each file with its checksum. If one differs, or cannot be read here, this
- * member verifies its snapshot, and replaces it by a new one if it is corrupt. The new one is
+ * member verifies its snapshot, and replaces it with a new one if it is corrupt. The new one is
  * verified before it is sent. If it is corrupt too, both have a hard link to a corrupt file of the
  * state machine, which no snapshot can cure. The leader then logs an error and hands over, so that
  * another member sends its snapshot.
@@ -58,7 +58,7 @@ final class SnapshotUploads {
    */
   private final Set<Integer> reading = new HashSet<>();
 
-  /** The newest snapshot that the log names. */
+  /** The newest snapshot that the log refers to. */
   private @Nullable Snapshot newest;
 
   private boolean isVerifying;
@@ -88,7 +88,9 @@ final class SnapshotUploads {
     this.replaceSnapshot = replaceSnapshot;
   }
 
-  /** Offers a snapshot that the log names, and that the state machine is not waiting to restore. */
+  /**
+   * Offers a snapshot that the log refers to, and that the state machine is not waiting to restore.
+   */
   void add(Snapshot snapshot) {
     if (newest == null || newest.mark().index() < snapshot.mark().index()) {
       newest = snapshot;
@@ -130,7 +132,10 @@ final class SnapshotUploads {
         .anyMatch(peer -> peer.member() == member && peer.matchIndex() < indexSentTo(member));
   }
 
-  /** A snapshot after the newest one stays: it has arrived, and the log is about to name it. */
+  /**
+   * Keeps any snapshot after {@link #newest}, because it has just been downloaded and is about to
+   * be recorded in the log.
+   */
   private void deleteUnused() {
     long index = Objects.requireNonNull(newest).mark().index();
     Set<Long> pinned = new HashSet<>(backups.indexes());

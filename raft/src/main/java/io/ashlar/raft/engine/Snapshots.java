@@ -50,13 +50,13 @@ final class Snapshots implements SnapshotDownload.Owner {
   private final LogRetention retention;
   private final Consumer<SnapshotRequest> installSnapshot;
 
-  /** Appends an entry, so that the next snapshot has another index than the last one. */
+  /** Appends an entry, so that the next snapshot has a higher index than the last one. */
   private final Runnable appendEntry;
 
   /** A snapshot from the leader that the core has not accepted yet. */
   private @Nullable Snapshot downloaded;
 
-  /** The last entry of the newest snapshot that the log names, or is about to name. */
+  /** The last entry of the newest snapshot that the log refers to, or is about to name. */
   private long index;
 
   /**
@@ -106,7 +106,7 @@ final class Snapshots implements SnapshotDownload.Owner {
         new LogRetention(name, core, directory.storage(), disk, network, uploads, limits, counters);
   }
 
-  /** Restores the snapshot that the log names at the start, if there is one. */
+  /** Restores the snapshot that the log refers to at the start, if there is one. */
   void begin(@Nullable Snapshot stored) {
     if (stored != null) {
       index = stored.mark().index();
@@ -151,7 +151,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     retention.update();
   }
 
-  /** Makes no snapshots any more. */
+  /** Stops taking snapshots. */
   void stop(String reason) {
     maker.stop(reason);
   }
@@ -227,7 +227,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     installSnapshot.accept(request);
   }
 
-  /** The core has replaced its log by a snapshot that has arrived. */
+  /** The core has replaced its log with a snapshot that has arrived. */
   void restore(SnapshotMark mark) {
     Snapshot snapshot = downloaded;
     downloaded = null;
@@ -240,7 +240,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     applier.restore(snapshot);
     retention.onSnapshot(snapshot);
     retention.release(index);
-    // After the state machine: it can still be reading the snapshot before.
+    // This deletes the previous snapshot, so wait until the state machine has finished reading it.
     disk.add(
         MemberStorage::checkpoint,
         () -> applier.execute(() -> loop.execute(() -> uploads.add(snapshot))));

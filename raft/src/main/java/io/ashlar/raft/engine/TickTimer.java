@@ -44,7 +44,7 @@ final class TickTimer {
     return Math.min(ticks, maxGapTicks);
   }
 
-  /** Wakes the event loop after at most so many further ticks. */
+  /** Wakes the event loop after at most this many further ticks. */
   void wakeWithin(long ticks) {
     long dueNanos = lastTickNanos + Math.min(ticks, maxSleepTicks) * tickNanos;
     if (alarm == null || dueNanos - alarmNanos < 0) {

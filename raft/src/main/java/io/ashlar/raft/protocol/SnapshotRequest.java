@@ -1,7 +1,7 @@
 package io.ashlar.raft.protocol;
 
 /**
- * A leader replaces a follower's log by a snapshot, because it no longer has the entries that the
+ * A leader replaces a follower's log with a snapshot, because it no longer has the entries that the
  * follower needs (paper, section 7).
  *
  * <p>This message holds no data. The leader's engine sends its snapshot in chunks of any size,

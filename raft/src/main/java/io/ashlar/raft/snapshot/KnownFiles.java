@@ -29,7 +29,7 @@ final class KnownFiles {
     }
   }
 
-  /** Returns the description of a file under its new name, or null if it is no known file. */
+  /** Returns the description of a file under its new name, or null if it is not a known file. */
   Manifest.@Nullable Item find(Path file, String name) throws IOException {
     KnownFile known = byKey.get(key(file, name));
     return known != null && Files.isSameFile(known.path, file)

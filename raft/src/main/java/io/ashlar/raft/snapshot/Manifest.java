@@ -72,7 +72,10 @@ public record Manifest(long id, long index, long term, List<Item> files) {
     byte version = in.get();
     if (version != VERSION) {
       throw new StorageException(
-          "a snapshot was written in version " + version + " of its format, this is " + VERSION,
+          "a snapshot was written in version "
+              + version
+              + " of its format, but this release supports version "
+              + VERSION,
           null);
     }
     try {

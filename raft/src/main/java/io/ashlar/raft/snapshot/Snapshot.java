@@ -101,7 +101,7 @@ public record Snapshot(Path folder, Manifest manifest, long cost) {
       while (piece.hasRemaining()) {
         int count = channel.read(piece, at);
         if (count < 0) {
-          throw new IOException(file.name() + " of the snapshot has become shorter");
+          throw new IOException(file.name() + " of the snapshot has been truncated");
         }
         at += count;
       }

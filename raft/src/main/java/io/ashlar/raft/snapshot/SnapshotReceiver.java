@@ -87,7 +87,8 @@ public final class SnapshotReceiver {
   private void append(Manifest.Item item, ByteBuffer bytes) throws IOException {
     Path path = state.resolveSibling(item.name()).normalize();
     if (!path.startsWith(state.resolve("..").normalize())) {
-      throw new CorruptionException("a snapshot has the file " + item.name() + " outside of it");
+      throw new CorruptionException(
+          "a snapshot has the file " + item.name() + " outside its folder");
     }
     if (item.name().endsWith("/")) {
       Files.createDirectories(path);

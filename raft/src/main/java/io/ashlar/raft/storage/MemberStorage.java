@@ -135,7 +135,7 @@ public final class MemberStorage implements AutoCloseable {
   }
 
   /**
-   * Reads entries of the present log, and never those that were replaced before this call.
+   * Reads entries of the current log, and never those that were replaced before this call.
    *
    * @param first an entry that was written and not released
    * @param last the last entry that may be returned
@@ -176,7 +176,7 @@ public final class MemberStorage implements AutoCloseable {
   /**
    * Writes a record about the members. It is durable after {@link #sync}.
    *
-   * @param next replaces the present one
+   * @param next replaces the current one
    */
   public void write(MemberRecord next) {
     member = next;

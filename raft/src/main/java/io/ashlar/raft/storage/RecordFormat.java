@@ -110,7 +110,11 @@ final class RecordFormat {
     int version = record.get();
     if (version != VERSION) {
       throw new StorageException(
-          "the log was written in version " + version + " of its format, this is " + VERSION, null);
+          "the log was written in version "
+              + version
+              + " of its format, but this release supports version "
+              + VERSION,
+          null);
     }
     try {
       ByteInput in = new ByteInput(bytes, offset + 2, length - 2);

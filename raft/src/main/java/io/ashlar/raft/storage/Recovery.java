@@ -43,7 +43,8 @@ final class Recovery {
       case RecordFormat.VOTE -> vote = RecordFormat.vote(bytes, offset, length);
       case RecordFormat.ENTRIES -> add(RecordFormat.entries(bytes, offset, length));
       case RecordFormat.SNAPSHOT -> begin(RecordFormat.base(bytes, offset, length));
-      default -> throw new CorruptionException("a record has the kind " + bytes[offset]);
+      default ->
+          throw new CorruptionException("a log record has the unknown kind " + bytes[offset]);
     }
     position = end;
   }

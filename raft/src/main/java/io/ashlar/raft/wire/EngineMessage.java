@@ -14,7 +14,7 @@ public interface EngineMessage {
   /**
    * Writes the body of the message.
    *
-   * @param out returns a buffer with capacity for so many bytes
+   * @param out returns a buffer with capacity for this many bytes
    */
   void encode(IntFunction<ByteBuffer> out);
 

@@ -16,7 +16,8 @@ import java.util.function.IntFunction;
  * @param observed what the sender has seen of the receiver
  * @param address the sender's own address
  * @param version the newest version that its state machine supports
- * @param founders the names with which it would found a group; empty unless its directory is new
+ * @param founders the names with which it would bootstrap a group; empty unless its directory is
+ *     new
  * @param membershipIndex the index of its membership
  * @param membership its newest membership
  * @param connected the ids of the members that it is connected with

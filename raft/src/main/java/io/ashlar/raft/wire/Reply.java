@@ -32,7 +32,8 @@ public record Reply(Status status, long index, byte[] bytes) {
   }
 
   /** Takes the place of a large result for which a member has no memory at the moment. */
-  public static final Reply WITHHELD = of(Status.UNKNOWN, "too many results wait to be sent");
+  public static final Reply WITHHELD =
+      of(Status.UNKNOWN, "too many results are waiting to be sent");
 
   private static final int MAX_SMALL_BYTES = 512;
 

@@ -133,6 +133,7 @@ class DurabilityTest {
   void writeThatNeverBeganCannotFinish() {
     RaftCore follower = Cores.follower(2, 3, StoredState.empty());
 
-    assertThatThrownBy(() -> follower.onPersisted(1)).hasMessage("write 1 of 0");
+    assertThatThrownBy(() -> follower.onPersisted(1))
+        .hasMessage("write 1 was never started; the last one is 0");
   }
 }

@@ -50,7 +50,7 @@ class RoleReporterTest {
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(
-            "alpha asks whether it would get votes in term 0: no leader for 21 ticks",
+            "alpha starts a pre-vote in term 0: no leader for 21 ticks",
             "alpha asks for votes in term 1: a majority would vote for it",
             "alpha leads in term 1: a majority voted for it",
             "alpha waits for a leader in term 1: no majority responds",

@@ -169,7 +169,7 @@ class SnapshotStoreTest {
     bytes.putInt(encoded.length).put(encoded).put((byte) 1).flip();
     SnapshotReceiver receiver = store.receive();
 
-    assertThatThrownBy(() -> receiver.write(bytes)).hasMessageContaining("outside of it");
+    assertThatThrownBy(() -> receiver.write(bytes)).hasMessageContaining("outside its folder");
   }
 
   private static Snapshot write(SnapshotStore store, long index, String text) throws IOException {

@@ -307,7 +307,8 @@ class MemberStorageTest {
 
     assertThatThrownBy(() -> MemberStorage.open(directory, 64 << 20))
         .isInstanceOf(StorageException.class)
-        .hasMessage("the log was written in version 3 of its format, this is 2");
+        .hasMessage(
+            "the log was written in version 3 of its format, but this release supports version 2");
   }
 
   @Test
@@ -318,10 +319,10 @@ class MemberStorageTest {
     RecordFormat.encode(9, bytes, gap);
     assertRejected(gap, "the log has entry 9 where 1 was expected");
     assertRejected(new byte[0], "a record is empty");
-    assertRejected(new byte[] {99}, "a record has the kind 99");
+    assertRejected(new byte[] {99}, "a log record has the unknown kind 99");
     assertRejected(new byte[] {RecordFormat.VOTE, 1}, "a record of kind 2 has 2 bytes, needs 13");
     assertRejected(new byte[] {RecordFormat.MEMBER, 2, 1}, "a member's record of 3 bytes");
-    assertRejected(new byte[9 + 3], "a record has the kind 0");
+    assertRejected(new byte[9 + 3], "a log record has the unknown kind 0");
     byte[] cut = new byte[9 + 3];
     cut[0] = RecordFormat.ENTRIES;
     assertRejected(cut, "a record of entries is corrupt");

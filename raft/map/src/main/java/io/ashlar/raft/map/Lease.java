@@ -148,7 +148,7 @@ public final class Lease implements AutoCloseable {
             },
             caller.settings().callbacks())
         .exceptionally(failure -> {
-          LOG.error("a listener of a lease has failed", failure);
+          LOG.error("a lease listener has failed", failure);
           return null;
         });
   }

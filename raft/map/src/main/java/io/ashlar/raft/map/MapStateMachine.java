@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * fail. Each command is therefore checked against fixed limits and the replicated quota before it
  * changes anything.
  *
- * <p>Confined to the thread of the state machine.
+ * <p>Confined to the state machine thread.
  */
 public final class MapStateMachine implements TimedStateMachine {
   private static final String FILE = "map";
@@ -494,7 +494,10 @@ public final class MapStateMachine implements TimedStateMachine {
       int format = in.readInt();
       if (format != FORMAT) {
         throw new IOException(
-            "the map was saved in version " + format + " of its format, this is " + FORMAT);
+            "the map was saved in version "
+                + format
+                + " of its format, but this release supports version "
+                + FORMAT);
       }
       int entries = in.readInt();
       ByteInput head = Fields.input(in.readNBytes(in.readInt()));

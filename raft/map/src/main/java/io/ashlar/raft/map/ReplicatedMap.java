@@ -125,7 +125,7 @@ public interface ReplicatedMap extends AutoCloseable {
    * Replaces a value if it is the expected one.
    *
    * @param key the key
-   * @param expected the present value, or null if there must be none
+   * @param expected the current value, or null if there must be none
    * @param value the new value, or null to remove the key
    * @return whether the value was the expected one and was replaced
    * @throws IllegalArgumentException if the key or the value is too long, or the key has half of a

@@ -82,7 +82,8 @@ public final class Watch implements AutoCloseable {
       isPolling = false;
       if (generation != caller.generation() && end == null) {
         end =
-            new WatchLaggedException("the group was founded again: list \"" + prefix + "\" again");
+            new WatchLaggedException(
+                "the group was bootstrapped again: list \"" + prefix + "\" again");
       } else if (reply != null && end == null) {
         decode(Fields.input(reply));
       } else if (failure instanceof IllegalArgumentException

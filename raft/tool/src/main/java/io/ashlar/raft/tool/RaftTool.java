@@ -124,7 +124,7 @@ public final class RaftTool {
           String administrators,
       @Option(
               names = "--bootstrap",
-              description = "Lets a member that lists only itself found a new group.")
+              description = "Lets a member that lists only itself bootstrap a new group.")
           boolean bootstraps) {
     Cluster member = group.ofMember(self, directory);
     Cluster cluster = bootstraps ? member.withBootstrap() : member;
@@ -209,7 +209,7 @@ public final class RaftTool {
   void watch(
       @Mixin ClusterOptions group,
       @Parameters(paramLabel = "PREFIX") String prefix,
-      @Option(names = "--changes", description = "Ends after so many changes.")
+      @Option(names = "--changes", description = "Ends after this many changes.")
           Optional<Long> changes) {
     try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
       Listing listing = map.list(prefix);
