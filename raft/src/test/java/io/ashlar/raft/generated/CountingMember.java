@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A process whose job is to count as fast as it can while it leads. It prints each number once the
@@ -33,13 +34,20 @@ final class CountingMember {
             .stateMachine(counter)
             .maxLogBytes(MAX_LOG)
             .build();
-    node.leadership().lead(token -> count(node, counter));
+    node.leadership()
+        .lead(token -> {
+          while (true) {
+            countUntilFailure(node, node.read(() -> counter.value) + 1);
+          }
+        });
     Thread.currentThread().join();
   }
 
-  private static void count(RaftNode node, Counter counter) throws InterruptedException {
+  /** Returns after a proposal has failed, because the counter rejects every number after a gap. */
+  private static void countUntilFailure(RaftNode node, long first) throws InterruptedException {
     Semaphore window = new Semaphore(IN_PROGRESS);
-    for (long next = counter.value + 1; ; next++) {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    for (long next = first; !hasFailed.get(); next++) {
       long number = next;
       window.acquire();
       node.proposeAsync(ByteBuffer.allocate(Long.BYTES).putLong(number).array())
@@ -47,10 +55,13 @@ final class CountingMember {
             if (result instanceof ProposalResult.Committed committed
                 && committed.result()[0] == 1) {
               System.out.println(number);
+            } else {
+              hasFailed.set(true);
             }
             window.release();
           });
     }
+    window.acquire(IN_PROGRESS);
   }
 
   /** Counts in steps of one and rejects any other number. */
