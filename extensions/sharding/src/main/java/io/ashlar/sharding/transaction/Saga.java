@@ -8,6 +8,7 @@ import io.ashlar.sharding.cluster.Installation;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.transaction.SagaLog.Change;
+import io.ashlar.sharding.transaction.SagaLog.Failures;
 import io.ashlar.sharding.transaction.SagaLog.Row;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -212,7 +213,7 @@ public final class Saga implements AutoCloseable {
     Row row = existing(id);
     Optional<Row> resumed =
         row.status().state() == SagaState.STUCK
-            ? log.update(row, moveTo(row.step(), row.backward(), row.status().failure()))
+            ? log.update(row, moveTo(row.step(), row.backward(), row.failures()))
             : Optional.empty();
     if (resumed.isEmpty()) {
       throw Errors.invalid(
@@ -316,25 +317,25 @@ public final class Saga implements AutoCloseable {
         row.backward() ? Step.immediate(requireNonNull(step.compensation())) : step.action();
     try {
       if (!stepLimit.call(() -> action.run(call))) {
-        return new Change(
-            SagaState.RUNNING, row.step(), false, 0, row.status().failure(), step.interval());
+        return new Change(SagaState.RUNNING, row.step(), false, 0, row.failures(), step.interval());
       }
-      return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.status().failure());
+      return moveTo(row.step() + (row.backward() ? -1 : 1), row.backward(), row.failures());
     } catch (Exception | Error e) {
       LOG.debug("Step {} of saga {} has failed", step.name(), call.id(), e);
       String text = (step.name() + ": " + e).replace('\0', ' ');
-      String failure = text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH));
+      Failures failures =
+          row.failuresWith(text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH)));
       int attempts = row.attempts() + 1;
       boolean canTurnBack = !row.backward() && step.compensation() != null;
       if (attempts < maxAttempts && (!canTurnBack || isTransient(e))) {
         Duration wait = Duration.ofNanos(backoff.nanos(attempts, 0, ThreadLocalRandom.current()));
         return new Change(
-            row.status().state(), row.step(), row.backward(), attempts, failure, wait);
+            row.status().state(), row.step(), row.backward(), attempts, failures, wait);
       }
       return canTurnBack
-          ? moveTo(row.step(), true, failure)
+          ? moveTo(row.step(), true, failures)
           : new Change(
-              SagaState.STUCK, row.step(), row.backward(), attempts, failure, Duration.ZERO);
+              SagaState.STUCK, row.step(), row.backward(), attempts, failures, Duration.ZERO);
     }
   }
 
@@ -347,13 +348,13 @@ public final class Saga implements AutoCloseable {
     }
   }
 
-  private Change moveTo(int step, boolean backward, String failure) {
+  private Change moveTo(int step, boolean backward, Failures failures) {
     if (step < 0 || step == steps.size()) {
       SagaState end = backward ? SagaState.COMPENSATED : SagaState.COMPLETED;
-      return new Change(end, step, backward, 0, failure, Duration.ZERO);
+      return new Change(end, step, backward, 0, failures, Duration.ZERO);
     }
     return new Change(
-        backward ? SagaState.COMPENSATING : SagaState.RUNNING, step, backward, 0, failure, lease);
+        backward ? SagaState.COMPENSATING : SagaState.RUNNING, step, backward, 0, failures, lease);
   }
 
   private static SagaCall callOf(Row row, String branch) {
@@ -362,11 +363,12 @@ public final class Saga implements AutoCloseable {
 
   private void report(SagaStatus status) {
     stuck.increment();
+    String cause =
+        status.compensationFailure().isEmpty()
+            ? status.failure()
+            : status.compensationFailure() + ", while compensating for " + status.failure();
     LOG.error(
-        "Saga {} of {} is stuck at {}. Fix the cause, and call resume.",
-        status.id(),
-        name,
-        status.failure());
+        "Saga {} of {} is stuck at {}. Fix the cause, and call resume.", status.id(), name, cause);
     try {
       onStuck.accept(status);
     } catch (Exception | Error e) {

@@ -17,13 +17,13 @@ final class SagaLog {
         name text, id text, payload text NOT NULL, steps text[] NOT NULL,
         run uuid NOT NULL DEFAULT gen_random_uuid(), version bigint NOT NULL DEFAULT 0,
         state text NOT NULL DEFAULT 'RUNNING', step int NOT NULL DEFAULT 0, backward boolean NOT NULL DEFAULT false,
-        attempts int NOT NULL DEFAULT 0, failure text NOT NULL DEFAULT '', due timestamptz NOT NULL,
-        started timestamptz NOT NULL DEFAULT now(),
+        attempts int NOT NULL DEFAULT 0, failure text NOT NULL DEFAULT '', compensation_failure text NOT NULL DEFAULT '',
+        due timestamptz NOT NULL, started timestamptz NOT NULL DEFAULT now(),
         PRIMARY KEY (name, id));
       CREATE INDEX IF NOT EXISTS saga_due ON ashlar_sharding.saga (name, state, due)\
       """;
   private static final String COLUMNS =
-      "id, payload, run, version, state, step, backward, attempts, failure, coalesce(steps[step + 1], '')";
+      "id, payload, run, version, state, step, backward, attempts, failure, coalesce(steps[step + 1], ''), compensation_failure";
   private static final String LATER = "now() + ? * interval '1 ms'";
 
   private final DataSource database;
@@ -37,11 +37,30 @@ final class SagaLog {
    * @param attempts the failed attempts of its current step
    */
   record Row(
-      SagaStatus status, String run, long version, int step, boolean backward, int attempts) {}
+      SagaStatus status, String run, long version, int step, boolean backward, int attempts) {
+    Failures failures() {
+      return new Failures(status.failure(), status.compensationFailure());
+    }
+
+    /** Returns the failures after another one in the current direction. */
+    Failures failuresWith(String failure) {
+      return backward
+          ? new Failures(status.failure(), failure)
+          : new Failures(failure, status.compensationFailure());
+    }
+  }
 
   /** The next state of a row, which other instances leave alone for some time. */
   record Change(
-      SagaState state, int step, boolean backward, int attempts, String failure, Duration hold) {}
+      SagaState state,
+      int step,
+      boolean backward,
+      int attempts,
+      Failures failures,
+      Duration hold) {}
+
+  /** The last failure in each direction, so that a compensation cannot hide why it was needed. */
+  record Failures(String forward, String backward) {}
 
   SagaLog(DataSource database, String name, List<String> steps) throws SQLException {
     this.database = database;
@@ -95,7 +114,8 @@ final class SagaLog {
   Optional<Row> update(Row row, Change next) throws SQLException {
     return one(
         """
-        UPDATE ashlar_sharding.saga SET version = version + 1, state = ?, step = ?, backward = ?, attempts = ?, failure = ?, due = %s
+        UPDATE ashlar_sharding.saga SET version = version + 1, state = ?, step = ?, backward = ?, attempts = ?, failure = ?,
+          compensation_failure = ?, due = %s
         WHERE name = ? AND id = ? AND run = ?::uuid AND version = ? AND steps = ?::text[] RETURNING %s\
         """
             .formatted(LATER, COLUMNS),
@@ -103,7 +123,8 @@ final class SagaLog {
         next.step(),
         next.backward(),
         next.attempts(),
-        next.failure(),
+        next.failures().forward(),
+        next.failures().backward(),
         next.hold().toMillis(),
         name,
         row.status().id(),
@@ -185,7 +206,8 @@ final class SagaLog {
             row.getString(2),
             SagaState.valueOf(row.getString(5)),
             row.getString(10),
-            row.getString(9));
+            row.getString(9),
+            row.getString(11));
     return new Row(
         status, row.getString(3), row.getLong(4), row.getInt(6), row.getBoolean(7), row.getInt(8));
   }

@@ -7,6 +7,15 @@ package io.ashlar.sharding.transaction;
  * @param payload the payload with which the saga was started
  * @param state the current state
  * @param step the step that runs next; empty once it has ended
- * @param failure the last exception and its step; empty if there was none
+ * @param failure the last exception of an action or a confirm, with its step; empty if there was
+ *     none. Once the saga has turned back, this remains the reason for that
+ * @param compensationFailure the last exception of a compensation, with its step; empty if there
+ *     was none
  */
-public record SagaStatus(String id, String payload, SagaState state, String step, String failure) {}
+public record SagaStatus(
+    String id,
+    String payload,
+    SagaState state,
+    String step,
+    String failure,
+    String compensationFailure) {}

@@ -78,6 +78,37 @@ class SagaTest {
   }
 
   @Test
+  void failedCompensationDoesNotHideWhyTheSagaTurnedBack() throws SQLException {
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    RemoteAction release =
+        call -> {
+          if (isDown.get()) {
+            throw new IllegalStateException("down");
+          }
+        };
+    RemoteAction charge =
+        call -> {
+          throw new IllegalArgumentException("card declined");
+        };
+    try (Saga saga =
+        saga("reason")
+            .remoteStep("reserve", NOTHING, release)
+            .remoteStep("charge", charge, NOTHING)
+            .build()) {
+      SagaStatus waiting = saga.start("order", "");
+      isDown.set(false);
+      saga.recover();
+      SagaStatus ended = saga.status("order").orElseThrow();
+
+      assertThat(waiting.state()).isEqualTo(SagaState.COMPENSATING);
+      assertThat(waiting.failure()).contains("charge", "card declined");
+      assertThat(waiting.compensationFailure()).contains("reserve", "down");
+      assertThat(ended.state()).isEqualTo(SagaState.COMPENSATED);
+      assertThat(ended.failure()).isEqualTo(waiting.failure());
+    }
+  }
+
+  @Test
   void enlistedSagaExistsOnlyIfItsTransactionCommits() throws SQLException {
     try (Saga saga = saga("enlisted").step("debit", BANK.east, DEBIT, REFUND).build();
         Connection connection = BANK.west.getConnection()) {
