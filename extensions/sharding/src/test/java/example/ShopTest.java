@@ -10,11 +10,14 @@ import org.junit.jupiter.api.Test;
 @Tag("server")
 class ShopTest {
   @Test
-  void runs() {
+  void runsWithAMigrationAndRestartsWithoutOne() {
     try (Databases databases = new Databases()) {
-      String[] urls = {databases.create().getJdbcUrl(), databases.create().getJdbcUrl()};
+      String first = databases.create().getJdbcUrl();
+      String second = databases.create().getJdbcUrl();
 
-      assertThatNoException().isThrownBy(() -> Shop.main(urls));
+      assertThatNoException()
+          .isThrownBy(() -> Shop.main(new String[] {first, second, "--migrate"}));
+      assertThatNoException().isThrownBy(() -> Shop.main(new String[] {first, second}));
     }
   }
 }
