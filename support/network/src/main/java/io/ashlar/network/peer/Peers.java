@@ -68,10 +68,7 @@ public final class Peers implements AutoCloseable {
     this.ownsTransport = ownsTransport;
     this.connector =
         cluster.isClient() ? new ClusterClient(settings, transport) : new Mesh(settings, transport);
-    this.listener =
-        connector instanceof Mesh mesh
-            ? transport.listen(cluster.listenAddress(), mesh::accept)
-            : null;
+    this.listener = connector instanceof Mesh mesh ? listen(transport, cluster, mesh) : null;
     this.watchdog = new Watchdog(cluster.self(), transport.executor(), settings.timeout());
     // Other transports may run in virtual time.
     if (transport instanceof TcpTransport) {
@@ -379,5 +376,20 @@ public final class Peers implements AutoCloseable {
   @Override
   public String toString() {
     return "Peers[" + cluster.self() + " of " + cluster.name() + "]";
+  }
+
+  private static Listener listen(Transport transport, Cluster cluster, Mesh mesh) {
+    try {
+      return transport.listen(cluster.listenAddress(), mesh::accept);
+    } catch (UncheckedIOException e) {
+      // Native transports throw no BindException, and that type also stands for other mistakes.
+      if (!String.valueOf(e.getMessage()).contains("in use")) {
+        throw e;
+      }
+      throw new UncheckedIOException(
+          e.getMessage()
+              + ". If two nodes in this process were given the same Cluster, let them share one Peers: pass Peers.open(cluster) to both builders",
+          e.getCause());
+    }
   }
 }

@@ -58,7 +58,8 @@ class PeersExampleTest {
     assertThatThrownBy(() -> ada.add("ada", Addresses.parse("a:1")))
         .hasMessageContaining("this node");
     assertThatThrownBy(() -> ada.setClusterId(0)).hasMessageContaining("id=0");
-    assertThatThrownBy(() -> Peers.open(cluster)).hasMessageContaining("cannot listen at");
+    assertThatThrownBy(() -> Peers.open(cluster))
+        .hasMessageContainingAll("cannot listen at", "share one Peers");
     PeersBuilder builder = Peers.builder(cluster);
     assertThatThrownBy(() -> builder.timeout(Duration.ZERO)).hasMessageContaining("timeout=PT0S");
     assertThatThrownBy(() -> builder.maxUnsentBytes(0)).hasMessageContaining("maxUnsentBytes=0");

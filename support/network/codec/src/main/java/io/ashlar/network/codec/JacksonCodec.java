@@ -41,7 +41,8 @@ public final class JacksonCodec implements Codec {
   private static boolean usesJackson3() {
     if (find(JACKSON_3) == null && find(JACKSON_2) == null) {
       throw new IllegalStateException(
-          "JSON needs the dependency jackson-databind, of tools.jackson.core or of com.fasterxml.jackson.core");
+          "JSON needs the dependency jackson-databind, of tools.jackson.core or of com.fasterxml.jackson.core."
+              + " On the module path, your module also needs 'requires tools.jackson.databind' or 'requires com.fasterxml.jackson.databind'");
     }
     return find(JACKSON_3) != null;
   }

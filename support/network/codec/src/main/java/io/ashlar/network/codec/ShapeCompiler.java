@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 
 /** Builds the shapes of some Java types and of all types in them. Used once, by one thread. */
 final class ShapeCompiler {
+  private static final Set<Class<?>> CONTAINERS =
+      Set.of(List.class, Set.class, Map.class, Optional.class);
+
   /** A class with its arguments, all type variables replaced. */
   private record Generic(Class<?> raw, List<Generic> arguments) {}
 
@@ -46,6 +49,15 @@ final class ShapeCompiler {
     return new IllegalArgumentException(
         type.getName()
             + " cannot be encoded; use a record, a bean, an enum, a sealed interface, a List<...>, Set<...> or Map<..., ...>, or add a converter with CompactCodec.withConverter");
+  }
+
+  private static IllegalArgumentException missingTypeArguments(Class<?> container) {
+    return new IllegalArgumentException(
+        "%s cannot be encoded without its type arguments; wrap it in a record that declares them, such as record Items(%s<%s> items)"
+            .formatted(
+                container.getName(),
+                container.getSimpleName(),
+                container == Map.class ? "String, Item" : "Item"));
   }
 
   Shape shape(Type type) {
@@ -97,7 +109,7 @@ final class ShapeCompiler {
 
   private Shape container(Class<?> raw, List<Generic> arguments) {
     if (arguments.isEmpty()) {
-      throw unsupported(raw);
+      throw CONTAINERS.contains(raw) ? missingTypeArguments(raw) : unsupported(raw);
     } else if (raw == List.class) {
       return CollectionShape.listOf(shape(arguments.get(0)));
     } else if (raw == Set.class) {

@@ -363,4 +363,11 @@ class CompactCodecTest {
     assertThat(codec.format(Tree.class).encode(tree))
         .hasSize(3 + 3 + text.getBytes(StandardCharsets.UTF_8).length + 1);
   }
+
+  @Test
+  void classOfAListIsRejectedWithTheAdviceToWrapIt() {
+    assertThatThrownBy(() -> codec.format(List.class))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("wrap it in a record", "record Items(List<Item> items)");
+  }
 }
