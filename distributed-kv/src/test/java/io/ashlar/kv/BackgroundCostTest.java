@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the bytes that nodes with default options read for their background work. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
+@ExtendWith(ChildOutputOnFailure.class)
 class BackgroundCostTest {
   private static final int VALUE_BYTES = 500;
   private static final int MEGABYTE = 1_000_000;

@@ -8,6 +8,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.resilience.ResilienceException;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,9 +19,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The memory budget, in heaps of a fixed size where that is the point. */
+@ExtendWith(ChildOutputOnFailure.class)
 class MemoryTest {
   private static void runInHeap(String heap, String scenario, String... arguments) {
     try (ChildJvm child =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.steady.ResourceUsage;
 import io.ashlar.testkit.steady.SteadyState;
 import io.ashlar.testkit.steady.VirtualThreads;
@@ -24,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * reuse their keys; {@link AbsentNodeTest} covers new ones.
  */
 @Tag("long")
+@ExtendWith(ChildOutputOnFailure.class)
 class SteadyStateTest {
   private static final int SCALE = Tier.select(1, 1, 10);
   private static final int BATCHES_PER_ROUND = 10 * SCALE;

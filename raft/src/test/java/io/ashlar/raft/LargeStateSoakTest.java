@@ -8,6 +8,7 @@ import io.ashlar.raft.examples.ReplicatedStoreExampleTest.StoreMachine;
 import io.ashlar.raft.examples.ReplicatedStoreExampleTest.StoreMachine.Append;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "counts the bytes read in /proc")
+@ExtendWith(ChildOutputOnFailure.class)
 class LargeStateSoakTest {
   private static final long MB = 1_000_000;
   private static final long STATE_BYTES = Long.getLong("ashlar.stateMegabytes", 2_000) * MB;

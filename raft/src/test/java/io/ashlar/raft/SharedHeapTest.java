@@ -63,6 +63,7 @@ class SharedHeapTest {
                 .toList()
                 .forEach(CompletableFuture::join);
           }
+          System.out.println("round " + round); // The test waits as long as there is progress.
         }
         nodes.forEach(RaftNode::close);
       }

@@ -10,6 +10,7 @@ import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.steady.ResourceUsage;
 import io.ashlar.testkit.steady.SteadyState;
 import io.ashlar.testkit.steady.VirtualThreads;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the long tier a sixty-fourth of each. The third member has a process of its own.
  */
 @Tag("long")
+@ExtendWith(ChildOutputOnFailure.class)
 class SteadyStateTest {
   private static final int SCALE = Tier.select(1, 1, 64);
   private static final int LOG_BYTES = SCALE << 20;

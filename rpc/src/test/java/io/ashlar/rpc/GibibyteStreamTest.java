@@ -3,15 +3,18 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Flow control bounds the memory of both sides, whatever the length of a stream. */
 @Tag("long")
+@ExtendWith(ChildOutputOnFailure.class)
 class GibibyteStreamTest {
   private static final int CHUNK = 16 << 10;
   private static final String[] SMALL = {

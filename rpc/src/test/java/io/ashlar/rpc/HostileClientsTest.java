@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 @Timeout(600)
+@ExtendWith(ChildOutputOnFailure.class)
 class HostileClientsTest {
   private static final byte[] NONE = {};
 

@@ -10,6 +10,7 @@ import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.KillCycles;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Tag("generated")
+@ExtendWith(ChildOutputOnFailure.class)
 class KillTest {
   private static final int CYCLES = Tier.select(1, 2, 50);
 

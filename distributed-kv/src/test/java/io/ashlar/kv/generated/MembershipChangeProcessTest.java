@@ -13,6 +13,7 @@ import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Tag("generated")
+@ExtendWith(ChildOutputOnFailure.class)
 class MembershipChangeProcessTest {
   private static final int COLD_KEYS = 1_500;
   private static final int DELETED_KEYS = 1_000;
@@ -49,6 +52,7 @@ class MembershipChangeProcessTest {
   /** More than the hot keys occupy, so this growth shows that a new replica has begun to copy. */
   private static final int COPY_STARTED_BYTES = 50_000;
 
+  /** The limit for one step, such as a restart or a move of a few hundred kilobytes. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** The number of the client in a {@link PartitionableNetwork}. */

@@ -91,7 +91,12 @@ class RollingRestartIT {
 
   private void awaitMoreRequests() {
     int before = served.get();
-    await().atMost(Duration.ofMinutes(1)).until(() -> served.get() > before + 200);
+    while (served.get() <= before + 200) {
+      int last = served.get();
+      await("another response; see target/*.log")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> served.get() > last);
+    }
   }
 
   private Void requestUntilOver(Instance instance) throws Exception {

@@ -1,6 +1,7 @@
 package io.ashlar.coordination;
 
 import static io.ashlar.coordination.Clients.eventually;
+import static io.ashlar.testkit.Eventually.eventuallyReaches;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +13,7 @@ import io.ashlar.rpc.Idempotent;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,11 +32,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real clients that follow a registry. */
 @Timeout(300)
 @Tag("server")
+@ExtendWith(ChildOutputOnFailure.class)
 class DiscoveryUnderLoadTest {
   @RegisterExtension final Clients clients = new Clients(Backend.RAFT);
 
@@ -148,11 +152,8 @@ class DiscoveryUnderLoadTest {
 
     void awaitCallsTo(String... servers) {
       called.clear();
-      long target = calls.get() + 500;
-      eventually()
-          .until(() ->
-              !failures.isEmpty()
-                  || (called.containsAll(List.of(servers)) && calls.get() >= target));
+      eventuallyReaches(calls.get() + 500, () -> calls.get() + failures.size());
+      eventually().until(() -> !failures.isEmpty() || called.containsAll(List.of(servers)));
       assertThat(failures).isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.messaging;
 
 import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventuallyReaches;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.kafka.KafkaServer;
 import io.ashlar.testkit.postgres.PostgresServer;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.random.SeedRange;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +34,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -41,6 +44,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * partition.
  */
 @Tag("long")
+@ExtendWith(ChildOutputOnFailure.class)
 class KillTest {
   private static final int ORDERS = Tier.select(1_000, 1_000, 10_000);
   private static final int FAULTS = Tier.select(7, 7, 35);
@@ -222,9 +226,7 @@ class KillTest {
   }
 
   private void awaitBilled(long orders) {
-    eventually(() ->
-        assertThat(count("SELECT DISTINCT id FROM invoices"))
-            .isGreaterThanOrEqualTo(orders + foreignOrders));
+    eventuallyReaches(orders + foreignOrders, () -> count("SELECT DISTINCT id FROM invoices"));
   }
 
   private long count(String query) {

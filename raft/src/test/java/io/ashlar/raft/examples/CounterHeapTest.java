@@ -7,6 +7,7 @@ import io.ashlar.raft.LocalMembers;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The counter of the README once filled the heap of all members, and then none could restart. */
 @Tag("long")
+@ExtendWith(ChildOutputOnFailure.class)
 class CounterHeapTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
   private static final int BATCH = 500;

@@ -1,6 +1,7 @@
 package io.ashlar.raft.generated;
 
 import static io.ashlar.testkit.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventuallyReaches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -128,9 +129,7 @@ class LeaderKillTest {
           .until(() -> nodes.stream().anyMatch(node -> node.leadership().token().isPresent()));
       long committed =
           nodes.stream().mapToLong(node -> node.status().commitIndex()).max().orElseThrow();
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> nodes.get(0).status().appliedIndex() >= committed);
+      eventuallyReaches(committed, () -> nodes.get(0).status().appliedIndex());
       return counter.value;
     } finally {
       nodes.forEach(RaftNode::close);

@@ -1,6 +1,8 @@
 package io.ashlar.testkit;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** Waits for the effects of other threads or processes by repeating an assertion. Thread-safe. */
 public final class Eventually {
@@ -59,6 +61,32 @@ public final class Eventually {
       throw new AssertionError("Interrupted while waiting for an assertion to pass", e);
     } catch (Exception e) {
       throw new AssertionError("The assertion threw " + e, e);
+    }
+  }
+
+  /**
+   * Waits until a counter reaches a target, for as long as the counter keeps rising.
+   *
+   * @param target the minimum value to wait for
+   * @param counter is read repeatedly in the calling thread
+   * @throws AssertionError if the counter reaches no new maximum for two minutes, or throws
+   */
+  public static void eventuallyReaches(long target, LongSupplier counter) {
+    eventuallyReaches(DEFAULT_TIMEOUT, target, counter);
+  }
+
+  static void eventuallyReaches(Duration idleTimeout, long target, LongSupplier counter) {
+    AtomicLong highest = new AtomicLong(counter.getAsLong());
+    while (highest.get() < target) {
+      eventually(
+          idleTimeout,
+          () -> {
+            long value = counter.getAsLong();
+            if (value <= highest.get()) {
+              throw new AssertionError("The counter has stalled at " + value + " of " + target);
+            }
+            highest.set(value);
+          });
     }
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.fail;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class EventuallyTest {
@@ -42,5 +43,17 @@ class EventuallyTest {
     assertThatThrownBy(() -> eventually(() -> fail("not yet")))
         .hasCauseInstanceOf(InterruptedException.class);
     assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void waitForACounterEndsOnlyWhenItStalls() {
+    AtomicLong counter = new AtomicLong();
+
+    assertThatThrownBy(() ->
+            Eventually.eventuallyReaches(
+                Duration.ZERO, 263, () -> Math.min(250, counter.incrementAndGet())))
+        .hasMessage("The counter has stalled at 250 of 263");
+    Eventually.eventuallyReaches(Duration.ZERO, 263, counter::incrementAndGet);
+    assertThat(counter).hasValue(263);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import java.net.URI;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -26,6 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** A Gateway finds its servers in Eureka. The registry and each server have their own process. */
 @Tag("long")
 @Timeout(600)
+@ExtendWith(ChildOutputOnFailure.class)
 class EurekaTest {
   /** What {@code @EnableEurekaServer} imports. */
   private static final String SERVER_MARKER =

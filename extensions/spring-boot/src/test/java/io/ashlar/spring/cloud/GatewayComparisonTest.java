@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.spring.cloud.Server.Condition;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import java.net.URI;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.gateway.route.RouteLocator;
@@ -41,6 +43,7 @@ import reactor.core.publisher.Flux;
  * servers. Each run uses a new service, whose first calls find all servers healthy.
  */
 @Tag("soak")
+@ExtendWith(ChildOutputOnFailure.class)
 class GatewayComparisonTest {
   private static final int ROUNDS = 5;
   private static final int CALLERS = 10;

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -81,6 +82,8 @@ class ProcessTest {
               .until(() -> Proxies.request(address, "GET " + expected[0]).endsWith(expected[1]));
         }
         assertThat(proxy.isAlive()).as("SIGHUP does not stop the process").isTrue();
+      } catch (ConditionTimeoutException e) {
+        throw new AssertionError("The proxy has printed:\n" + Files.readString(output), e);
       } finally {
         proxy.destroyForcibly().waitFor();
       }

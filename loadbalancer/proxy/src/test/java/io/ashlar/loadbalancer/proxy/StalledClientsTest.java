@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A proxy with its default limits, in a process with little memory. */
 @Tag("long")
 @Timeout(3_600)
+@ExtendWith(ChildOutputOnFailure.class)
 class StalledClientsTest {
   private static final int STREAMS = 128;
 

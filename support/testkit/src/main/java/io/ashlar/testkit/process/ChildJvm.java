@@ -2,6 +2,7 @@ package io.ashlar.testkit.process;
 
 import io.ashlar.testkit.os.JvmEnvironment;
 import io.ashlar.testkit.os.Signals;
+import io.ashlar.testkit.process.LineCollector.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,8 @@ public final class ChildJvm implements AutoCloseable {
   /** The running children, which end when this JVM shuts down. */
   private static final Set<ChildJvm> RUNNING = ConcurrentHashMap.newKeySet();
 
+  private static final Set<Consumer<ChildJvm>> OBSERVERS = ConcurrentHashMap.newKeySet();
+
   static {
     Runtime.getRuntime().addShutdownHook(new Thread(ChildJvm::endAll, "child JVM killer"));
   }
@@ -78,8 +82,22 @@ public final class ChildJvm implements AutoCloseable {
     input = process.getOutputStream();
     String name = "child JVM " + process.pid();
     feeder = oneThread(name + " input");
-    output = new LineCollector(process.getInputStream(), name + " output", Integer.MAX_VALUE);
-    errors = new LineCollector(process.getErrorStream(), name + " errors", MAX_ERROR_LINES);
+    output =
+        new LineCollector(
+            process.getInputStream(), name + " output", Integer.MAX_VALUE, System::nanoTime);
+    errors =
+        new LineCollector(
+            process.getErrorStream(), name + " errors", MAX_ERROR_LINES, System::nanoTime);
+  }
+
+  /** Passes the running children to an observer, and then each child that starts. */
+  static void addObserver(Consumer<ChildJvm> observer) {
+    OBSERVERS.add(observer);
+    RUNNING.forEach(observer);
+  }
+
+  static void removeObserver(Consumer<ChildJvm> observer) {
+    OBSERVERS.remove(observer);
   }
 
   private static void endAll() {
@@ -225,13 +243,9 @@ public final class ChildJvm implements AutoCloseable {
    * @throws ChildProcessException if the child keeps running, and is silent for the time limit
    */
   public int awaitExit() {
-    int linesBefore = acknowledged().size();
-    while (!uninterrupted(() -> process.waitFor(timeLimitNanos, TimeUnit.NANOSECONDS))) {
-      int lines = acknowledged().size();
-      if (lines == linesBefore) {
-        throw new ChildProcessException(describe("did not end"));
-      }
-      linesBefore = lines;
+    Wait exit = () -> process.waitFor(timeLimitNanos, TimeUnit.NANOSECONDS);
+    if (!uninterrupted(() -> output.retryWhileLinesArrive(exit))) {
+      throw new ChildProcessException(describe("did not end"));
     }
     drain();
     return process.exitValue();
@@ -391,10 +405,6 @@ public final class ChildJvm implements AutoCloseable {
     return tail.toString();
   }
 
-  private interface Wait {
-    boolean await() throws InterruptedException;
-  }
-
   /**
    * Configures and starts a {@link ChildJvm}. Not thread-safe; may start any number of children.
    */
@@ -537,6 +547,7 @@ public final class ChildJvm implements AutoCloseable {
       try {
         ChildJvm child = new ChildJvm(builder.start(), command, this);
         RUNNING.add(child);
+        OBSERVERS.forEach(observer -> observer.accept(child));
         return child;
       } catch (IOException e) {
         throw new ChildProcessException("cannot start " + command, e);

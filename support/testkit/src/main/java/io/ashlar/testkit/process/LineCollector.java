@@ -7,13 +7,20 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * A daemon thread that reads a stream to its end and keeps its whole lines. Text after the last
  * line break is not a line: a child that is killed may have written half of one.
  */
 final class LineCollector {
+  /** A wait with a timeout, which returns whether its condition has been met. */
+  interface Wait {
+    boolean await() throws InterruptedException;
+  }
+
   private final InputStream stream;
+  private final LongSupplier ticker;
   private final int mostLines;
   private final Thread thread;
 
@@ -30,8 +37,10 @@ final class LineCollector {
    * @param stream what to read, in UTF-8
    * @param name of the thread
    * @param mostLines how many lines to keep; the oldest half is dropped when there are more
+   * @param ticker the monotonic time in nanoseconds
    */
-  LineCollector(InputStream stream, String name, int mostLines) {
+  LineCollector(InputStream stream, String name, int mostLines, LongSupplier ticker) {
+    this.ticker = ticker;
     this.stream = stream;
     this.mostLines = mostLines;
     thread = new Thread(this::read, name);
@@ -95,12 +104,24 @@ final class LineCollector {
   boolean awaitLines(int count, long idleTimeoutNanos) throws InterruptedException {
     synchronized (lines) {
       for (int next = lines.size() + 1; next <= count; next++) {
-        if (!awaitLine(next, System.nanoTime() + idleTimeoutNanos)) {
+        if (!awaitLine(next, ticker.getAsLong() + idleTimeoutNanos)) {
           return false;
         }
       }
       return true;
     }
+  }
+
+  /** Retries another wait, and returns false once it has timed out without a new line. */
+  boolean retryWhileLinesArrive(Wait wait) throws InterruptedException {
+    int linesBefore;
+    do {
+      linesBefore = lines().size();
+      if (wait.await()) {
+        return true;
+      }
+    } while (lines().size() != linesBefore);
+    return false;
   }
 
   private boolean awaitLine(int number, long deadlineNanos) throws InterruptedException {
@@ -124,7 +145,7 @@ final class LineCollector {
 
   @GuardedBy("lines")
   private boolean waitOnce(long deadlineNanos) throws InterruptedException {
-    long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
+    long leftMillis = (deadlineNanos - ticker.getAsLong()) / 1_000_000;
     if (leftMillis <= 0) {
       return false;
     }

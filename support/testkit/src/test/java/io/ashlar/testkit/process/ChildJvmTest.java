@@ -2,6 +2,7 @@ package io.ashlar.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -171,6 +172,23 @@ class ChildJvmTest {
           .isInstanceOf(ChildProcessException.class)
           .hasMessageContaining("took no input \"say more\"");
     }
+  }
+
+  @Test
+  void failureOfATestShowsTheOutputOfItsClosedChild() {
+    Throwable failure =
+        catchThrowable(() ->
+            ChildOutputOnFailure.run(() -> {
+              try (ChildJvm child = quick().start()) {
+                child.send("say no leader");
+                child.awaitAcknowledged(1);
+                throw new AssertionError("the test gives up");
+              }
+            }));
+
+    assertThat(failure).hasMessage("the test gives up");
+    assertThat(failure.getSuppressed())
+        .anyMatch(report -> report.getMessage().contains("no leader"));
   }
 
   @Test
