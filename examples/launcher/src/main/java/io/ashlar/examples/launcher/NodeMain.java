@@ -22,7 +22,10 @@ public final class NodeMain {
    * @param arguments the class of the node, and the file to create when it is ready
    */
   public static void main(String[] arguments) throws ClassNotFoundException, IOException {
-    start(Class.forName(arguments[0]).asSubclass(Node.class));
+    // Initializing the class would create its logger, and so fix the level before start sets it.
+    Class<?> type =
+        Class.forName(arguments[0], /* initialize= */ false, NodeMain.class.getClassLoader());
+    start(type.asSubclass(Node.class));
     Files.createFile(Path.of(arguments[1]));
     Waits.forever();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.testkit.process.ChildJvm;
+import io.ashlar.testkit.process.ChildOutputOnFailure;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -27,11 +28,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 @Timeout(180)
+@ExtendWith(ChildOutputOnFailure.class)
 class LauncherTest {
   /** Appends to a file when it starts and when it is closed. */
   static final class Diary implements Node {
@@ -54,6 +59,18 @@ class LauncherTest {
     public void close() {
       write("closed");
     }
+  }
+
+  /** Creates its logger when its class is initialized, as most nodes do. */
+  static final class Talker implements Node {
+    private static final Logger LOG = LoggerFactory.getLogger(Talker.class);
+
+    Talker(Settings settings) {
+      LOG.info("{} from the log", settings.text("GREETING"));
+    }
+
+    @Override
+    public void close() {}
   }
 
   private static final Settings HELLO = Settings.none().with("GREETING", "hello");
@@ -170,6 +187,17 @@ class LauncherTest {
             arguments);
     assertThat(code).as(printed.toString(UTF_8)).isEqualTo(exitCode);
     return printed.toString(UTF_8);
+  }
+
+  @Test
+  @Tag("long")
+  void nodeWithAStaticLoggerLogsBelowTheErrorLevel() {
+    try (Launcher launcher = new Launcher(Settings.none().with("DIRECTORY", directory))) {
+      launcher.start("a", Talker.class, HELLO);
+      launcher.awaitReady();
+
+      assertThat(launcher.directory().resolve("a.log")).content().contains("hello from the log");
+    }
   }
 
   @Test
