@@ -130,7 +130,7 @@ class HealingTest {
 
     group.run(20_000);
 
-    assertThat(group.describe(leader)).contains("but not with its former directory");
+    assertThat(group.describe(leader)).contains("but has lost its former directory");
     assertThat(group.node(leader).members()).hasSize(3).anyMatch(member -> member.id() == id);
   }
 

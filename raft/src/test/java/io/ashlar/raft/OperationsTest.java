@@ -162,7 +162,7 @@ class OperationsTest {
         .hasMessageContaining("another member has the address");
     assertThatThrownBy(() -> client.add("d=x:1,e=y:1")).hasMessageContaining("must be one member");
     assertThatThrownBy(() -> client.transferLeadership("c"))
-        .hasMessageContaining("no voter that responds");
+        .hasMessageContaining("not a voter, or does not respond");
     assertThatThrownBy(client.changeAsync(MembershipChange.addLearner(member("b")))::join)
         .hasMessageContaining("is a voter already");
   }
@@ -346,7 +346,7 @@ class OperationsTest {
 
     assertThatThrownBy(
             () -> group.result(client.changeAsync(MembershipChange.transferLeadership("delta"))))
-        .hasMessageContaining("delta is no voter");
+        .hasMessageContaining("delta is not a voter");
     assertThat(group.node("beta").status().term()).isEqualTo(term);
   }
 
@@ -432,6 +432,6 @@ class OperationsTest {
         Cluster.of("alone", "alone=localhost:1").withBootstrap().withDirectory(directory);
 
     assertThatThrownBy(() -> RaftRecovery.restore(file, alone))
-        .hasMessageContaining(file + " is no intact backup");
+        .hasMessageContaining(file + " is not an intact backup");
   }
 }

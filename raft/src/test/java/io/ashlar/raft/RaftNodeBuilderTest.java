@@ -178,7 +178,7 @@ class RaftNodeBuilderTest {
         .hasMessageContaining("must be among [a]");
     try (Peers peers = Peers.builder(member).build()) {
       assertThatThrownBy(() -> RaftNode.builder(peers).administrators("ops"))
-          .hasMessageContaining("have their administrators already");
+          .hasMessageContaining("set the administrators on their builder");
     }
   }
 }

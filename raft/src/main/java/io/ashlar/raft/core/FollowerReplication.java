@@ -144,8 +144,7 @@ final class FollowerReplication {
     recognizeLeader(request);
     if (request.index() > state.commitIndex()) {
       if (state.log.termAt(request.index()) == request.indexTerm()) {
-        // The log has all entries that the snapshot covers. The entries after it are valid, and
-        // stay.
+        // The log already has the snapshot's entries, so the entries after them stay valid.
         state.commit(request.index());
       } else {
         state.restore(new SnapshotMark(request.index(), request.indexTerm()), request.membership());

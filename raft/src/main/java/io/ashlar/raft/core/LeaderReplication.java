@@ -122,8 +122,8 @@ final class LeaderReplication {
   }
 
   /**
-   * Returns whether the membership is committed, and an entry of this term too. The latter rules
-   * out that a competing membership from an earlier leader is still committed.
+   * Returns whether the membership is committed, and an entry of this term too. Until then, a
+   * competing membership from an earlier leader could still be committed.
    */
   private boolean isSettled() {
     return state.hasCommittedInTerm() && state.isMembershipCommitted();

@@ -56,7 +56,7 @@ final class Snapshots implements SnapshotDownload.Owner {
   /** A snapshot from the leader that the core has not accepted yet. */
   private @Nullable Snapshot downloaded;
 
-  /** The last entry of the newest snapshot that the log refers to, or is about to name. */
+  /** The last entry of the newest snapshot that is recorded in the log, or is about to be. */
   private long index;
 
   /**

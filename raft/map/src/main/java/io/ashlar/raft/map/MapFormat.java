@@ -16,7 +16,7 @@ final class MapFormat {
   /** The token of a request that neither holds its lock nor waits for it. */
   static final long NO_REQUEST = -1;
 
-  /** Takes the place of a fencing token while another request holds the lock. */
+  /** The placeholder for a fencing token while another request holds the lock. */
   static final long NOT_GRANTED = 0;
 
   enum Command {
