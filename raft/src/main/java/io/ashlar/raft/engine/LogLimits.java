@@ -22,6 +22,8 @@ final class LogLimits {
   /** A group needs some commands in flight however many others share its heap. */
   private static final long MIN_IN_FLIGHT_BYTES = 256L << 10;
 
+  private static final long MIN_PIECE_BYTES = 128L << 10;
+
   private final long maxLogBytes;
   private final Tuning tuning;
   private final boolean isInMemory;
@@ -86,9 +88,12 @@ final class LogLimits {
     return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 4);
   }
 
-  /** Returns the size of the next piece of a snapshot, which is on the heap until it is sent. */
+  /**
+   * Returns the size of the next piece of a snapshot, of which the receiver holds several copies on
+   * its heap.
+   */
   int pieceBytes() {
-    return (int) Math.min(tuning.pieceBytes(), unwrittenBytes());
+    return (int) Math.min(tuning.pieceBytes(), Math.max(MIN_PIECE_BYTES, share.bytes() / 8));
   }
 
   private double withinShare(double bytes, double fraction) {

@@ -17,7 +17,7 @@ class LogLimitsTest {
     assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE);
 
     List<LogLimits> others = Stream.generate(this::busyGroup).limit(31).toList();
-    assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE / 4);
+    assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE / 8);
 
     others.forEach(group -> group.use(0));
     assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE);
