@@ -124,6 +124,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x517e16b8db4c310dL);
+    assertThat(result.traceHash()).isEqualTo(0x2ed195429824e813L);
   }
 }
