@@ -9,14 +9,17 @@ package io.ashlar.loadbalancer;
  * @param succeeded successful calls
  * @param failed failed calls, including timeouts
  * @param latencyNanos the sum of the latencies of successful calls
+ * @param errorReplies calls that ended with an {@linkplain
+ *     Lease#closeWithErrorReply(io.ashlar.resilience.Outcome) error reply} and are not counted as
+ *     failed
  */
-public record CallTotals(long succeeded, long failed, long latencyNanos) {
+public record CallTotals(long succeeded, long failed, long latencyNanos, long errorReplies) {
   /**
    * Returns the number of all completed calls.
    *
-   * @return successful and failed calls
+   * @return successful calls, failed calls and error replies
    */
   public long calls() {
-    return succeeded + failed;
+    return succeeded + failed + errorReplies;
   }
 }

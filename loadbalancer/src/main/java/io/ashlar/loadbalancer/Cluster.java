@@ -318,7 +318,7 @@ final class Cluster implements HealthEvaluator {
       }
       boolean changed = false;
       for (Member member : membership.members()) {
-        changed |= followCircuit(member);
+        changed |= tryReadmit(member) || followCircuit(member);
       }
       unpublished += changed ? 1 : 0;
       if (unpublished > 0 || !sharesAre(view.snapshot(), now)) {
@@ -334,6 +334,32 @@ final class Cluster implements HealthEvaluator {
   }
 
   /**
+   * A large cluster waits for the next evaluation, because many members are left to share its load.
+   */
+  @Override
+  public void reviewEjections(long now) {
+    ClusterSnapshot snapshot = view.snapshot();
+    if (snapshot.size() <= PeerGroup.MAX_SAMPLE
+        && snapshot.members().stream().anyMatch(Cluster::isWronglyEjected)) {
+      evaluateAll(now);
+    }
+  }
+
+  /** Ends the ejection of a member that was only the first to show a failure that all share. */
+  private boolean tryReadmit(Member member) {
+    CircuitBreaker breaker = member.breaker();
+    if (breaker == null || !isWronglyEjected(member)) {
+      return false;
+    }
+    breaker.transitionTo(CircuitState.CLOSED);
+    return healthTracker.clear(member, HealthReason.EJECTED, "it fails no more than its peers");
+  }
+
+  private static boolean isWronglyEjected(Member member) {
+    return member.has(HealthReason.EJECTED) && member.outlierDetector().failsLikeItsPeers();
+  }
+
+  /**
    * Ends all ejections together once most calls succeed in panic mode. If the members returned one
    * by one, each would get all calls, be overloaded and be ejected again, without end.
    */
@@ -345,6 +371,7 @@ final class Cluster implements HealthEvaluator {
       CircuitBreaker breaker = member.breaker();
       if (panicBalance > before && breaker != null && member.has(HealthReason.EJECTED)) {
         breaker.transitionTo(CircuitState.CLOSED);
+        member.outlierDetector().reset();
       }
     }
   }
@@ -353,7 +380,7 @@ final class Cluster implements HealthEvaluator {
   private long balance() {
     return membership.members().stream()
         .map(Member::totals)
-        .mapToLong(totals -> totals.succeeded() - totals.failed())
+        .mapToLong(totals -> totals.succeeded() + totals.errorReplies() - totals.failed())
         .sum();
   }
 
@@ -400,6 +427,7 @@ final class Cluster implements HealthEvaluator {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
       view = route(now, latest, name);
+      clusterContext.setPeers(PeerGroup.of(view.snapshot()));
       panicBalance = view.snapshot().isPanic() ? balance() : 0;
       policy = latest;
       policyName = name;

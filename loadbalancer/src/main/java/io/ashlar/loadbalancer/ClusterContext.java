@@ -2,10 +2,12 @@ package io.ashlar.loadbalancer;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The state that the members of one balancer share: the ticker and their mean latency.
+ * The state that the members of one balancer share: the ticker, their mean latency, and what they
+ * need to compare their errors.
  *
  * <p>Reading a clock costs as much as a pick. So only calls that are measured read it, and store
  * the time here for readers that need no more than a millisecond of precision. Thread-safe.
@@ -39,6 +41,17 @@ final class ClusterContext {
 
   /** The members' mean latency, see {@link PackedEwma}. Written by compare-and-set, once a tick. */
   private volatile long usual;
+
+  /** Written under the balancer's lock. */
+  private volatile PeerGroup peers = PeerGroup.EMPTY;
+
+  /**
+   * Counts calls only while a penalty waits for them, so that healthy traffic does not contend
+   * here.
+   */
+  private final AtomicLong calls = new AtomicLong();
+
+  private final AtomicLong lastCallToCount = new AtomicLong();
 
   ClusterContext(
       LongSupplier ticker,
@@ -76,6 +89,36 @@ final class ClusterContext {
 
   void evaluate(Member member, long now) {
     healthEvaluator.evaluate(member, now);
+  }
+
+  void reviewEjections(long now) {
+    healthEvaluator.reviewEjections(now);
+  }
+
+  PeerGroup peers() {
+    return peers;
+  }
+
+  void setPeers(PeerGroup peers) {
+    this.peers = peers;
+  }
+
+  /** Returns the number of counted calls, which is the clock of an {@link ErrorPenalty}. */
+  long calls() {
+    return calls.get();
+  }
+
+  /** Makes sure that this many more calls are counted, and returns the number after them. */
+  long countNextCalls(long count) {
+    long end = calls.get() + count;
+    lastCallToCount.accumulateAndGet(end, Math::max);
+    return end;
+  }
+
+  void countCall() {
+    if (calls.get() < lastCallToCount.get()) {
+      calls.incrementAndGet();
+    }
   }
 
   /** Returns the time of the latest {@link #now()}. */

@@ -7,4 +7,9 @@ interface HealthEvaluator {
 
   /** Evaluates the health of all members, in time proportional to their number. */
   void evaluateAll(long nowNanos);
+
+  /**
+   * Reconsiders the ejections, because a member that works has turned out to fail some calls too.
+   */
+  void reviewEjections(long nowNanos);
 }

@@ -13,7 +13,7 @@ public enum HealthReason {
 
   /**
    * Too many of its calls have failed, so its circuit is open. Ends when the circuit accepts
-   * probes.
+   * probes, or when the healthy endpoints turn out to fail as often.
    */
   EJECTED(4);
 

@@ -38,16 +38,20 @@ public final class Lease implements AutoCloseable {
 
   private final Member member;
 
-  /** The permit of the circuit breaker . */
+  /** The permit of the circuit breaker. */
   private final long permit;
 
   /** Replaced by the thread that closes the lease. */
   private volatile long startNanos;
 
-  Lease(Member member, long startNanos, long permit) {
+  /** Changed only before the call is made, by the thread that took the lease. */
+  private CallOrigin origin;
+
+  Lease(Member member, long startNanos, long permit, CallOrigin origin) {
     this.member = member;
     this.startNanos = startNanos == CLOSED ? CLOSED + 1 : startNanos;
     this.permit = permit;
+    this.origin = origin;
   }
 
   /**
@@ -65,18 +69,31 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
+   * Declares that this call repeats one that has failed, so that it is left out when the errors of
+   * endpoints are compared. Otherwise an endpoint that gets mostly the retries of bad requests
+   * would look broken. Call this method before you make the call. {@link LoadBalancer#call} does so
+   * by itself.
+   */
+  public void markRetry() {
+    origin = CallOrigin.RETRY;
+  }
+
+  CallOrigin origin() {
+    return origin;
+  }
+
+  long permit() {
+    return permit;
+  }
+
+  /**
    * Reports the outcome of the call. Its latency is the time since the lease began.
    *
    * @param outcome the outcome
    * @return false if the lease was already closed
    */
   public boolean close(Outcome outcome) {
-    long start = (long) START.getAndSet(this, CLOSED);
-    if (start == CLOSED) {
-      return false;
-    }
-    member.end(outcome, start, MEASURED, permit);
-    return true;
+    return end(outcome, false, MEASURED);
   }
 
   /**
@@ -89,14 +106,49 @@ public final class Lease implements AutoCloseable {
    * @throws IllegalArgumentException if the latency is negative; the lease stays open
    */
   public boolean close(Outcome outcome, long latencyNanos) {
+    return end(outcome, false, checked(latencyNanos));
+  }
+
+  /**
+   * Reports that the endpoint has responded with an error, such as an HTTP 404 or 500. An error
+   * reply is no evidence of speed, and dynamic policies avoid an endpoint that returns more of them
+   * than its peers.
+   *
+   * @param outcome what the endpoint's circuit breaker counts: usually {@link Outcome#SUCCESS} for
+   *     a 404 and {@link Outcome#NONE} for a 500, neither of which ejects the endpoint. With a
+   *     failure, this method is the same as {@link #close(Outcome)}
+   * @return false if the lease was already closed
+   */
+  public boolean closeWithErrorReply(Outcome outcome) {
+    return end(outcome, !outcome.isFailure(), MEASURED);
+  }
+
+  /**
+   * Reports an {@linkplain #closeWithErrorReply(Outcome) error reply} and its latency.
+   *
+   * @param outcome what the endpoint's circuit breaker counts
+   * @param latencyNanos the latency, not negative
+   * @return false if the lease was already closed
+   * @throws IllegalArgumentException if the latency is negative; the lease stays open
+   */
+  public boolean closeWithErrorReply(Outcome outcome, long latencyNanos) {
+    return end(outcome, !outcome.isFailure(), checked(latencyNanos));
+  }
+
+  private static long checked(long latencyNanos) {
     if (latencyNanos < 0) {
       throw new IllegalArgumentException("latencyNanos=" + latencyNanos + ", is negative");
     }
+    return latencyNanos;
+  }
+
+  private boolean end(Outcome outcome, boolean isErrorReply, long latencyNanos) {
     long start = (long) START.getAndSet(this, CLOSED);
     if (start == CLOSED) {
       return false;
     }
-    member.end(outcome, start, latencyNanos, permit);
+    member.leave(); // first, before anything that may throw
+    member.recordOutcome(this, outcome, isErrorReply, start, latencyNanos);
     return true;
   }
 
@@ -104,10 +156,10 @@ public final class Lease implements AutoCloseable {
    * Reports the outcome of a call whose work goes on. The call counts as running until {@link
    * #leave}.
    */
-  void report(Outcome outcome) {
+  void report(Outcome outcome, boolean isErrorReply) {
     long start = (long) START.getAndSet(this, CLOSED);
     if (start != CLOSED) {
-      member.recordOutcome(outcome, start, MEASURED, permit);
+      member.recordOutcome(this, outcome, isErrorReply, start, MEASURED);
     }
   }
 

@@ -132,6 +132,9 @@ public final class LoadBalancer implements AutoCloseable {
     while (index != Picker.NONE && !now.snapshot().isPanic()) {
       Member member = now.snapshot().member(index);
       if (member.wouldAdmit()) {
+        if (now.leavesAChoice(forbidden)) {
+          member.markPicked();
+        }
         return member;
       }
       tried.set(index);
@@ -161,7 +164,7 @@ public final class LoadBalancer implements AutoCloseable {
     long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     int index = present(now.picker().pick(), now);
-    Lease lease = begin(now, index, start, false);
+    Lease lease = begin(now, index, start, CallOrigin.CHOSEN, false);
     if (lease != null) {
       return lease;
     }
@@ -180,7 +183,7 @@ public final class LoadBalancer implements AutoCloseable {
     long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
     int index = present(now.picker().pick(hash), now);
-    Lease lease = begin(now, index, start, false);
+    Lease lease = begin(now, index, start, CallOrigin.CHOSEN, false);
     return lease == null ? beginElsewhere(now, index, start, hash, any -> true) : lease;
   }
 
@@ -223,14 +226,16 @@ public final class LoadBalancer implements AutoCloseable {
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
     long start = clusterContext.now();
     RoutingSnapshot now = cluster.view();
-    int index = present(now.pick(hash, exclusion(now, allowed)), now);
-    Lease lease = begin(now, index, start, false);
+    IntPredicate forbidden = exclusion(now, allowed);
+    int index = present(now.pick(hash, forbidden), now);
+    Lease lease = begin(now, index, start, originOf(now, forbidden), false);
     return lease == null ? beginElsewhere(now, index, start, hash, allowed) : lease;
   }
 
   /**
    * Begins a call to a certain endpoint, for example that of a sticky session. The policy is not
-   * asked, so the call is none of its turns.
+   * asked, so the call is none of its turns. Its error reply does not turn other calls away from
+   * the endpoint, unless {@link #pick(Predicate)} has just chosen that endpoint among several.
    *
    * @param id the endpoint's id
    * @return a lease, to be closed with the outcome of the call; empty if the endpoint is unknown or
@@ -242,18 +247,29 @@ public final class LoadBalancer implements AutoCloseable {
     Integer index = now.indices().get(Objects.requireNonNull(id, "id"));
     return index == null || !now.snapshot().isAvailable(index)
         ? Optional.empty()
-        : Optional.ofNullable(begin(now, index, start, false));
+        : Optional.ofNullable(
+            begin(now, index, start, now.snapshot().member(index).takeOrigin(), false));
   }
 
   private static IntPredicate exclusion(RoutingSnapshot now, Predicate<? super Endpoint> allowed) {
     return index -> !allowed.test(now.snapshot().member(index).endpoint());
   }
 
+  private static CallOrigin originOf(RoutingSnapshot now, IntPredicate forbidden) {
+    return now.leavesAChoice(forbidden) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
+  }
+
   private static @Nullable Lease begin(
-      RoutingSnapshot now, int index, long startNanos, boolean urgent) {
+      RoutingSnapshot now, int index, long startNanos, CallOrigin origin, boolean urgent) {
     Member member = now.snapshot().member(index);
     long permit = member.begin(startNanos, urgent || now.snapshot().isPanic());
-    return permit == Member.REJECTED ? null : new Lease(member, startNanos, permit);
+    if (permit == Member.REJECTED) {
+      return null;
+    }
+    if (origin == CallOrigin.CHOSEN) {
+      member.outlierDetector().onChosen();
+    }
+    return new Lease(member, startNanos, permit, origin);
   }
 
   /**
@@ -267,18 +283,19 @@ public final class LoadBalancer implements AutoCloseable {
       long hash,
       Predicate<? super Endpoint> allowed) {
     IntPredicate forbidden = exclusion(now, allowed);
+    CallOrigin origin = originOf(now, forbidden);
     BitSet tried = new BitSet();
     int index = rejected;
     while (index != Picker.NONE) {
       tried.set(index);
       index = now.pick(hash, next -> tried.get(next) || forbidden.test(next));
-      Lease lease = index == Picker.NONE ? null : begin(now, index, startNanos, false);
+      Lease lease = index == Picker.NONE ? null : begin(now, index, startNanos, origin, false);
       if (lease != null) {
         return lease;
       }
     }
     for (index = tried.nextSetBit(0); index >= 0; index = tried.nextSetBit(index + 1)) {
-      Lease lease = begin(now, index, startNanos, true);
+      Lease lease = begin(now, index, startNanos, origin, true);
       if (lease != null) {
         return lease;
       }
@@ -307,6 +324,10 @@ public final class LoadBalancer implements AutoCloseable {
    * Outcome#of}. If an enclosing time limit expires, that counts immediately against an endpoint
    * whose call had at least half of the time, and only once for each endpoint.
    *
+   * <p>An exception is an {@linkplain Lease#closeWithErrorReply(Outcome) error reply} if it is an
+   * {@link io.ashlar.resilience.FailureKind#APPLICATION_ERROR}, or if the predicates of the
+   * {@linkplain LoadBalancerBuilder#breaker breaker} exclude it.
+   *
    * <p>Inside a retry or a hedge, a call avoids the endpoints of this balancer that earlier
    * attempts have used, as long as there are others. Calls within one attempt are independent.
    *
@@ -319,8 +340,27 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public <T extends @Nullable Object, X extends Exception> T call(EndpointCall<T, X> call)
       throws X {
+    return call(call, result -> false);
+  }
+
+  /**
+   * Makes a call as {@link #call(EndpointCall)} does, for a client that returns its {@linkplain
+   * Lease#closeWithErrorReply(Outcome) error replies} as results.
+   *
+   * @param call makes the call
+   * @param isErrorReply returns true for a result such as an HTTP 404, which the caller still gets;
+   *     if it throws, that is logged and counts as false
+   * @param <T> the type of the result
+   * @param <X> the type of the call's checked exceptions
+   * @return the result of the call
+   * @throws X if the call throws it; never wrapped
+   * @throws NoEndpointException if there is no endpoint
+   */
+  public <T extends @Nullable Object, X extends Exception> T call(
+      EndpointCall<T, X> call, Predicate<? super T> isErrorReply) throws X {
     Objects.requireNonNull(call, "call");
-    return callOn(leaseUntried(null), call);
+    Objects.requireNonNull(isErrorReply, "isErrorReply");
+    return callOn(leaseUntried(null), call, isErrorReply);
   }
 
   /**
@@ -340,12 +380,12 @@ public final class LoadBalancer implements AutoCloseable {
       String key, EndpointCall<T, X> call) throws X {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(call, "call");
-    return callOn(leaseUntried(key), call);
+    return callOn(leaseUntried(key), call, result -> false);
   }
 
   private static <T extends @Nullable Object, X extends Exception> T callOn(
-      Lease lease, EndpointCall<T, X> call) throws X {
-    Observation.Report report = reportOf(lease);
+      Lease lease, EndpointCall<T, X> call, Predicate<? super T> isErrorReply) throws X {
+    Observation.Report report = new CallReport<T>(lease, isErrorReply).begin();
     T result;
     try {
       result = Calls.make(() -> call.call(lease.endpoint()));
@@ -357,30 +397,16 @@ public final class LoadBalancer implements AutoCloseable {
     return result;
   }
 
-  /**
-   * Returns what closes a lease when its call has ended. A time limit may report the outcome
-   * earlier.
-   */
-  private static Observation.Report reportOf(Lease lease) {
-    Member member = lease.member();
-    if (!CallContext.current().isTimed()) {
-      return (result, failure) -> lease.close(member.classify(result, failure));
-    }
-    Observation observation =
-        new Observation(
-            member, (result, failure) -> lease.report(member.classify(result, failure)));
-    return (result, failure) -> {
-      lease.leave();
-      observation.end(result, failure);
-    };
-  }
-
   private Lease leaseUntried(@Nullable String key) {
     TriedEndpoints tried = CallContext.current().tried();
     if (tried == null) {
       return leaseAny(key);
     }
-    Lease lease = tried.isRepetition() ? leaseAvoiding(key, tried.earlierIds(this)) : leaseAny(key);
+    Set<String> earlierIds = tried.isRepetition() ? tried.earlierIds(this) : Set.of();
+    Lease lease = leaseAvoiding(key, earlierIds);
+    if (!earlierIds.isEmpty()) {
+      lease.markRetry();
+    }
     tried.add(this, lease.endpoint().id());
     return lease;
   }
@@ -414,7 +440,23 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       EndpointCall<? extends CompletionStage<T>, ?> call) {
-    return start(null, call);
+    return start(null, call, result -> false);
+  }
+
+  /**
+   * Starts a call as {@link #callAsync(EndpointCall)} does, for a client that returns its
+   * {@linkplain Lease#closeWithErrorReply(Outcome) error replies} as results.
+   *
+   * @param call starts the call
+   * @param isErrorReply returns true for a result such as an HTTP 404, which the caller still gets;
+   *     if it throws, that is logged and counts as false
+   * @param <T> the type of the result
+   * @return a future of the result; it fails with {@link NoEndpointException} if there is no
+   *     endpoint
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+      EndpointCall<? extends CompletionStage<T>, ?> call, Predicate<? super T> isErrorReply) {
+    return start(null, call, Objects.requireNonNull(isErrorReply, "isErrorReply"));
   }
 
   /**
@@ -429,11 +471,13 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       String key, EndpointCall<? extends CompletionStage<T>, ?> call) {
-    return start(Objects.requireNonNull(key, "key"), call);
+    return start(Objects.requireNonNull(key, "key"), call, result -> false);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> start(
-      @Nullable String key, EndpointCall<? extends CompletionStage<T>, ?> call) {
+      @Nullable String key,
+      EndpointCall<? extends CompletionStage<T>, ?> call,
+      Predicate<? super T> isErrorReply) {
     Objects.requireNonNull(call, "call");
     Lease lease;
     try {
@@ -441,7 +485,7 @@ public final class LoadBalancer implements AutoCloseable {
     } catch (RuntimeException rejection) {
       return CompletableFuture.failedFuture(rejection);
     }
-    Observation.Report report = reportOf(lease);
+    Observation.Report report = new CallReport<T>(lease, isErrorReply).begin();
     return GuardFuture.observing(Calls.<T>begin(() -> call.call(lease.endpoint())), report);
   }
 

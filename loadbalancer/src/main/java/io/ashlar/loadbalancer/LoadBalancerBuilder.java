@@ -162,6 +162,9 @@ public final class LoadBalancerBuilder {
    * have failed, after at least five calls. It stays open for up to 30 seconds at first and up to
    * 60 seconds later, and then three calls probe the endpoint.
    *
+   * <p>While the healthy endpoints fail at least a tenth of their calls, a breaker sees only the
+   * failures of an endpoint that fails clearly more often than they do.
+   *
    * <p>A call that a circuit rejects goes to another endpoint. If there is none, the circuit is
    * ignored. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, the breaker's {@code
    * failureIf} and {@code failureIfResult} decide what counts as a failure. With a lease, the

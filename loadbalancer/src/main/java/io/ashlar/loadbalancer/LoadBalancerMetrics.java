@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * <table>
  *   <caption>Meters; all names begin with {@code ashlar.loadbalancer.}</caption>
  *   <tr><th>name</th><th>further tags</th><th>value</th></tr>
- *   <tr><td>{@code calls}</td><td>{@code endpoint}, {@code outcome=success|failure|cancelled}</td>
- *   <td>calls that have ended</td></tr>
+ *   <tr><td>{@code calls}</td><td>{@code endpoint}, {@code outcome=success|error|failure|cancelled}</td>
+ *   <td>calls that have ended; an error is an error reply that ejects no endpoint</td></tr>
  *   <tr><td>{@code latency}</td><td>{@code endpoint}</td><td>number and duration of successful
  *   calls</td></tr>
  *   <tr><td>{@code inflight}</td><td>{@code endpoint}</td><td>running calls</td></tr>
@@ -186,6 +186,7 @@ public final class LoadBalancerMetrics implements MeterBinder {
       Tags own = tags.and("endpoint", member.endpoint().id());
       List<Meter> registered = new ArrayList<>();
       registered.add(calls(member, own, "success", m -> m.totals().succeeded(), target));
+      registered.add(calls(member, own, "error", m -> m.totals().errorReplies(), target));
       registered.add(calls(member, own, "failure", m -> m.totals().failed(), target));
       registered.add(calls(member, own, "cancelled", Member::cancelled, target));
       registered.add(

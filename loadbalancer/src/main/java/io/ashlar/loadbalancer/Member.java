@@ -6,6 +6,7 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitState;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class Member {
   private static final VarHandle REASONS;
   private static final VarHandle SUCCEEDED;
   private static final VarHandle FAILED;
+  private static final VarHandle ERROR_REPLIES;
   private static final VarHandle CANCELLED;
   private static final VarHandle LATENCIES;
 
@@ -52,6 +54,7 @@ public final class Member {
       REASONS = lookup.findVarHandle(Member.class, "reasons", int.class);
       SUCCEEDED = lookup.findVarHandle(Member.class, "succeeded", long.class);
       FAILED = lookup.findVarHandle(Member.class, "failed", long.class);
+      ERROR_REPLIES = lookup.findVarHandle(Member.class, "errorReplies", long.class);
       CANCELLED = lookup.findVarHandle(Member.class, "cancelled", long.class);
       LATENCIES = lookup.findVarHandle(Member.class, "latencies", long.class);
 
@@ -70,6 +73,10 @@ public final class Member {
 
   private final ClusterContext clusterContext;
   private final @Nullable CircuitBreaker breaker;
+  private final OutlierDetector outlierDetector;
+
+  /** Whether the policy has picked this member for a call whose lease is still to be taken. */
+  private final AtomicBoolean isPicked = new AtomicBoolean();
 
   /** Replaced under the balancer's lock, never by an endpoint on another server. */
   private volatile Endpoint endpoint;
@@ -86,6 +93,7 @@ public final class Member {
   // Totals, which only grow.
   private volatile long succeeded;
   private volatile long failed;
+  private volatile long errorReplies;
   private volatile long cancelled;
   private volatile long latencies;
 
@@ -99,6 +107,7 @@ public final class Member {
     this.endpoint = endpoint;
     this.clusterContext = clusterContext;
     this.breaker = breaker;
+    this.outlierDetector = new OutlierDetector(this, clusterContext);
   }
 
   /**
@@ -151,6 +160,17 @@ public final class Member {
         : PackedEwma.value(measured)
             * PackedEwma.remaining(
                 PackedEwma.age(clusterContext.tick(), measured), clusterContext.failureLife);
+  }
+
+  /**
+   * Returns the factor by which a policy should multiply this member's cost, so that quick errors
+   * do not attract calls. It is large while the member returns clearly more error replies and
+   * failures than its peers, except for an occasional call that tests whether it has recovered.
+   *
+   * @return from 1 to a million
+   */
+  public double errorPenalty() {
+    return outlierDetector.costFactor();
   }
 
   /**
@@ -222,7 +242,7 @@ public final class Member {
    * @return the totals, without cancelled calls
    */
   public CallTotals totals() {
-    return new CallTotals(succeeded, failed, latencies);
+    return new CallTotals(succeeded, failed, latencies, errorReplies);
   }
 
   /**
@@ -256,6 +276,19 @@ public final class Member {
     return breaker;
   }
 
+  OutlierDetector outlierDetector() {
+    return outlierDetector;
+  }
+
+  void markPicked() {
+    isPicked.set(true);
+  }
+
+  /** Returns the origin of a call that names this member, which may follow a pick. */
+  CallOrigin takeOrigin() {
+    return isPicked.getAndSet(false) ? CallOrigin.CHOSEN : CallOrigin.PINNED;
+  }
+
   /** Returns the outcome of a call, by the predicates of the circuit breaker if there is one. */
   Outcome classify(@Nullable Object result, @Nullable Throwable failure) {
     if (breaker != null) {
@@ -282,7 +315,7 @@ public final class Member {
    * Begins a call.
    *
    * @param urgent whether no other member can take the call; the circuit is then ignored
-   * @return the permit for {@link #end}, or {@link #REJECTED}
+   * @return the permit for {@link #recordOutcome}, or {@link #REJECTED}
    */
   long begin(long nowNanos, boolean urgent) {
     long permit = breaker == null ? UNCOUNTED : breaker.tryAcquire();
@@ -302,35 +335,47 @@ public final class Member {
     return REJECTED;
   }
 
-  /**
-   * Ends a call. The count is reduced first, before anything that may throw.
-   *
-   * @param toldNanos the latency; negative for the time since the beginning
-   */
-  void end(Outcome outcome, long startNanos, long toldNanos, long permit) {
-    leave();
-    recordOutcome(outcome, startNanos, toldNanos, permit);
-  }
-
   /** Reduces the count of running calls. */
   void leave() {
     IN_FLIGHT.getAndAdd(this, -1);
   }
 
-  /** Learns from the outcome of a call; the arguments are those of {@link #end}. */
-  void recordOutcome(Outcome outcome, long startNanos, long toldNanos, long permit) {
+  /**
+   * Learns from the outcome of a call.
+   *
+   * @param isErrorReply whether the endpoint has responded with an error that is not a failure
+   * @param toldNanos the latency; negative for the time since the beginning
+   */
+  void recordOutcome(
+      Lease lease, Outcome outcome, boolean isErrorReply, long startNanos, long toldNanos) {
     long now = clusterContext.now();
+    int tick = PackedEwma.tick(now);
     long latencyNanos = toldNanos < 0 ? Math.max(0, now - startNanos) : toldNanos;
-    count(outcome, latencyNanos);
-    learnLatency(outcome, latencyNanos, PackedEwma.tick(now));
-    if (outcome != Outcome.NONE) {
-      learnOutcome(outcome.isFailure() ? 1 : 0, PackedEwma.tick(now));
+    if (isErrorReply) {
+      ERROR_REPLIES.getAndAdd(this, 1L);
+      learnLatencyOfErrorReply(latencyNanos, tick);
+    } else {
+      count(outcome, latencyNanos);
+      learnLatency(outcome, latencyNanos, tick);
     }
-    if (breaker != null && permit != UNCOUNTED) {
-      breaker.release(permit, now - latencyNanos, outcome);
-      if (breaker.state() == CircuitState.OPEN && !has(HealthReason.EJECTED)) {
-        clusterContext.evaluate(this, now);
-      }
+    if (outcome != Outcome.NONE) {
+      learnOutcome(outcome.isFailure() ? 1 : 0, tick);
+    }
+    boolean hasRecovered = outcome == Outcome.SUCCESS && outlierDetector.hasJustFailed();
+    // Failures end first, so the calls that outlast an ejection would make the member look
+    // flawless.
+    if (!has(HealthReason.EJECTED) || lease.permit() == UNCOUNTED) {
+      outlierDetector.record(outcome, isErrorReply, lease.origin(), tick);
+    }
+    if (breaker == null || lease.permit() == UNCOUNTED) {
+      return;
+    }
+    boolean isExcused = outcome.isFailure() && outlierDetector.excusesFailure();
+    breaker.release(lease.permit(), now - latencyNanos, isExcused ? Outcome.NONE : outcome);
+    if (breaker.state() == CircuitState.OPEN && !has(HealthReason.EJECTED)) {
+      clusterContext.evaluate(this, now);
+    } else if (hasRecovered) {
+      clusterContext.reviewEjections(now);
     }
   }
 
@@ -369,6 +414,21 @@ public final class Member {
         return;
       }
     }
+  }
+
+  /** An error reply can show that a member is slow, but never that it is fast. */
+  private void learnLatencyOfErrorReply(long latencyNanos, int now) {
+    long before = latency;
+    float expected = (float) latencyNanos();
+    if (expected == 0) {
+      return; // The first latency would become the mean of all members.
+    }
+    if (latencyNanos > expected) {
+      LATENCY.compareAndSet(this, before, PackedEwma.pack((float) latencyNanos, now));
+    }
+    // Every reply counts towards the mean. If only slow ones did, a slow member would look normal.
+    clusterContext.observe(
+        before == 0 ? expected : Math.min(expected, PackedEwma.value(before)), now);
   }
 
   private void learnOutcome(float failed, int now) {

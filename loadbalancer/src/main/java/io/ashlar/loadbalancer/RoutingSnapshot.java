@@ -35,6 +35,17 @@ record RoutingSnapshot(
     return index;
   }
 
+  /** Returns whether a restriction accepts at least two of the serving members, or the only one. */
+  boolean leavesAChoice(IntPredicate rejected) {
+    int missing = Math.min(2, snapshot.availableCount());
+    for (int place = 0; missing > 0 && place < snapshot.availableCount(); place++) {
+      if (!rejected.test(snapshot.available(place))) {
+        missing--;
+      }
+    }
+    return missing == 0;
+  }
+
   /** Weighted rendezvous hashing, because the policy knows only the serving members. */
   private double score(int index, long hash) {
     Endpoint endpoint = snapshot.member(index).endpoint();

@@ -26,4 +26,9 @@ public final class CallAbandonedException extends ResilienceException {
   public Outcome outcome() {
     return Outcome.NONE;
   }
+
+  @Override
+  public boolean isErrorReply() {
+    return false;
+  }
 }

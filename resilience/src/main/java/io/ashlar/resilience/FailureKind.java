@@ -28,8 +28,10 @@ import org.slf4j.LoggerFactory;
  * @param outcome whether it counts against the service; never {@link Outcome#SUCCESS}
  * @param retryable whether the call is retried by default
  * @param maybeExecuted whether the operation may have taken effect
+ * @param errorReply whether the service has responded with an error that does not count against it
  */
-public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
+public record FailureKind(
+    Outcome outcome, boolean retryable, boolean maybeExecuted, boolean errorReply) {
   /** The service failed. This is the default for unrecognized exceptions. */
   public static final FailureKind FAILED = new FailureKind(Outcome.FAILURE, true, true);
 
@@ -50,9 +52,11 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
 
   /**
    * The service works and has responded with an error, such as "not found". Guards treat it like
-   * {@link #ABANDONED}, which is the same value.
+   * {@link #ABANDONED}, but a load balancer prefers the endpoints that return fewer of these
+   * errors.
    */
-  public static final FailureKind APPLICATION_ERROR = ABANDONED;
+  public static final FailureKind APPLICATION_ERROR =
+      new FailureKind(Outcome.NONE, false, true, true);
 
   private static final int MAX_CAUSES = 32;
 
@@ -65,6 +69,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
    * @param outcome whether it counts against the service
    * @param retryable whether the call is retried by default
    * @param maybeExecuted whether the operation may have taken effect
+   * @param errorReply whether the service has responded with an error that does not count against
+   *     it
    * @throws IllegalArgumentException if the outcome is a success, or {@link Outcome#NONE} and
    *     retryable
    */
@@ -73,6 +79,19 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
       throw new IllegalArgumentException(
           "outcome=" + outcome + ", retryable=" + retryable + ", must be FAILURE or TIMEOUT");
     }
+  }
+
+  /**
+   * Creates a failure kind that is not an error reply.
+   *
+   * @param outcome whether it counts against the service
+   * @param retryable whether the call is retried by default
+   * @param maybeExecuted whether the operation may have taken effect
+   * @throws IllegalArgumentException if the outcome is a success, or {@link Outcome#NONE} and
+   *     retryable
+   */
+  public FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
+    this(outcome, retryable, maybeExecuted, false);
   }
 
   /**
@@ -115,7 +134,8 @@ public record FailureKind(Outcome outcome, boolean retryable, boolean maybeExecu
       return new FailureKind(
           outcome.isFailure() ? outcome : Outcome.NONE,
           outcome.isFailure() && own.isRetryable(),
-          own.maybeExecuted());
+          own.maybeExecuted(),
+          own.isErrorReply());
     }
     for (Rule<?> rule : RULES) {
       FailureKind kind = rule.apply(failure);

@@ -53,4 +53,14 @@ public abstract class ResilienceException extends RuntimeException {
   public boolean maybeExecuted() {
     return true;
   }
+
+  /**
+   * Returns whether the service has responded with an error that does not count against it.
+   *
+   * @return whether the operation may have been executed and its outcome is not a failure, unless a
+   *     subclass overrides this method
+   */
+  public boolean isErrorReply() {
+    return !outcome().isFailure() && maybeExecuted();
+  }
 }

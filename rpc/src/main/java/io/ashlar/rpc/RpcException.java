@@ -245,4 +245,10 @@ public final class RpcException extends ResilienceException {
     Outcome outcome = StatusCodes.outcomeOf(code);
     return outcome == Outcome.SUCCESS ? Outcome.NONE : outcome;
   }
+
+  /** Returns whether the code is one with which a working server rejects a request. */
+  @Override
+  public boolean isErrorReply() {
+    return StatusCodes.outcomeOf(code) == Outcome.SUCCESS;
+  }
 }

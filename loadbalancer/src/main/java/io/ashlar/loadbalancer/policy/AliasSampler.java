@@ -56,6 +56,10 @@ final class AliasSampler {
     }
   }
 
+  boolean hasEqualWeights() {
+    return own.length == 0;
+  }
+
   /**
    * Samples a place.
    *

@@ -2,6 +2,7 @@ package io.ashlar.loadbalancer.policy;
 
 import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.Member;
+import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
@@ -19,6 +20,8 @@ final class CandidateSet {
   /** The member's weight, divided by the mean weight. */
   private final double[] shares;
 
+  private final double maxShare;
+
   CandidateSet(ClusterSnapshot snapshot) {
     int count = snapshot.availableCount();
     indexes = new int[count];
@@ -35,6 +38,7 @@ final class CandidateSet {
       scales[place] = sum / count / snapshot.weight(indexes[place]);
       shares[place] = 1 / scales[place];
     }
+    maxShare = Arrays.stream(shares).max().orElse(0);
   }
 
   int size() {
@@ -55,6 +59,11 @@ final class CandidateSet {
 
   double share(int place) {
     return shares[place];
+  }
+
+  /** Returns whether no other member has a greater weight. */
+  boolean isHeaviest(int place) {
+    return shares[place] == maxShare;
   }
 
   /**

@@ -5,15 +5,16 @@ import io.ashlar.loadbalancer.Member;
 /**
  * The cost of one more call to a member. Policies compare members by it.
  *
- * <p>Both rules divide by the share of successful calls. A member that fails immediately never has
- * running calls and responds fastest. Without this division, it would look idle and get all calls.
+ * <p>Both rules multiply by the {@linkplain Member#errorPenalty error penalty}. A member that
+ * returns errors immediately never has running calls. Without the penalty, it would look idle and
+ * get all calls.
  */
 enum CostFunction {
   /** The running calls in relation to the weight. */
   IN_FLIGHT {
     @Override
     double of(Member member, double load) {
-      return load / succeeding(member);
+      return load * member.errorPenalty();
     }
   },
 
@@ -22,7 +23,7 @@ enum CostFunction {
     @Override
     double of(Member member, double load) {
       // At least a nanosecond, so that running calls count before the first response.
-      return Math.max(1, member.latencyNanos()) * load / succeeding(member);
+      return Math.max(1, member.latencyNanos()) * load * member.errorPenalty();
     }
   };
 
@@ -32,8 +33,8 @@ enum CostFunction {
    */
   static final double CLEARLY = 0.9;
 
-  /** The lowest share of successful calls that is assumed. */
-  private static final double LEAST = 0.001;
+  /** A member with a higher error penalty is worth a search for another one. */
+  private static final double HIGH_PENALTY = 2;
 
   /**
    * Returns the cost.
@@ -42,8 +43,8 @@ enum CostFunction {
    */
   abstract double of(Member member, double load);
 
-  /** Returns the share of successful calls, above 0. */
-  static double succeeding(Member member) {
-    return Math.max(LEAST, 1 - member.failureRate());
+  /** Returns whether a member returns clearly more errors than its peers. */
+  static boolean isOutlier(Member member) {
+    return member.errorPenalty() > HIGH_PENALTY;
   }
 }

@@ -165,7 +165,8 @@ public final class Policies {
 
   /**
    * Returns the default policy, which samples two endpoints by weight and picks the one with the
-   * lower expected response time.
+   * lower expected response time. An endpoint that is lighter than another one gets at most about
+   * twice its share, even if the others are slow or return errors.
    *
    * @return the policy
    */

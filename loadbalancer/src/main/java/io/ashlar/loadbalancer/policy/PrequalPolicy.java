@@ -174,7 +174,7 @@ final class PrequalPolicy implements BalancingPolicy {
         if (best == NONE) {
           bound.observe(load);
         }
-        boolean fails = member.failureRate() > 0.5;
+        boolean fails = CostFunction.isOutlier(member);
         if (load > hot || fails) {
           double calls = CostFunction.IN_FLIGHT.of(member, load + 1);
           if (fastest == Double.POSITIVE_INFINITY && calls < fewest) {
@@ -185,8 +185,8 @@ final class PrequalPolicy implements BalancingPolicy {
         } else {
           double latency =
               reported ? member.reportedLatencyNanos() : member.latencyNanos() * (load + 1);
-          if (latency / CostFunction.succeeding(member) < fastest) {
-            fastest = latency / CostFunction.succeeding(member);
+          if (latency * member.errorPenalty() < fastest) {
+            fastest = latency * member.errorPenalty();
             best = place;
             bestSlot = slot;
           }

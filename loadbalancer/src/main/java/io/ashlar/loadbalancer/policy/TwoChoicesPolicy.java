@@ -12,7 +12,14 @@ import java.util.random.RandomGenerator;
  * Randomized Load Balancing, 2001), costs the same however many there are, and does not make many
  * balancers send their calls to the same best member at the same time.
  *
- * <p>By chance both may be members whose calls mostly fail. Then two more are sampled.
+ * <p><b>Weights.</b> A light member is usually idle, and wins most of its comparisons. So the
+ * sampling must limit its calls, whatever the costs are. A member with the share w is among two
+ * independent samples with a probability of 2w - w<sup>2</sup>. If both samples are the same
+ * member, another one challenges it, but a lighter one only with the square of the ratio of their
+ * weights. That adds about w<sup>2</sup>, so no member gets more than about twice its share.
+ *
+ * <p><b>Errors.</b> By chance both may be members that return many errors. Then two more are
+ * sampled, and only the heaviest members can gain a call that way.
  */
 final class TwoChoicesPolicy implements BalancingPolicy {
   private final CostFunction cost;
@@ -42,8 +49,8 @@ final class TwoChoicesPolicy implements BalancingPolicy {
       }
       RandomGenerator random = context.random().get();
       int place = better(random);
-      for (int pairs = 1; pairs < MAX_PAIRS && mostlyFails(place); pairs++) {
-        place = cheaper(place, better(random));
+      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(place); pairs++) {
+        place = afterRedraw(place, better(random));
       }
       return choice.index(place);
     }
@@ -51,7 +58,36 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     private int better(RandomGenerator random) {
       long randomBits = random.nextLong();
       int first = sampler.draw(randomBits);
-      return cheaper(first, sampler.drawOther(first, randomBits, random));
+      if (sampler.hasEqualWeights()) {
+        return cheaper(first, sampler.drawOther(first, randomBits, random));
+      }
+      int second = sampler.draw(random.nextLong());
+      return second != first
+          ? cheaper(first, second)
+          : challenge(first, sampler.drawOther(first, random.nextLong(), random), random);
+    }
+
+    private int betterAccepted(IntPredicate rejected, RandomGenerator random) {
+      int first = choice.drawOther(sampler, rejected, random);
+      if (first == NONE) {
+        return NONE;
+      }
+      int second = choice.drawOther(sampler, rejected, random);
+      if (second != first) {
+        return cheaper(first, second);
+      }
+      int other =
+          choice.drawOther(sampler, rejected.or(index -> index == choice.index(first)), random);
+      return other == NONE ? first : challenge(first, other, random);
+    }
+
+    private int challenge(int sampledTwice, int challenger, RandomGenerator random) {
+      double ratio = choice.share(challenger) / choice.share(sampledTwice);
+      return random.nextDouble() < ratio * ratio ? cheaper(sampledTwice, challenger) : sampledTwice;
+    }
+
+    private int afterRedraw(int place, int redrawn) {
+      return choice.isHeaviest(redrawn) ? cheaper(place, redrawn) : place;
     }
 
     private int cheaper(int first, int second) {
@@ -65,21 +101,21 @@ final class TwoChoicesPolicy implements BalancingPolicy {
       return "of two drawn at random, the one where a call costs less";
     }
 
-    private boolean mostlyFails(int place) {
-      return choice.member(place).failureRate() > 0.5;
+    private boolean isOutlier(int place) {
+      return CostFunction.isOutlier(choice.member(place));
     }
 
     @Override
     public int pick(long hash, IntPredicate rejected) {
-      int first = pick();
-      if (first == NONE || !rejected.test(first)) {
-        return first;
-      }
       RandomGenerator random = context.random().get();
-      int place = choice.drawOther(sampler, rejected, random);
-      return place == NONE
-          ? NONE
-          : choice.index(cheaper(place, choice.drawOther(sampler, rejected, random)));
+      int place = betterAccepted(rejected, random);
+      if (place == NONE) {
+        return NONE;
+      }
+      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(place); pairs++) {
+        place = afterRedraw(place, betterAccepted(rejected, random));
+      }
+      return choice.index(place);
     }
   }
 }

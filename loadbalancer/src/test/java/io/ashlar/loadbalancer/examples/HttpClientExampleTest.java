@@ -56,12 +56,18 @@ class HttpClientExampleTest {
   }
 
   // snippet: jdk
-  CompletableFuture<String> get(LoadBalancer balancer, String path) {
-    return guard.callAsync(
-        Call.cancellable(() -> balancer.callAsync(server -> send(server, path))));
+  record Reply(int status, String body) {
+    boolean isError() {
+      return status >= 400;
+    }
   }
 
-  CompletableFuture<String> send(Endpoint server, String path) {
+  CompletableFuture<Reply> get(LoadBalancer balancer, String path) {
+    return guard.callAsync(
+        Call.cancellable(() -> balancer.callAsync(server -> send(server, path), Reply::isError)));
+  }
+
+  CompletableFuture<Reply> send(Endpoint server, String path) {
     URI uri = URI.create("http://" + server.host() + ":" + server.port() + path);
     return client
         .sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
@@ -69,7 +75,7 @@ class HttpClientExampleTest {
           if (response.statusCode() >= 500) {
             throw new UncheckedIOException(new IOException("status " + response.statusCode()));
           }
-          return response.body();
+          return new Reply(response.statusCode(), response.body());
         });
   }
 
@@ -79,10 +85,19 @@ class HttpClientExampleTest {
   void retriesOnAnotherServerAndEjectsTheBrokenOne() throws IOException {
     try (LoadBalancer balancer = balancerOf(server("broken", 503), server("healthy", 200))) {
       for (int i = 0; i < 12; i++) {
-        assertThat(get(balancer, "/").join()).isEqualTo("healthy");
+        assertThat(get(balancer, "/").join().body()).isEqualTo("healthy");
       }
 
       assertThat(balancer.snapshot().member(0).health()).isEqualTo(HealthState.UNHEALTHY);
+    }
+  }
+
+  @Test
+  void notFoundReachesTheCallerAndCountsAsAnErrorReply() throws IOException {
+    try (LoadBalancer balancer = balancerOf(server("empty", 404))) {
+      assertThat(get(balancer, "/").join().status()).isEqualTo(404);
+
+      assertThat(balancer.pick().totals().errorReplies()).isEqualTo(1);
     }
   }
 
@@ -102,7 +117,7 @@ class HttpClientExampleTest {
   @Test
   void cancellationStopsTheRequestAndDoesNotCountAgainstTheServer() throws Exception {
     try (LoadBalancer balancer = balancerOf(server("a", 200))) {
-      CompletableFuture<String> response = get(balancer, "/hang");
+      CompletableFuture<Reply> response = get(balancer, "/hang");
       assertThat(hangingRequests.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
 
       response.cancel(true);

@@ -52,16 +52,22 @@ class OkHttpExampleTest {
     return guard;
   }
 
-  CompletableFuture<String> get(LoadBalancer balancer, String path) {
+  record Reply(int status, String body) {
+    boolean isError() {
+      return status >= 400;
+    }
+  }
+
+  CompletableFuture<Reply> get(LoadBalancer balancer, String path) {
     return guard.callAsync(
-        Call.cancellable(() -> balancer.callAsync(server -> send(server, path))));
+        Call.cancellable(() -> balancer.callAsync(server -> send(server, path), Reply::isError)));
   }
 
   // snippet: okhttp
-  CompletableFuture<String> send(Endpoint server, String path) {
+  CompletableFuture<Reply> send(Endpoint server, String path) {
     String url = "http://" + server.host() + ":" + server.port() + path;
     okhttp3.Call call = client.newCall(new Request.Builder().url(url).build());
-    CompletableFuture<String> body = new CompletableFuture<>();
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
     call.enqueue(
         new Callback() {
           @Override
@@ -70,24 +76,24 @@ class OkHttpExampleTest {
               if (response.code() >= 500) {
                 throw new IOException("status " + response.code());
               }
-              body.complete(response.body().string());
+              reply.complete(new Reply(response.code(), response.body().string()));
             } catch (IOException e) {
-              body.completeExceptionally(e);
+              reply.completeExceptionally(e);
             }
           }
 
           @Override
           public void onFailure(okhttp3.Call same, IOException e) {
-            body.completeExceptionally(e);
+            reply.completeExceptionally(e);
           }
         });
     // The future is cancelled first, so the exception that follows from OkHttp is dropped.
-    body.whenComplete((result, failure) -> {
-      if (body.isCancelled()) {
+    reply.whenComplete((result, failure) -> {
+      if (reply.isCancelled()) {
         call.cancel();
       }
     });
-    return body;
+    return reply;
   }
 
   // end
@@ -96,10 +102,19 @@ class OkHttpExampleTest {
   void retriesOnAnotherServerAndEjectsTheBrokenOne() throws IOException {
     try (LoadBalancer balancer = balancerOf(server("broken", 503), server("healthy", 200))) {
       for (int i = 0; i < 12; i++) {
-        assertThat(get(balancer, "/").join()).isEqualTo("healthy");
+        assertThat(get(balancer, "/").join().body()).isEqualTo("healthy");
       }
 
       assertThat(balancer.snapshot().member(0).health()).isEqualTo(HealthState.UNHEALTHY);
+    }
+  }
+
+  @Test
+  void notFoundReachesTheCallerAndCountsAsAnErrorReply() throws IOException {
+    try (LoadBalancer balancer = balancerOf(server("empty", 404))) {
+      assertThat(get(balancer, "/").join().status()).isEqualTo(404);
+
+      assertThat(balancer.pick().totals().errorReplies()).isEqualTo(1);
     }
   }
 
@@ -119,7 +134,7 @@ class OkHttpExampleTest {
   @Test
   void cancellationStopsTheRequestAndDoesNotCountAgainstTheServer() throws Exception {
     try (LoadBalancer balancer = balancerOf(server("a", 200))) {
-      CompletableFuture<String> response = get(balancer, "/hang");
+      CompletableFuture<Reply> response = get(balancer, "/hang");
       assertThat(hangingRequests.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
 
       response.cancel(true);

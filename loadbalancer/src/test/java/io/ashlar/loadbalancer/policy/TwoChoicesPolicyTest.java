@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.Lease;
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.Member;
 import io.ashlar.resilience.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TwoChoicesPolicyTest {
@@ -22,7 +28,7 @@ class TwoChoicesPolicyTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void neverComparesAMemberWithItself(int weight) {
-    Calls calls = calls("two-choices", weight, 1);
+    Calls calls = calls("two-choices", 1, weight);
     Lease busy = calls.balancer.lease(0, endpoint -> endpoint.id().equals("a"));
 
     for (int i = 0; i < 1_000; i++) {
@@ -38,6 +44,21 @@ class TwoChoicesPolicyTest {
 
     assertThat(calls.share("a")).isCloseTo(0.25, within(0.03));
     assertThat(calls.share("d")).isCloseTo(0.25, within(0.03));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, 1", "3, 1", "10, 9"})
+  void idleMemberGetsTwiceItsShareAndNoMore(int heavy, int light) {
+    LoadBalancer balancer = calls("peak-ewma", heavy, light).balancer;
+    balancer.leaseEndpoint("a").orElseThrow();
+    double twice = 20_000 * 2.0 * light / (heavy + light);
+
+    for (Supplier<Member> pick :
+        List.<Supplier<Member>>of(balancer::pick, () -> balancer.pick(any -> true))) {
+      long picks =
+          Stream.generate(pick).limit(20_000).filter(member -> member.inFlight() == 0).count();
+      assertThat((double) picks).isCloseTo(twice, within(5 * Math.sqrt(twice)));
+    }
   }
 
   @Test
@@ -71,8 +92,8 @@ class TwoChoicesPolicyTest {
   }
 
   /**
-   * An endpoint that fails immediately never has a call in flight. Fails if costs are not divided
-   * by the share of calls that succeed: then it gets as many calls as the others, or all of them.
+   * An endpoint that fails immediately never has a call in flight. Fails if costs ignore the error
+   * penalty: then it gets as many calls as the others, or all of them.
    */
   @ParameterizedTest
   @ValueSource(

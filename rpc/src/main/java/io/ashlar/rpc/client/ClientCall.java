@@ -303,6 +303,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Gives the call to a connection. */
   final void assign(Lease newLease, Carrier newConnection) {
+    if (attempt > 1) {
+      newLease.markRetry();
+    }
     lease = newLease;
     connection = newConnection;
     if (tried != null) {
@@ -360,11 +363,17 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
-  final void onFailure(Failure failure, long now) {
+  /** Ends the call with a failure that the server has sent. */
+  final void onErrorReply(Failure failure, long now) {
     // A request that makes each handler throw must not get all servers ejected.
     Outcome outcome =
         failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : StatusCodes.outcomeOf(failure.code());
-    if (end(failure.code(), outcome, now) != State.ENDED) {
+    Objects.requireNonNull(lease).closeWithErrorReply(outcome);
+    onFailure(failure, now);
+  }
+
+  final void onFailure(Failure failure, long now) {
+    if (end(failure.code(), StatusCodes.outcomeOf(failure.code()), now) != State.ENDED) {
       fail(failure);
     }
   }

@@ -320,6 +320,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
               + call.length()
               + " bytes, the server accepts "
               + server.maxMessageBytes();
+      call.closeLease(Outcome.NONE);
       call.onFailure(Failure.rejected(StatusCode.OUT_OF_RANGE, reason), now);
       return;
     }
@@ -502,7 +503,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       Failure reason = Failure.read(body, (flags & FrameLayout.NOT_EXECUTED) == 0);
       streams.remove(stream);
       release(call);
-      call.onFailure(reason, now);
+      call.onErrorReply(reason, now);
       return;
     }
     streams.remove(stream);

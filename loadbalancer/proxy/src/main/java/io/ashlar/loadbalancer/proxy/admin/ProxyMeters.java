@@ -203,6 +203,11 @@ public final class ProxyMeters {
         "Failures that count against the endpoint",
         member,
         each -> each.totals().failed());
+    meters.counter(
+        "endpoint.error.replies",
+        "Error responses that eject no endpoint",
+        member,
+        each -> each.totals().errorReplies());
   }
 
   /** Meters with the same tags. */

@@ -76,7 +76,7 @@ record StatusReport(ProxyContext context) {
         .string("lastFailure", cluster.lastFailure(member.endpoint()))
         .value("weight", member.endpoint().weight())
         .value("backup", Cluster.isBackup(member.endpoint()))
-        .value("calls", member.totals().succeeded() + member.totals().failed() + member.cancelled())
+        .value("calls", member.totals().calls() + member.cancelled())
         .value("inFlight", member.inFlight())
         .value("millis", String.format(Locale.ROOT, "%.2f", member.latencyNanos() / 1e6))
         .value("failures", String.format(Locale.ROOT, "%.3f", member.failureRate()));

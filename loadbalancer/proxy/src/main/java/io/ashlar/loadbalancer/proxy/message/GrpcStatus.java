@@ -22,4 +22,10 @@ public final class GrpcStatus {
       default -> status;
     };
   }
+
+  /** Returns whether the head or the trailers of a response have any code other than OK. */
+  public static boolean isError(Headers fields) {
+    String code = fields.get("grpc-status");
+    return code != null && !code.equals("0");
+  }
 }

@@ -98,6 +98,9 @@ final class Attempts {
     String key = cluster.config().key().of(request, client);
     Lease next = cluster.lease(key, preferred, tried);
     if (next != null) {
+      if (count > 0) {
+        next.markRetry();
+      }
       lease = next;
       last = next.member();
     }
@@ -219,15 +222,16 @@ final class Attempts {
       return;
     }
     cluster.noteFailure(Objects.requireNonNull(last).endpoint(), description);
-    close(counts ? outcome : Outcome.NONE);
+    closeWithErrorReply(counts ? outcome : Outcome.NONE);
   }
 
   /**
    * Ends the current attempt after a complete response.
    *
    * @param status differs from the HTTP status if a gRPC call has failed
+   * @param isGrpcError whether a gRPC call has ended with any code other than OK
    */
-  void onResponse(int status) {
+  void onResponse(int status, boolean isGrpcError) {
     if (lease == null) {
       return; // An overdue probe has been reported already.
     }
@@ -235,8 +239,12 @@ final class Attempts {
         status >= 300 && cluster.config().health().failures().statuses().contains(status);
     if (counts || HealthConfig.Failures.isServerError(status)) {
       reportFailure(Outcome.FAILURE, counts, "status " + status);
+      return;
+    }
+    cluster.retryBudget().onSuccess();
+    if (status >= 400 || isGrpcError) {
+      closeWithErrorReply(Outcome.SUCCESS);
     } else {
-      cluster.retryBudget().onSuccess();
       close(Outcome.SUCCESS);
     }
   }
@@ -256,6 +264,16 @@ final class Attempts {
       open.close(outcome);
     } else {
       open.close(outcome, latencyNanos);
+    }
+  }
+
+  private void closeWithErrorReply(Outcome outcome) {
+    Lease open = lease;
+    lease = null;
+    if (open != null) {
+      open.closeWithErrorReply(
+          outcome,
+          latencyNanos < 0 ? Math.max(0, loop.context().nanoTime() - startNanos) : latencyNanos);
     }
   }
 }

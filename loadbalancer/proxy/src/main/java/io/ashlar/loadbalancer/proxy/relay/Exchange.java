@@ -78,6 +78,8 @@ public final class Exchange implements Requester, Runnable {
   /** The status for health, metrics and the log, which includes the failures of gRPC. */
   private int effectiveStatus;
 
+  private boolean isGrpcError;
+
   private long requestBytes;
   private long responseBytes;
 
@@ -302,6 +304,7 @@ public final class Exchange implements Requester, Runnable {
     loop.resources().memory().mayGrow(head.headers().headBytes());
     attempts().onHead(now);
     deadline = now + pauseNanos();
+    isGrpcError |= GrpcStatus.isError(head.headers());
     client.writeHead(head, body, false);
     if (state == State.TUNNEL) {
       client.resumeRequest();
@@ -332,7 +335,8 @@ public final class Exchange implements Requester, Runnable {
   public void onEnd(Headers trailers) {
     server = null;
     effectiveStatus = GrpcStatus.asHttpStatus(trailers, effectiveStatus);
-    attempts().onResponse(effectiveStatus);
+    attempts().onResponse(effectiveStatus, isGrpcError);
+    isGrpcError |= GrpcStatus.isError(trailers);
     client.session().recordProgress(BASE_BYTES); // Small requests are progress too.
 
     // This comes first, so that a client with a response finds it in the metrics.
@@ -378,7 +382,7 @@ public final class Exchange implements Requester, Runnable {
   public void check(long now) {
     if (attempts != null && attempts.isOverdueProbe(now)) {
       if (status != 0) {
-        attempts.onResponse(effectiveStatus);
+        attempts.onResponse(effectiveStatus, isGrpcError);
       } else if (acceptsRequest()) {
         attempts.close(); // A slow upload says nothing about the server.
       }
@@ -431,7 +435,7 @@ public final class Exchange implements Requester, Runnable {
   /** Ends the exchange without writing to the client. */
   public void cancel(Cause cause, String detail) {
     if (state == State.TUNNEL && cause == Cause.CLIENT_CLOSED) {
-      attempts().onResponse(status); // the usual end of a tunnel
+      attempts().onResponse(status, isGrpcError); // the usual end of a tunnel
       finish(status, Cause.NONE, "");
     } else if (status == 0 || cause.status() == 499) {
       finish(status == 0 ? cause.status() : status, cause, detail);

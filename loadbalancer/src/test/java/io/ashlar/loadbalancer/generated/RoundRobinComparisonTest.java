@@ -1,0 +1,237 @@
+package io.ashlar.loadbalancer.generated;
+
+import static io.ashlar.loadbalancer.generated.SimulatedService.CALLS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.loadbalancer.generated.SimulatedService.Behavior;
+import io.ashlar.loadbalancer.generated.SimulatedService.Reply;
+import io.ashlar.loadbalancer.generated.SimulatedService.Setup;
+import io.ashlar.resilience.Outcome;
+import io.ashlar.testkit.random.Choices;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
+import io.ashlar.testkit.random.Weight;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Runs the default balancer beside plain weighted round robin, on the same arrivals in virtual
+ * time. The balancer once sent 93% of the calls to the broken one of two servers, because that one
+ * was always idle.
+ */
+@Tag("generated")
+class RoundRobinComparisonTest {
+  private static final Set<String> DRAWN = ConcurrentHashMap.newKeySet();
+  private static final AtomicInteger RUNS = new AtomicInteger();
+
+  private enum Weights {
+    @Weight(2)
+    EQUAL,
+    CANARY,
+    MIXED
+  }
+
+  private enum Extent {
+    ONE,
+    MOST,
+    ALL
+  }
+
+  private static final List<Reply> FAULTS =
+      List.of(Reply.NOT_FOUND, Reply.SERVER_ERROR, Reply.UNAVAILABLE, Reply.TIMEOUT, Reply.SLOW_OK);
+
+  @AfterAll
+  static void drewEveryFaultWithEveryExtent() {
+    if (RUNS.get() >= 150) {
+      assertThat(DRAWN).hasSize(FAULTS.size() * Extent.values().length);
+    }
+  }
+
+  @Seeds(value = 2_000, longTier = 150, quick = 10)
+  void failsNoMoreCallsThanRoundRobinAndKeepsTheWeights(SeededRandom random) {
+    Setup setup = setup(random, Choices.sample(random, Weights.class), 1);
+    Reply fault = anyOf(random, FAULTS);
+    Extent extent = Choices.sample(random, Extent.class);
+    double rate = anyOf(random, List.of(1.0, 1.0, 0.6, 0.3));
+    int faulty =
+        switch (extent) {
+          case ONE -> 1;
+          case MOST -> setup.servers() * 4 / 5;
+          case ALL -> setup.servers();
+        };
+    Behavior behavior =
+        (server, request, chance) ->
+            server < faulty && chance.nextDouble() < rate ? fault : Reply.OK;
+    String situation = "%s at a rate of %s on %s, %s".formatted(fault, rate, extent, setup);
+    DRAWN.add(fault + " on " + extent);
+    RUNS.incrementAndGet();
+
+    SimulatedService balanced = new SimulatedService(setup, behavior).runWithBalancer();
+    int control = new SimulatedService(setup, behavior).runWithRoundRobin().failedCalls;
+
+    assertThat(balanced.failedCalls)
+        .as(situation)
+        .isLessThanOrEqualTo(control + samplingError(control));
+    for (int server = 0; server < setup.servers(); server++) {
+      if (setup.weights().get(server) < Collections.max(setup.weights())) {
+        int twice = (int) Math.min(CALLS, 2 * setup.share(server) * CALLS);
+        assertThat(balanced.callsTo(server))
+            .as("calls to server %d with %s", server, situation)
+            .isLessThanOrEqualTo(twice + samplingError(twice) + balanced.callsDuringEjections);
+      }
+    }
+  }
+
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void serverThatAlwaysReturnsErrorsFailsAtMostHalfAsManyCalls(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 10);
+    Reply error = anyOf(random, List.of(Reply.NOT_FOUND, Reply.SERVER_ERROR, Reply.UNAVAILABLE));
+    Behavior behavior = (server, request, chance) -> server == 0 ? error : Reply.OK;
+
+    SimulatedService balanced = new SimulatedService(setup, behavior).runWithBalancer();
+    SimulatedService control = new SimulatedService(setup, behavior).runWithRoundRobin();
+
+    assertThat(balanced.failedCalls)
+        .as("%s, %s", error, setup)
+        .isLessThanOrEqualTo(control.failedCalls / 2);
+    assertThat(balanced.callsDuringEjections > 0).isEqualTo(error == Reply.UNAVAILABLE);
+  }
+
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void ordinaryErrorsDoNotHideABrokenServer(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 10);
+    double rate = anyOf(random, List.of(0.1, 0.5));
+
+    SimulatedService balanced =
+        new SimulatedService(
+                setup,
+                (server, request, chance) ->
+                    server == 0 || request.content() < rate ? Reply.NOT_FOUND : Reply.OK)
+            .runWithBalancer();
+
+    assertThat(balanced.callsTo(0))
+        .as("rate %s, %s", rate, setup)
+        .isLessThan(CALLS / setup.servers() / 2);
+  }
+
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void sharedFailureLeavesTheLoadSpread(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 1);
+    double rate = anyOf(random, List.of(0.2, 0.45, 0.7, 0.9));
+    boolean failsAgain = random.nextBoolean();
+    Behavior behavior =
+        (server, request, chance) ->
+            (failsAgain ? request.content() : chance.nextDouble()) < rate
+                ? Reply.UNAVAILABLE
+                : Reply.OK;
+
+    SimulatedService balanced = new SimulatedService(setup, behavior).runWithBalancer();
+
+    assertSpread(balanced, setup, "rate " + rate + ", fails again " + failsAgain);
+  }
+
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void slowServerIsAvoidedAmongOrdinaryErrors(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 10);
+    double rate = anyOf(random, List.of(0.5, 0.9, 0.95));
+    int slowFrom = anyOf(random, List.of(0, CALLS / 3));
+    Behavior behavior =
+        (server, request, chance) -> {
+          boolean isSlow = server == 0 && request.number() >= slowFrom;
+          if (request.content() < rate) {
+            return isSlow ? Reply.SLOW_NOT_FOUND : Reply.NOT_FOUND;
+          }
+          return isSlow ? Reply.SLOW_OK : Reply.OK;
+        };
+
+    SimulatedService balanced = new SimulatedService(setup, behavior).runWithBalancer();
+
+    // With few calls, a latency is forgotten after fewer of them, even without errors.
+    int reduction = setup.callsPerSecond() < 100 ? 2 : 4;
+    List<Integer> choices = balanced.firstChoices.subList(CALLS / 3, CALLS);
+    assertThat(Collections.frequency(choices, 0))
+        .as("rate %s, slow from call %d, %s", rate, slowFrom, setup)
+        .isLessThan(choices.size() / setup.servers() / reduction);
+  }
+
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void burstsOfBadRequestsOverloadNoServer(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 1);
+    Reply error = anyOf(random, List.of(Reply.NOT_FOUND, Reply.SERVER_ERROR));
+    int burst = anyOf(random, List.of(3, 10, 50, 300));
+
+    SimulatedService balanced =
+        new SimulatedService(
+                setup,
+                (server, request, chance) -> request.number() % 700 < burst ? error : Reply.OK)
+            .runWithBalancer();
+
+    assertSpread(balanced, setup, burst + " times " + error);
+    assertThat(balanced.callsDuringEjections).isZero();
+  }
+
+  @Seeds(value = 200, longTier = 20, quick = 5)
+  void badRequestsThatArePinnedToOneServerOverloadNoOther(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 1);
+    int badRequests = random.nextInt(1, 10);
+
+    SimulatedService balanced =
+        new SimulatedService(setup, (server, request, chance) -> Reply.OK)
+            .runWithBalancer(balancer -> {
+              for (int i = 0; i < badRequests; i++) {
+                balancer.leaseEndpoint("s0").orElseThrow().closeWithErrorReply(Outcome.SUCCESS);
+              }
+            });
+
+    assertSpread(balanced, setup, badRequests + " bad requests for each good one");
+  }
+
+  /** Asserts that no server gets much more than its share of 300 consecutive calls. */
+  private static void assertSpread(SimulatedService service, Setup setup, String situation) {
+    assertThat(service.peakShare(300))
+        .as("%s, %s", situation, setup)
+        .isLessThan(setup.share(0) + 0.25);
+  }
+
+  /**
+   * Returns four standard deviations of the difference between two counts, and some more for small
+   * ones.
+   */
+  private static int samplingError(int count) {
+    return 10 + (int) (4 * Math.sqrt(2.0 * count * (CALLS - count) / CALLS));
+  }
+
+  private static Setup setup(SeededRandom random, Weights kind, int minCallsPerSecond) {
+    int servers = anyOf(random, List.of(2, 3, 5, 20));
+    int canary = random.nextInt(servers);
+    List<Integer> weights =
+        IntStream.range(0, servers)
+            .mapToObj(server ->
+                switch (kind) {
+                  case EQUAL -> 1;
+                  case CANARY -> server == canary ? 1 : 99;
+                  case MIXED -> random.nextInt(1, 10);
+                })
+            .toList();
+    int callsPerSecond =
+        anyOf(
+            random,
+            Stream.of(1, 10, 100, 1_000).filter(rate -> rate >= minCallsPerSecond).toList());
+    int latencyMillis = anyOf(random, List.of(5, 20, 100));
+    int retries = anyOf(random, List.of(0, 0, 1, 3));
+    int warmUpCalls = anyOf(random, List.of(0, 1_000));
+    return new Setup(
+        weights, callsPerSecond, latencyMillis, retries, warmUpCalls, random.nextLong());
+  }
+
+  private static <T> T anyOf(SeededRandom random, List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+}
