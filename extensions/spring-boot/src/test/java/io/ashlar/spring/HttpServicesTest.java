@@ -19,13 +19,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
@@ -33,6 +38,8 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
+import reactor.core.publisher.Mono;
+import reactor.netty.DisposableServer;
 
 @Timeout(120)
 @Tag("long")
@@ -128,6 +135,52 @@ class HttpServicesTest {
                     .isInstanceOf(CircuitOpenException.class));
           });
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404, HEALTHY", "500, UNHEALTHY"})
+  void avoidsOneOfTwoServersThatReturnsErrors(int status, String health) {
+    DisposableServer healthy = respondingWith(200, Duration.ofMillis(5));
+    DisposableServer broken = respondingWith(status, Duration.ZERO);
+    try {
+      Applications.runner()
+          .withPropertyValues(
+              "ashlar.http.services.stock.addresses=127.0.0.1:%d,127.0.0.1:%d"
+                  .formatted(healthy.port(), broken.port()))
+          .run(context -> {
+            HttpServices services = context.getBean(HttpServices.class);
+            RestClient client =
+                RestClient.builder()
+                    .requestFactory(services.around(new SimpleClientHttpRequestFactory()))
+                    .build();
+            Supplier<Integer> call =
+                () ->
+                    client
+                        .get()
+                        .uri("lb://stock/")
+                        .exchange((request, response) -> response.getStatusCode().value());
+
+            assertThat(Stream.generate(call).limit(100).filter(each -> each == status))
+                .as("round robin fails 50")
+                .hasSizeLessThan(25);
+
+            eventually(() -> {
+              call.get();
+              assertThat(services.healthDetails().toString())
+                  .contains(broken.port() + "=" + health);
+            });
+          });
+    } finally {
+      healthy.disposeNow();
+      broken.disposeNow();
+    }
+  }
+
+  private static DisposableServer respondingWith(int status, Duration latency) {
+    return reactor.netty.http.server.HttpServer.create()
+        .host("127.0.0.1")
+        .handle((request, response) -> Mono.delay(latency).then(response.status(status).send()))
+        .bindNow();
   }
 
   private static ApplicationContextRunner withPricesInTheRegistry() {

@@ -16,8 +16,6 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
-import org.springframework.cloud.client.loadbalancer.RequestData;
-import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
 import org.springframework.http.HttpStatusCode;
@@ -41,6 +39,9 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
    * immediately.
    */
   static final String CANCELLATION = LeaseLifecycle.class.getName() + ".cancellation";
+
+  /** With these, a healthy server responds to an aborted or stalled upload. */
+  private static final Set<Integer> INCOMPLETE_UPLOAD_STATUSES = Set.of(400, 408);
 
   private static final int MAX_CAUSES = 32;
 
@@ -66,29 +67,26 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
 
   @Override
   public void onStartRequest(Request<Object> request, Response<ServiceInstance> choice) {
-    RequestData sent =
-        request.getContext() instanceof RequestDataContext context
-            ? context.getClientRequest()
-            : null;
     ServiceInstance instance = choice.getServer();
-    if (instance != null && !isWebSocket(sent)) {
-      Map<String, Object> attributes = sent == null ? Map.of() : sent.getAttributes();
-      balancer
-          .leaseEndpoint(ServiceBalancer.idOf(instance))
-          .ifPresent(lease -> track(request, lease, attributes));
+    if (instance == null || Requests.isWebSocket(request)) {
+      return;
+    }
+    String id = InstanceIndex.idOf(instance);
+    balancer.leaseEndpoint(id).ifPresent(lease -> track(request, lease));
+    if (Requests.attribute(request, TriedServers.ATTRIBUTE) instanceof TriedServers tried) {
+      tried.of(balancer.name()).add(id);
     }
   }
 
-  /** Gateway reports success once the client is upgraded, even if the server is dead. */
-  private static boolean isWebSocket(@Nullable RequestData sent) {
-    return sent != null && "websocket".equalsIgnoreCase(sent.getHeaders().getUpgrade());
-  }
-
-  private void track(Request<?> request, Lease lease, Map<String, Object> attributes) {
-    Upload upload = attributes.get(Upload.ATTRIBUTE) instanceof Upload own ? own : new Upload();
+  private void track(Request<?> request, Lease lease) {
+    if (!Requests.triedIds(request, balancer.name()).isEmpty()) {
+      lease.markRetry();
+    }
+    Upload upload =
+        Requests.attribute(request, Upload.ATTRIBUTE) instanceof Upload own ? own : new Upload();
     RunningCall call = new RunningCall(lease, System.nanoTime(), upload);
     running.put(request, call);
-    if (attributes.get(CANCELLATION) instanceof Disposable.Swap cancellation) {
+    if (Requests.attribute(request, CANCELLATION) instanceof Disposable.Swap cancellation) {
       cancellation.update(() -> {
         if (running.remove(request, call)) {
           call.end(Outcome.NONE);
@@ -100,9 +98,17 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
   @Override
   public void onComplete(CompletionContext<Object, ServiceInstance, Object> completion) {
     RunningCall call = running.remove(completion.getLoadBalancerRequest());
-    if (call != null) {
-      Throwable failure = completion.getThrowable();
-      call.end(failure == null ? outcomeOf(statusOf(completion)) : outcomeOf(failure));
+    if (call == null) {
+      return;
+    }
+    Throwable failure = completion.getThrowable();
+    HttpStatusCode status = statusOf(completion);
+    if (failure != null) {
+      call.end(outcomeOf(failure));
+    } else if (status != null && status.isError()) {
+      call.endWithErrorReply(outcomeOf(status), status);
+    } else {
+      call.end(Outcome.SUCCESS);
     }
   }
 
@@ -115,14 +121,14 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
   }
 
   /**
-   * Any client can provoke a 500 on each server, so other server errors do not count against it.
-   * They are no success either, because a server that fails quickly would look fast.
+   * Any client can provoke a 500 on each server, so its breaker does not count other server errors.
+   * A 4xx shows that the server works.
    */
-  private Outcome outcomeOf(@Nullable HttpStatusCode status) {
-    if (status != null && failureStatuses.contains(status.value())) {
+  private Outcome outcomeOf(HttpStatusCode status) {
+    if (failureStatuses.contains(status.value())) {
       return Outcome.FAILURE;
     }
-    return status != null && status.is5xxServerError() ? Outcome.NONE : Outcome.SUCCESS;
+    return status.is5xxServerError() ? Outcome.NONE : Outcome.SUCCESS;
   }
 
   /**
@@ -147,10 +153,28 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
         lease.close(Outcome.NONE, 0);
         return;
       }
-      long clientNanos = upload.nanosAfter(startNanos);
-      long serverNanos = Math.max(0, System.nanoTime() - startNanos - clientNanos);
-      boolean isClientsTimeout = outcome == Outcome.TIMEOUT && clientNanos > serverNanos;
+      long serverNanos = serverNanos();
+      boolean isClientsTimeout =
+          outcome == Outcome.TIMEOUT && upload.nanosAfter(startNanos) > serverNanos;
       lease.close(isClientsTimeout ? Outcome.NONE : outcome, serverNanos);
+    }
+
+    /**
+     * A broken server may reply before it has read the upload. That is an error reply too, but it
+     * ejects no server.
+     */
+    void endWithErrorReply(Outcome outcome, HttpStatusCode status) {
+      if (!upload.isUnfinished()) {
+        lease.closeWithErrorReply(outcome, serverNanos());
+      } else if (INCOMPLETE_UPLOAD_STATUSES.contains(status.value())) {
+        end(Outcome.NONE);
+      } else {
+        lease.closeWithErrorReply(Outcome.NONE, 0);
+      }
+    }
+
+    private long serverNanos() {
+      return Math.max(0, System.nanoTime() - startNanos - upload.nanosAfter(startNanos));
     }
   }
 }

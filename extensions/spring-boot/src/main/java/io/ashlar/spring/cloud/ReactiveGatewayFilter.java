@@ -15,7 +15,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Reports to the {@link LeaseLifecycle} the cancellation and the {@link Upload} of a call through
- * the reactive Gateway. It runs just outside Gateway's balancing filter, once for each attempt.
+ * the reactive Gateway. It runs just outside Gateway's balancing filter, once for each attempt. All
+ * attempts share their {@link TriedServers}.
  */
 final class ReactiveGatewayFilter implements GlobalFilter, Ordered {
   @Override
@@ -29,6 +30,7 @@ final class ReactiveGatewayFilter implements GlobalFilter, Ordered {
     Upload upload = new Upload();
     exchange.getAttributes().put(LeaseLifecycle.CANCELLATION, cancellation);
     exchange.getAttributes().put(Upload.ATTRIBUTE, upload);
+    exchange.getAttributes().computeIfAbsent(TriedServers.ATTRIBUTE, any -> new TriedServers());
     ServerHttpRequest watched =
         new ServerHttpRequestDecorator(exchange.getRequest()) {
           @Override

@@ -1,18 +1,17 @@
 package io.ashlar.spring.cloud;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointFeed;
+import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -48,8 +47,14 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   /** Lazy, as in Spring's own balancers, because some suppliers need the finished context. */
   private final Supplier<ServiceInstanceListSupplier> supplier;
 
-  @GuardedBy("feed")
-  private List<Endpoint> published = List.of();
+  /** The latest list of the whole service. Written under the lock of the feed. */
+  private volatile InstanceIndex members = InstanceIndex.EMPTY;
+
+  /** The latest list of a request that differed from it. */
+  private volatile InstanceIndex narrowed = InstanceIndex.EMPTY;
+
+  /** The rotation of the choices that are never counted. Gateways begin at different servers. */
+  private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextInt());
 
   ServiceBalancer(
       LoadBalancerBuilder builder, ObjectProvider<ServiceInstanceListSupplier> suppliers) {
@@ -57,13 +62,6 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
     this.supplier =
         SingletonSupplier.of(() -> suppliers.getIfAvailable(NoopServiceInstanceListSupplier::new));
     LOG.info("Ashlar balances the service {} by {}", balancer.name(), balancer.policy());
-  }
-
-  /**
-   * Returns the endpoint id of an instance. Its own instance ID is optional, so it cannot serve.
-   */
-  static String idOf(ServiceInstance instance) {
-    return instance.getHost() + ":" + instance.getPort();
   }
 
   LoadBalancer balancer() {
@@ -84,7 +82,7 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
             LOG.warn("No servers are available for the service {}", balancer.name());
             return new EmptyResponse();
           }
-          ServiceInstance chosen = pick(candidates);
+          ServiceInstance chosen = candidates.get(pick(indexOf(candidates), request));
           if (lists instanceof SelectedInstanceCallback callback) {
             callback.selectedServiceInstance(chosen);
           }
@@ -93,39 +91,66 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   }
 
   private void updateMembers(List<ServiceInstance> instances) {
-    // Sorted, because registries shuffle their lists. Spring expresses a weight by repetition.
-    Map<String, Endpoint> byId = new TreeMap<>();
-    for (ServiceInstance instance : instances) {
-      byId.compute(idOf(instance), (id, same) -> same == null ? endpoint(instance) : heavier(same));
-    }
-    List<Endpoint> endpoints = List.copyOf(byId.values());
-    synchronized (feed) {
-      if (!endpoints.equals(published)) {
-        feed.publish(endpoints);
-        published = endpoints;
+    if (!members.matches(instances)) {
+      InstanceIndex latest = new InstanceIndex(instances);
+      synchronized (feed) {
+        feed.publish(latest.endpoints());
+        members = latest;
       }
     }
   }
 
-  /** An instance without a port, such as an external name in Kubernetes, reports -1. */
-  private static Endpoint endpoint(ServiceInstance instance) {
-    return Endpoint.of(idOf(instance), instance.getHost(), Math.max(0, instance.getPort()));
-  }
-
-  private static Endpoint heavier(Endpoint endpoint) {
-    return endpoint.withWeight(Math.min(endpoint.weight() + 1, Endpoint.MAX_WEIGHT));
-  }
-
-  private ServiceInstance pick(List<ServiceInstance> candidates) {
-    Map<String, ServiceInstance> byId = new HashMap<>();
-    candidates.forEach(instance -> byId.putIfAbsent(idOf(instance), instance));
-    try {
-      Endpoint picked = balancer.pick(endpoint -> byId.containsKey(endpoint.id())).endpoint();
-      return Objects.requireNonNull(byId.get(picked.id()));
-    } catch (NoEndpointException noneIsHealthy) {
-      // The list is binding: a sticky session needs its server even if that server is ejected.
-      return candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+  private InstanceIndex indexOf(List<ServiceInstance> candidates) {
+    for (InstanceIndex known : List.of(members, narrowed)) {
+      if (known.matches(candidates)) {
+        return known;
+      }
     }
+    InstanceIndex latest = new InstanceIndex(candidates);
+    narrowed = latest;
+    return latest;
+  }
+
+  /** Returns a position in the list of candidates. */
+  private int pick(InstanceIndex candidates, Request<?> request) {
+    return Requests.willBeCounted(request)
+        ? pickByPolicy(candidates, Requests.triedIds(request, balancer.name()))
+        : pickInTurn(candidates);
+  }
+
+  private int pickByPolicy(InstanceIndex candidates, Set<String> tried) {
+    try {
+      Member picked =
+          balancer.pick(each -> candidates.contains(each.id()) && !tried.contains(each.id()));
+      return candidates.positionOf(picked.endpoint().id());
+    } catch (NoEndpointException noneIsHealthy) {
+      return tried.isEmpty() ? pickAny(candidates) : pickByPolicy(candidates, Set.of());
+    }
+  }
+
+  /**
+   * The policy would never see the load of these choices, and would send them all to one server.
+   */
+  private int pickInTurn(InstanceIndex candidates) {
+    Set<String> unhealthy =
+        balancer.snapshot().members().stream()
+            .filter(member -> member.health() != HealthState.HEALTHY)
+            .map(member -> member.endpoint().id())
+            .collect(Collectors.toSet());
+    long first = turn.getAndIncrement();
+    for (int skipped = 0; skipped < candidates.size(); skipped++) {
+      int position = Math.floorMod(first + skipped, candidates.size());
+      if (!unhealthy.contains(candidates.idAt(position))) {
+        turn.addAndGet(skipped);
+        return position;
+      }
+    }
+    return pickAny(candidates);
+  }
+
+  /** The list is binding: a sticky session needs its server even if that server is ejected. */
+  private static int pickAny(InstanceIndex candidates) {
+    return ThreadLocalRandom.current().nextInt(candidates.size());
   }
 
   @Override

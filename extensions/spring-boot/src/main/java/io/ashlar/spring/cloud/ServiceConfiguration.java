@@ -24,7 +24,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class ServiceConfiguration {
   /**
    * Primary, because Spring Cloud registers default configurations in no defined order, and another
-   * one, such as that of Nacos, may have declared its balancer already.
+   * one may have declared its balancer already.
    */
   @Bean
   @Primary

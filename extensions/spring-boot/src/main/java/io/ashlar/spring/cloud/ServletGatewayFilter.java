@@ -10,7 +10,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Reports the {@link Upload} of a call through Gateway MVC to the {@link LeaseLifecycle}. */
+/**
+ * Reports the {@link Upload} of a call through Gateway MVC to the {@link LeaseLifecycle}, and lets
+ * its attempts share their {@link TriedServers}.
+ */
 final class ServletGatewayFilter extends OncePerRequestFilter {
   @Override
   protected void doFilterInternal(
@@ -18,6 +21,7 @@ final class ServletGatewayFilter extends OncePerRequestFilter {
       throws ServletException, IOException {
     Upload upload = new Upload();
     request.setAttribute(Upload.ATTRIBUTE, upload);
+    request.setAttribute(TriedServers.ATTRIBUTE, new TriedServers());
     HttpServletRequest watched =
         new HttpServletRequestWrapper(request) {
           @Override

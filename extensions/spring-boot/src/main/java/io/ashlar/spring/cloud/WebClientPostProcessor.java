@@ -52,6 +52,7 @@ final class WebClientPostProcessor implements BeanPostProcessor {
           ClientRequest watched =
               ClientRequest.from(request)
                   .attribute(LeaseLifecycle.CANCELLATION, cancellation)
+                  .attribute(TriedServers.ATTRIBUTE, new TriedServers())
                   .build();
           return balancing.filter(watched, next).doFinally(signal -> cancellation.dispose());
         });

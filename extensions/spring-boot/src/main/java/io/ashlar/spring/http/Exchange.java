@@ -5,6 +5,7 @@ import io.ashlar.resilience.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -61,7 +62,9 @@ final class Exchange extends AbstractClientHttpRequest {
   @Override
   protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
     try {
-      return route.guardFor(method).call(() -> route.balancer().call(this::attempt));
+      return route
+          .guardFor(method)
+          .call(() -> route.balancer().call(this::attempt, Exchange::isErrorReply));
     } catch (ServerError failed) {
       return Objects.requireNonNull(latest);
     } catch (Throwable failure) {
@@ -96,6 +99,14 @@ final class Exchange extends AbstractClientHttpRequest {
           response.getHeaders().getFirst(HttpHeaders.RETRY_AFTER));
     }
     return response;
+  }
+
+  private static boolean isErrorReply(ClientHttpResponse response) {
+    try {
+      return response.getStatusCode().isError();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Uses the raw parts, so that nothing is encoded twice. */

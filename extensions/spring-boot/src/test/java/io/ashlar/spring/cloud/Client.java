@@ -81,7 +81,7 @@ enum Client {
                   reactor.netty.http.client.HttpClient.create().responseTimeout(TIMEOUT)));
     }
 
-    private static ClientHttpRequestFactory requestFactory() {
+    static ClientHttpRequestFactory requestFactory() {
       JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(HTTP);
       factory.setReadTimeout(TIMEOUT);
       return factory;

@@ -17,10 +17,18 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.gateway.server.mvc.filter.LoadBalancerFilterFunctions;
+import org.springframework.cloud.gateway.server.mvc.handler.GatewayRouterFunctions;
+import org.springframework.cloud.gateway.server.mvc.handler.HandlerFunctions;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.ServerResponse;
 import reactor.core.publisher.Flux;
 
 /**
@@ -39,6 +47,34 @@ final class CloudApplication implements AutoCloseable {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class Base {}
+
+  static class ServletBeans {
+    /** Otherwise the gateway would use the balanced builder, and choose a server twice. */
+    @Bean
+    @Primary
+    RestClient.Builder gatewayRestClientBuilder() {
+      return RestClient.builder().requestFactory(Client.Beans.requestFactory());
+    }
+
+    /**
+     * Retries around the balancing filter, as Gateway MVC's own filter does if Spring Retry is
+     * present.
+     */
+    @Bean
+    RouterFunction<ServerResponse> retried() {
+      return GatewayRouterFunctions.route("retried")
+          .GET("/retried/**", HandlerFunctions.http())
+          .filter((request, next) -> {
+            ServerResponse response = next.handle(request);
+            for (int retry = 0; retry < 10 && response.statusCode().is5xxServerError(); retry++) {
+              response = next.handle(request);
+            }
+            return response;
+          })
+          .filter(LoadBalancerFilterFunctions.lb("shop"))
+          .build();
+    }
+  }
 
   private CloudApplication(SpringApplicationBuilder builder, String... properties) {
     context =
@@ -75,6 +111,7 @@ final class CloudApplication implements AutoCloseable {
     String gateway = "spring.cloud.gateway.server.webmvc.";
     return new CloudApplication(
         builder("gateway.server.mvc|openfeign")
+            .sources(ServletBeans.class)
             .web(WebApplicationType.SERVLET)
             .properties(
                 // The JDK's client is the default without Netty. Boot 4 has renamed both

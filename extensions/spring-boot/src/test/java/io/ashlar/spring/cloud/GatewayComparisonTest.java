@@ -40,7 +40,7 @@ import reactor.core.publisher.Flux;
 /**
  * Measures the table in the guide. One Gateway in its own process has services with Spring's
  * default balancer and services with Ashlar's. Ten callers send requests in a closed loop to five
- * servers. Each run uses a new service, whose first calls find all servers healthy.
+ * servers, or to two. Each run uses a new service, whose first calls find all servers healthy.
  */
 @Tag("soak")
 @ExtendWith(ChildOutputOnFailure.class)
@@ -57,21 +57,52 @@ class GatewayComparisonTest {
     ASHLAR
   }
 
+  /** The weights of a service's servers. The name of a service ends with that of its fleet. */
+  enum Fleet {
+    FIVE(1, 1, 1, 1, 1),
+    PAIR(1, 1),
+    CANARY(1, 99);
+
+    @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
+    final List<Integer> weights;
+
+    Fleet(Integer... weights) {
+      this.weights = List.of(weights);
+    }
+
+    String service(Side side, int run) {
+      return (side.name() + run + "-" + this).toLowerCase(Locale.ROOT);
+    }
+
+    static Fleet of(String service) {
+      return valueOf(service.substring(service.indexOf('-') + 1).toUpperCase(Locale.ROOT));
+    }
+  }
+
   enum Scenario {
     SLOW("takes 300 ms instead of 5", Condition.SLOW, "/once"),
     UNAVAILABLE("returns 503", Condition.UNAVAILABLE, "/once"),
     DEAD("is dead, but still listed", Condition.DEAD, "/once"),
     RETRIED("returns 503, and Gateway retries", Condition.UNAVAILABLE, "/retried"),
-    HEALTHY("is as healthy as the others", Condition.HEALTHY, "/once");
+    HEALTHY("is as healthy as the others", Condition.HEALTHY, "/once"),
+    BROKEN("of two returns 500", Condition.BROKEN, "/once", Fleet.PAIR),
+    EMPTY("of two returns 404", Condition.EMPTY, "/once", Fleet.PAIR),
+    CANARY("of two has the weight 1 against 99", Condition.HEALTHY, "/once", Fleet.CANARY);
 
     final String description;
     final Condition condition;
     final String path;
+    final Fleet fleet;
 
     Scenario(String description, Condition condition, String path) {
+      this(description, condition, path, Fleet.FIVE);
+    }
+
+    Scenario(String description, Condition condition, String path, Fleet fleet) {
       this.description = description;
       this.condition = condition;
       this.path = path;
+      this.fleet = fleet;
     }
   }
 
@@ -82,9 +113,13 @@ class GatewayComparisonTest {
     public static void main(String[] arguments) throws InterruptedException {
       CloudApplication.reactiveGateway("none")
           .sources(Gateway.class)
+          .properties("spring.cloud.loadbalancer.configurations=weighted")
           .properties(
               IntStream.range(0, RUNS_PER_SIDE)
-                  .mapToObj(run -> "ashlar.spring-cloud.services.ashlar" + run + ".enabled=true")
+                  .boxed()
+                  .flatMap(run ->
+                      Stream.of(Fleet.values()).map(fleet -> fleet.service(Side.ASHLAR, run)))
+                  .map(service -> "ashlar.spring-cloud.services." + service + ".enabled=true")
                   .toArray(String[]::new))
           .run(arguments);
       Thread.currentThread().join();
@@ -119,7 +154,9 @@ class GatewayComparisonTest {
 
         @Override
         public Flux<ServiceInstance> getInstances(String service) {
-          return Flux.fromArray(ports).map(port -> Server.instance(service, port, Map.of()));
+          List<Integer> weights = Fleet.of(service).weights;
+          return Flux.range(0, weights.size())
+              .map(i -> Server.instance(service, ports[i], Map.of("weight", "" + weights.get(i))));
         }
 
         @Override
@@ -147,7 +184,7 @@ class GatewayComparisonTest {
       await()
           .atMost(Duration.ofMinutes(2))
           .failFast(() -> !gateway.isAlive())
-          .until(() -> Client.get(uri("/once/first")) == 200);
+          .until(() -> Client.get(uri("/once/first-five")) == 200);
       for (int run = 0; run < WARM_UP_RUNS; run++) {
         for (Side side : Side.values()) {
           measure(run % 2 == 0 ? Scenario.HEALTHY : Scenario.RETRIED, side);
@@ -190,16 +227,16 @@ class GatewayComparisonTest {
 
   private Result measure(Scenario scenario, Side side) throws Exception {
     int run = runs.merge(side, 1, Integer::sum) - 1;
-    URI uri = uri(scenario.path + "/" + side.name().toLowerCase(Locale.ROOT) + run);
+    URI uri = uri(scenario.path + "/" + scenario.fleet.service(side, run));
     assertThat(Client.get(uri)).as("the call that creates the balancer").isEqualTo(200);
-    assertThat(call(uri, HEALTHY_CALLS).failures()).isZero();
+    assertThat(call(uri, scenario.fleet, HEALTHY_CALLS).failures()).isZero();
     servers.get(0).become(scenario.condition);
-    Result result = call(uri, CALLS);
+    Result result = call(uri, scenario.fleet, CALLS);
     servers.get(0).become(Condition.HEALTHY);
     return result;
   }
 
-  private Result call(URI uri, int count) throws Exception {
+  private Result call(URI uri, Fleet fleet, int count) throws Exception {
     servers.forEach(server -> server.requests.set(0));
     long[] nanos = new long[count];
     AtomicInteger next = new AtomicInteger();
@@ -219,7 +256,12 @@ class GatewayComparisonTest {
       done.get();
     }
     Arrays.sort(nanos);
-    int[] requests = servers.stream().mapToInt(server -> server.requests.get()).sorted().toArray();
+    int[] requests =
+        servers.stream()
+            .limit(fleet.weights.size())
+            .mapToInt(server -> server.requests.get())
+            .sorted()
+            .toArray();
     return new Result(
         nanos[count * 99 / 100] / 1e6, failures.get(), requests[0], requests[requests.length - 1]);
   }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.Member;
+import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.spring.cloud.Server.Condition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +41,7 @@ abstract class GatewayContract {
 
   @BeforeEach
   void startServers() {
+    application.balancer().setPolicy(Policies.roundRobin());
     application.startServers(5);
   }
 
@@ -73,6 +76,40 @@ abstract class GatewayContract {
 
     assertThat(failedCalls()).isEqualTo(1);
     application.awaitOpenLeases(0);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void defaultPolicyAvoidsOneOfTwoServersThatReturnsErrors(Client client) {
+    application.balancer().setPolicy(Policies.peakEwma());
+    for (Condition condition : List.of(Condition.BROKEN, Condition.EMPTY)) {
+      application.startServers(2);
+      Server broken = application.servers.get(0);
+      broken.become(condition);
+
+      int failures = client.failuresOf(100, application);
+
+      assertThat(failures)
+          .as(
+              "Spring's default fails 50; %s has %s",
+              condition, application.member(broken).totals())
+          .isLessThan(25);
+      application.awaitOpenLeases(0);
+      assertThat(application.member(broken).totals().errorReplies()).isEqualTo(failures);
+      assertThat(application.member(broken).health()).isEqualTo(HealthState.HEALTHY);
+    }
+  }
+
+  @Test
+  void retryTriesEveryServerBeforeItRepeatsOne() {
+    application.balancer().setPolicy(Policies.peakEwma());
+    application.startServers(11);
+    assertThat(Client.get(application.uri("/retried/bug"))).isEqualTo(500);
+    assertThat(application.servers).allSatisfy(server -> assertThat(server.requests).hasValue(1));
+
+    application.startServers(2);
+    assertThat(Client.get(application.uri("/retried/bug"))).isEqualTo(500);
+    assertThat(requests()).isEqualTo(11);
   }
 
   @Test

@@ -4,21 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.sun.management.ThreadMXBean;
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.policy.Policies;
+import io.ashlar.resilience.Outcome;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.http.BalancerCustomizer;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -31,12 +37,18 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.core.RandomLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.WeightedServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
+import org.springframework.cloud.loadbalancer.support.SimpleObjectProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
@@ -231,7 +243,7 @@ class PlugInTest {
             "spring.cloud.loadbalancer.configurations=weighted",
             "ashlar.spring-cloud.policy=smooth-weighted-round-robin")
         .run(context -> {
-          List<Integer> ports = ports(context, 100, new DefaultRequest<>());
+          List<Integer> ports = ports(context, 100, withCookie("none"));
 
           assertThat(Collections.frequency(ports, 1)).isCloseTo(60, within(1));
           assertThat(Collections.frequency(ports, 3)).isCloseTo(10, within(1));
@@ -285,6 +297,126 @@ class PlugInTest {
       assertThat(member.totals().failed()).isEqualTo(1);
       assertThat(member.cancelled()).isEqualTo(1);
     });
+  }
+
+  @Test
+  void balancerOfNacosStopsTheStart() {
+    switched
+        .withPropertyValues("spring.cloud.loadbalancer.nacos.enabled=true")
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("weights and clusters"));
+  }
+
+  @Test
+  void rejectsSpringBootBefore34() {
+    for (String old : List.of("2.7.18", "3.2.12", "3.3.0")) {
+      assertThatThrownBy(() -> AshlarSpringCloudAutoConfiguration.requireSupportedBoot(old))
+          .hasMessageContainingAll("3.4 or newer", old);
+    }
+    Stream.of("3.4.0", "3.10.1", "4.0.0-M1")
+        .forEach(AshlarSpringCloudAutoConfiguration::requireSupportedBoot);
+  }
+
+  /** After one slow call, all WebSockets once went to the other server. */
+  @Test
+  void uncountedChoicesAreSpreadByWeightOverTheHealthyServers() {
+    HttpHeaders upgrade = new HttpHeaders();
+    upgrade.setUpgrade("websocket");
+    switched
+        .withPropertyValues("spring.cloud.loadbalancer.configurations=weighted")
+        .run(context -> {
+          callsUntilEjection(context, "shop", 503);
+          balancer(context, "shop")
+              .leaseEndpoint("127.0.0.1:3")
+              .orElseThrow()
+              .close(Outcome.SUCCESS, Duration.ofMinutes(1).toNanos());
+
+          for (Request<?> request :
+              List.of(
+                  new DefaultRequest<>(),
+                  new DefaultRequest<>(new RequestDataContext(data(upgrade))))) {
+            assertThat(ports(context, 100, request))
+                .containsOnly(2, 3)
+                .filteredOn(port -> port == 3)
+                .hasSize(25);
+          }
+        });
+  }
+
+  @Test
+  void retryOfABlockingClientLeavesItsPreviousServerWhateverItsWeight() {
+    switched
+        .withPropertyValues("spring.cloud.loadbalancer.configurations=weighted")
+        .run(context -> {
+          Request<?> retry =
+              new DefaultRequest<>(
+                  new RetryableRequestContext(
+                      firstInstance(context, "shop"), data(new HttpHeaders())));
+
+          assertThat(ports(context, 100, retry)).containsOnly(2, 3);
+        });
+  }
+
+  @Test
+  void badRequestsOfAStickySessionTurnNoOtherCallsAway() {
+    switched
+        .withPropertyValues("spring.cloud.loadbalancer.configurations=request-based-sticky-session")
+        .run(context -> {
+          ResponseData notFound = new ResponseData(HttpStatusCode.valueOf(404), null, null, null);
+          for (int i = 0; i < 100; i++) {
+            client(context)
+                .execute(
+                    "shop",
+                    client(context).choose("shop", withCookie("at-1")),
+                    instance -> notFound);
+          }
+
+          Member sticky = balancer(context, "shop").snapshot().member(0);
+          assertThat(sticky.totals().errorReplies()).isEqualTo(100);
+          assertThat(sticky.errorPenalty()).isEqualTo(1);
+        });
+  }
+
+  /**
+   * Spring creates its weighted list for each reading, and we read two lists where it reads one.
+   */
+  @Test
+  void choiceRebuildsNothingWhileTheListIsUnchanged() {
+    ServiceInstance[] instances =
+        IntStream.range(0, 20)
+            .mapToObj(i -> Server.instance("shop", i + 1, Map.of("weight", "" + (90 + i))))
+            .toArray(ServiceInstance[]::new);
+    ObjectProvider<ServiceInstanceListSupplier> lists =
+        new SimpleObjectProvider<>(
+            new WeightedServiceInstanceListSupplier(
+                ServiceInstanceListSuppliers.from("shop", instances)));
+
+    try (ServiceBalancer ours = new ServiceBalancer(LoadBalancer.builder(), lists)) {
+      long bytes = bytesPerChoice(ours);
+      long springsBytes = bytesPerChoice(new RoundRobinLoadBalancer(lists, "shop"));
+      System.out.printf(
+          "A choice allocates %d bytes, and %d with Spring's balancer%n", bytes, springsBytes);
+      assertThat(bytes).isLessThan(springsBytes * 5 / 2);
+    }
+  }
+
+  private static long bytesPerChoice(ReactorServiceInstanceLoadBalancer balancer) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    Request<?> request = withCookie("none");
+    long fewest = Long.MAX_VALUE;
+    for (int i = 0; i < 10; i++) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      balancer.choose(request).block();
+      fewest = Math.min(fewest, threads.getCurrentThreadAllocatedBytes() - before);
+    }
+    return fewest;
+  }
+
+  private static RequestData data(HttpHeaders headers) {
+    return new RequestData(HttpMethod.GET, URI.create("http://shop"), headers, null, Map.of());
   }
 
   /**

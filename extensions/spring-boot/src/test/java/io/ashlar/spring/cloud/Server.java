@@ -29,6 +29,10 @@ final class Server implements AutoCloseable {
     HANGING,
     /** Responds with 503 immediately. */
     UNAVAILABLE,
+    /** Responds with 500 immediately. */
+    BROKEN,
+    /** Responds with 404 immediately. */
+    EMPTY,
     /** Has closed its connections, and refuses new ones. */
     DEAD
   }
@@ -87,6 +91,8 @@ final class Server implements AutoCloseable {
               case SLOW -> respondAfter(Duration.ofMillis(300), response);
               case HANGING, DEAD -> Mono.<Void>never();
               case UNAVAILABLE -> response.status(503).send();
+              case BROKEN -> response.status(500).send();
+              case EMPTY -> response.status(404).send();
             })
         .onErrorComplete(); // The client has aborted its upload.
   }
