@@ -22,6 +22,10 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
     return bits == 0 && size == CAPACITY;
   }
 
+  boolean hasOnlyBadCalls() {
+    return size > 0 && streak >= size;
+  }
+
   /** Returns this history, or an empty one if it is outdated. */
   OutcomeHistory at(int now) {
     return bits != 0 && PackedEwma.age(now, tick) > MAX_AGE ? EMPTY : this;

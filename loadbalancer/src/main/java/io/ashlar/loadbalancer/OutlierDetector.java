@@ -192,7 +192,7 @@ final class OutlierDetector {
     boolean works =
         own.recoveries() >= MIN_RECURRENCES
             && (member.isHealthy() || own.badRate(PeerComparison.LONG_WINDOW) < FAILOVER_RATE);
-    return comparison.peers().isEmpty() && works
+    return works && comparison.peers().stream().allMatch(OutcomeHistory::hasOnlyBadCalls)
         ? new PeerComparison(own, List.of(own.beforeStreak()))
         : comparison;
   }
