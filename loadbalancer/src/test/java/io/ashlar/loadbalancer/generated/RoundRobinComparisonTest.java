@@ -134,7 +134,11 @@ class RoundRobinComparisonTest {
 
     SimulatedService balanced = new SimulatedService(setup, behavior).runWithBalancer();
 
-    assertSpread(balanced, setup, "rate " + rate + ", fails again " + failsAgain);
+    String situation = "rate " + rate + ", fails again " + failsAgain;
+    assertSpread(balanced.attempts, setup, situation);
+    if (rate < 0.5) { // If most calls are retried, the load is even whichever server comes first.
+      assertSpread(balanced.firstChoices, setup, situation);
+    }
   }
 
   @Seeds(value = 500, longTier = 30, quick = 5)
@@ -173,7 +177,7 @@ class RoundRobinComparisonTest {
                 (server, request, chance) -> request.number() % 700 < burst ? error : Reply.OK)
             .runWithBalancer();
 
-    assertSpread(balanced, setup, burst + " times " + error);
+    assertSpread(balanced.firstChoices, setup, burst + " times " + error);
     assertThat(balanced.callsDuringEjections).isZero();
   }
 
@@ -190,14 +194,19 @@ class RoundRobinComparisonTest {
               }
             });
 
-    assertSpread(balanced, setup, badRequests + " bad requests for each good one");
+    assertSpread(balanced.firstChoices, setup, badRequests + " bad requests for each good one");
   }
 
   /** Asserts that no server gets much more than its share of 300 consecutive calls. */
-  private static void assertSpread(SimulatedService service, Setup setup, String situation) {
-    assertThat(service.peakShare(300))
-        .as("%s, %s", situation, setup)
-        .isLessThan(setup.share(0) + 0.25);
+  private static void assertSpread(List<Integer> choices, Setup setup, String situation) {
+    int block = 300 * choices.size() / CALLS;
+    for (int start = 0; start + block <= choices.size(); start += block) {
+      for (int server = 0; server < setup.servers(); server++) {
+        double share =
+            (double) Collections.frequency(choices.subList(start, start + block), server) / block;
+        assertThat(share).as("%s, %s", situation, setup).isLessThan(setup.share(server) + 0.25);
+      }
+    }
   }
 
   /**

@@ -88,6 +88,9 @@ final class SimulatedService {
   /** The server of each call's first attempt. */
   final List<Integer> firstChoices = new ArrayList<>();
 
+  /** The server of every attempt. */
+  final List<Integer> attempts = new ArrayList<>();
+
   int failedCalls;
 
   /** The calls that began while some, but not all, of the servers were ejected. */
@@ -187,6 +190,9 @@ final class SimulatedService {
     if (request.number() == firstChoices.size()) {
       firstChoices.add(server);
     }
+    if (request.number() >= 0) {
+      attempts.add(server);
+    }
     Reply reply = request.number() < 0 ? Reply.OK : behavior.reply(server, request, serverRandom);
     double millis =
         switch (reply) {
@@ -214,18 +220,5 @@ final class SimulatedService {
 
   int callsTo(int server) {
     return Collections.frequency(firstChoices, server);
-  }
-
-  /** Returns the largest share of any server in a block of consecutive calls. */
-  double peakShare(int block) {
-    int most = 0;
-    for (int start = 0; start + block <= CALLS; start += block) {
-      for (int server = 0; server < setup.servers(); server++) {
-        most =
-            Math.max(
-                most, Collections.frequency(firstChoices.subList(start, start + block), server));
-      }
-    }
-    return (double) most / block;
   }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.resilience.call;
 
 import io.ashlar.resilience.Deadline;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ public final class QueueTime {
 
   /** Returns the time spent so far, including a wait that has not ended. */
   public long nanos() {
-    return state.get().next(0, leftNanos()).waitedNanos();
+    return Objects.requireNonNull(state.get()).next(0, leftNanos()).waitedNanos();
   }
 
   private long leftNanos() {
