@@ -427,7 +427,7 @@ final class Cluster implements HealthEvaluator {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
       view = route(now, latest, name);
-      clusterContext.setPeers(PeerGroup.of(view.snapshot()));
+      clusterContext.setPeers(PeerGroup.of(view.snapshot(), options.zone));
       panicBalance = view.snapshot().isPanic() ? balance() : 0;
       policy = latest;
       policyName = name;

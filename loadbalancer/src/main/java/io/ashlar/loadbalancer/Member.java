@@ -174,6 +174,15 @@ public final class Member {
   }
 
   /**
+   * {@return whether the member probably returns more errors than its peers} Its latency and load
+   * may then be low only because its expensive calls fail, so a policy should not give it more than
+   * its share.
+   */
+  public boolean hasExcessErrors() {
+    return outlierDetector.hasExcessErrors();
+  }
+
+  /**
    * Stores what the endpoint reports about itself, for policies that use it, such as {@code
    * prequal}. A report is valid for a second.
    *

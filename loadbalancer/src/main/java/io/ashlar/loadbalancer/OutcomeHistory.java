@@ -17,9 +17,9 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
   /** Bad calls are forgotten after two minutes without a call. */
   private static final int MAX_AGE = PackedEwma.tick(TimeUnit.MINUTES.toNanos(2));
 
-  /** Returns whether another good call would change nothing. */
-  boolean isFullOfGoodCalls() {
-    return bits == 0 && size == CAPACITY;
+  /** Returns false for a good call if the history is full of good calls. */
+  boolean isChangedBy(boolean isBad) {
+    return isBad || bits != 0 || size < CAPACITY;
   }
 
   boolean hasOnlyBadCalls() {
@@ -32,8 +32,12 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
   }
 
   OutcomeHistory plus(boolean isBad, int now) {
+    OutcomeHistory past = at(now);
     return new OutcomeHistory(
-        bits << 1 | (isBad ? 1 : 0), Math.min(size + 1, CAPACITY), isBad ? streak + 1 : 0, now);
+        past.bits << 1 | (isBad ? 1 : 0),
+        Math.min(past.size + 1, CAPACITY),
+        isBad ? past.streak + 1 : 0,
+        now);
   }
 
   /**

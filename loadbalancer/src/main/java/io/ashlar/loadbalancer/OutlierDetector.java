@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * sample smaller. While all calls succeed, nothing is allocated.
  */
 final class OutlierDetector {
+  private static final double EVIDENCE_FOR_EXCESS = 5;
   private static final double EVIDENCE_FOR_PENALTY = 8;
   private static final double EVIDENCE_FOR_EJECTION = 12;
 
@@ -39,10 +40,8 @@ final class OutlierDetector {
 
   private static final int MIN_RECURRENCES = 3;
 
-  /**
-   * From this rate of shared failures, a member that was hardly used, such as a backup, takes over.
-   */
-  private static final double FAILOVER_RATE = 0.6;
+  /** A member with a higher rate of failures does not end a panic on its own. */
+  private static final double MAX_RATE_TO_END_PANIC = 0.6;
 
   /** A member is stalled if this many calls get no reply for this multiple of its latency. */
   private static final int STALLED_CALLS = 8;
@@ -55,10 +54,18 @@ final class OutlierDetector {
   /** The calls that the policy has chosen. Error replies and failures are bad. */
   private volatile OutcomeHistory errors = OutcomeHistory.EMPTY;
 
+  /**
+   * The same calls, but an error reply that the breaker counts as a success, such as a 404, is
+   * good.
+   */
+  private volatile OutcomeHistory serverErrors = OutcomeHistory.EMPTY;
+
   /** The first attempts that count for a circuit breaker. Only failures are bad. */
   private volatile OutcomeHistory failures = OutcomeHistory.EMPTY;
 
   private volatile @Nullable ErrorPenalty penalty;
+
+  private volatile boolean hasExcessErrors;
 
   /** When the member last replied or was idle. Its readers tolerate an outdated value. */
   private int progressTick;
@@ -81,6 +88,11 @@ final class OutlierDetector {
     return 1 / (1 - Math.min(errors.badRate(PeerComparison.LONG_WINDOW), MAX_UNPROVEN_RATE));
   }
 
+  /** See {@link Member#hasExcessErrors}. */
+  boolean hasExcessErrors() {
+    return hasExcessErrors;
+  }
+
   /** Notes that the policy has chosen the member for a call, which may be a trial. */
   void onChosen() {
     cluster.countCall();
@@ -94,20 +106,27 @@ final class OutlierDetector {
   }
 
   void record(Outcome outcome, boolean isErrorReply, CallOrigin origin, int now) {
-    if (isErrorReply || outcome != Outcome.NONE) {
-      noteProgress(now);
+    if (outcome == Outcome.NONE && !isErrorReply) {
+      return;
     }
+    noteProgress(now);
     OutcomeHistory history = failures;
-    boolean changesNothing = outcome == Outcome.SUCCESS && history.isFullOfGoodCalls();
-    if (origin != CallOrigin.RETRY && outcome != Outcome.NONE && !changesNothing) {
-      failures = history.at(now).plus(outcome.isFailure(), now);
+    if (origin != CallOrigin.RETRY
+        && outcome != Outcome.NONE
+        && history.isChangedBy(outcome.isFailure())) {
+      failures = history.plus(outcome.isFailure(), now);
     }
     if (origin != CallOrigin.CHOSEN) {
       return;
     }
-    if (isErrorReply || outcome.isFailure()) {
+    boolean isServerError = outcome != Outcome.SUCCESS;
+    history = serverErrors;
+    if (history.isChangedBy(isServerError)) {
+      serverErrors = history.plus(isServerError, now);
+    }
+    if (isErrorReply || isServerError) {
       recordError(now);
-    } else if (outcome == Outcome.SUCCESS) {
+    } else {
       recordSuccess(now);
     }
   }
@@ -130,8 +149,11 @@ final class OutlierDetector {
 
   private void recordSuccess(int now) {
     OutcomeHistory history = errors;
-    if (!history.isFullOfGoodCalls()) {
-      errors = history.at(now).plus(false, now);
+    if (history.isChangedBy(false)) {
+      errors = history.plus(false, now);
+      if (errors.bits() == 0) {
+        hasExcessErrors = false;
+      }
     }
     ErrorPenalty current = penalty;
     if (current != null) {
@@ -145,13 +167,17 @@ final class OutlierDetector {
    */
   private void recordError(int now) {
     OutcomeHistory history = errors;
-    errors = history.at(now).plus(true, now);
+    errors = history.plus(true, now);
     List<Member> peers = cluster.peers().serving();
     PeerComparison comparison = compare(peers, each -> each.errors);
     double factor = penaltyFactor(comparison);
-    if (failures.bits() != 0) { // Many ordinary error replies would hide the failures.
-      factor = Math.max(factor, penaltyFactor(compare(peers, each -> each.failures)));
+    boolean isExcess = comparison.leadOfBestPeer(EVIDENCE_FOR_EXCESS) > 1;
+    if (serverErrors.bits() != 0) { // Many ordinary 404s would hide these.
+      PeerComparison ofServerErrors = compare(peers, each -> each.serverErrors);
+      factor = Math.max(factor, penaltyFactor(ofServerErrors));
+      isExcess |= ofServerErrors.leadOfBestPeer(EVIDENCE_FOR_EXCESS) > 1;
     }
+    hasExcessErrors = isExcess;
     penalty =
         factor > 1
             ? ErrorPenalty.afterError(penalty, factor, comparison.sharedRate(), member)
@@ -191,19 +217,26 @@ final class OutlierDetector {
     OutcomeHistory own = comparison.own();
     boolean works =
         own.recoveries() >= MIN_RECURRENCES
-            && (member.isHealthy() || own.badRate(PeerComparison.LONG_WINDOW) < FAILOVER_RATE);
+            && (member.isHealthy()
+                || own.badRate(PeerComparison.LONG_WINDOW) < MAX_RATE_TO_END_PANIC);
     return works && comparison.peers().stream().allMatch(OutcomeHistory::hasOnlyBadCalls)
         ? new PeerComparison(own, List.of(own.beforeStreak()))
         : comparison;
   }
 
-  private static boolean isAlike(PeerComparison comparison) {
+  /** A backup or another zone must get its chance until it has shown the same failure. */
+  private boolean hasPromisingStandby() {
+    PeerGroup group = cluster.peers();
+    int window = PeerComparison.LONG_WINDOW;
+    return group.healthy().stream()
+        .filter(peer -> group.isStandbyFor(peer, member))
+        .map(peer -> peer.outlierDetector().failures.at(cluster.tick()))
+        .anyMatch(history -> history.badCalls(window) < MIN_SHARED_RATE * window);
+  }
+
+  private boolean isAlike(PeerComparison comparison) {
     double sharedRate = comparison.sharedRate();
-    if (comparison.own().size() == 0 || sharedRate < MIN_SHARED_RATE) {
-      return false;
-    }
-    if (sharedRate >= FAILOVER_RATE
-        && comparison.peers().stream().anyMatch(peer -> peer.bits() == 0)) {
+    if (comparison.own().size() == 0 || sharedRate < MIN_SHARED_RATE || hasPromisingStandby()) {
       return false;
     }
     return comparison.streakEvidence(sharedRate) < EVIDENCE_FOR_EJECTION
@@ -219,6 +252,8 @@ final class OutlierDetector {
   void reset() {
     failures = OutcomeHistory.EMPTY;
     errors = OutcomeHistory.EMPTY;
+    serverErrors = OutcomeHistory.EMPTY;
+    hasExcessErrors = false;
     penalty = null;
   }
 

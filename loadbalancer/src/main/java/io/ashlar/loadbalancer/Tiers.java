@@ -28,10 +28,8 @@ record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPani
   static Tiers of(List<Member> members, String zone) {
     Map<Long, List<Integer>> tiers = new TreeMap<>();
     for (int index = 0; index < members.size(); index++) {
-      Endpoint endpoint = members.get(index).endpoint();
-      boolean isNear = zone.isEmpty() || zone.equals(endpoint.zone());
       tiers
-          .computeIfAbsent(2L * endpoint.priority() + (isNear ? 0 : 1), rank -> new ArrayList<>())
+          .computeIfAbsent(rank(members.get(index).endpoint(), zone), rank -> new ArrayList<>())
           .add(index);
     }
     List<Integer> serving = new ArrayList<>();
@@ -56,5 +54,11 @@ record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPani
       return new Tiers(all, List.of(), !all.isEmpty());
     }
     return new Tiers(serving.stream().sorted().toList(), List.copyOf(standbys), false);
+  }
+
+  /** Returns the position of an endpoint's tier. Lower ranks are preferred. */
+  static long rank(Endpoint endpoint, String zone) {
+    boolean isNear = zone.isEmpty() || zone.equals(endpoint.zone());
+    return 2L * endpoint.priority() + (isNear ? 0 : 1);
   }
 }

@@ -120,11 +120,24 @@ class OutlierDetectorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(doubles = {0.8, 0.9, 1})
+  @ValueSource(doubles = {0.5, 0.7, 0.9, 1})
   void backupTakesOverFromPrimariesThatFailAlike(double rate) {
     LoadBalancer balancer = builder(3, 1).build();
 
-    assertThat(send(balancer, 2_000, port -> port < 3 ? rate : 0)[3]).isGreaterThan(1_800);
+    assertThat(send(balancer, 5_000, port -> port < 3 ? rate : 0.02)[3]).isGreaterThan(4_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"peak-ewma", "least-connections"})
+  void errorRepliesOfTheOthersDoNotLiftTheBoundOfACanary(String policy) {
+    EndpointSource servers =
+        EndpointSource.fixed(
+            Endpoint.of("stable", "host", 0).withWeight(99), Endpoint.of("canary", "host", 1));
+    LoadBalancer balancer = builder(0, 0).source(servers).policy(Policies.named(policy)).build();
+
+    Stream<Integer> ports = Stream.generate(() -> balancer.call(Endpoint::port, port -> port == 0));
+
+    assertThat(ports.limit(10_000).filter(port -> port == 1)).hasSizeBetween(100, 250);
   }
 
   @Test

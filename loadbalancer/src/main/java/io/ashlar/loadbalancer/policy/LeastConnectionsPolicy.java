@@ -18,11 +18,17 @@ import java.util.function.IntPredicate;
  * slow for a while is not compensated later. This is the virtual time of fair queueing (Goyal, Vin
  * and Cheng, 1996) in addition to least connections. Equally busy members take turns.
  *
+ * <p><b>Light members.</b> A member that is lighter than another one gets at most twice its share
+ * while another member can take the call. A token bucket on the mean clock enforces that.
+ *
  * <p><b>Limit.</b> If there are more than {@value #MAX_COMPARED} members, only that many are
  * compared, starting at a random position.
  */
 final class LeastConnectionsPolicy implements BalancingPolicy {
   static final int MAX_COMPARED = 64;
+
+  /** Exceeds every difference in load and errors, so that such a member is the last resort. */
+  private static final double USED_UP_FACTOR = 1e15;
 
   private final PolicyContext context;
 
@@ -58,6 +64,9 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
    */
   private static final class VirtualClock {
     private volatile double time;
+
+    /** The mean time until which the member has used up twice its share. */
+    private volatile double usedUpUntil;
 
     VirtualClock() {}
 
@@ -112,6 +121,9 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
           accepted += choice.share(place);
           double load = base + choice.load(place) + ahead(place, now);
           double cost = CostFunction.IN_FLIGHT.of(choice.member(place), load);
+          if (!choice.isHeaviest(place) && now < clocks[place].usedUpUntil) {
+            cost *= USED_UP_FACTOR;
+          }
           if (cost < least) {
             least = cost;
             best = place;
@@ -122,9 +134,19 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
         return NONE;
       }
       clocks[best].time = now + ahead(best, now) + choice.scale(best);
+      if (!choice.isHeaviest(best)) {
+        useShare(best, now);
+      }
       // The mean follows the members that take part. Otherwise all of them would be ahead of it.
       mean.time = now + (rejections == 0 ? 1.0 : tried / accepted) / size;
       return choice.index(best);
+    }
+
+    /** A member can save, or owe, only a few calls. */
+    private void useShare(int place, double now) {
+      double call = choice.scale(place);
+      VirtualClock clock = clocks[place];
+      clock.usedUpUntil = Math.max(now - call, Math.min(now, clock.usedUpUntil)) + call / 2;
     }
 
     /** Returns the fraction of a call that a member owes; negative if it is owed one. */

@@ -93,7 +93,16 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     private int cheaper(int first, int second) {
       double costOfFirst = cost.of(choice.member(first), choice.load(first));
       double costOfSecond = cost.of(choice.member(second), choice.load(second));
-      return costOfSecond < CostFunction.CLEARLY * costOfFirst ? second : first;
+      return costOfSecond < CostFunction.CLEARLY * costOfFirst && mayTakeOver(second, first)
+          ? second
+          : first;
+    }
+
+    /** A member with excess errors wins only as the first sample, which limits it to its share. */
+    private boolean mayTakeOver(int second, int first) {
+      return !choice.member(second).hasExcessErrors()
+          || choice.member(first).hasExcessErrors()
+          || isOutlier(first);
     }
 
     @Override

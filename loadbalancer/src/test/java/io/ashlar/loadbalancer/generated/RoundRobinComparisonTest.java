@@ -197,6 +197,27 @@ class RoundRobinComparisonTest {
     assertSpread(balanced.firstChoices, setup, badRequests + " bad requests for each good one");
   }
 
+  /** The broken server has no slow calls left, so it looks both faster and less busy. */
+  @Seeds(value = 500, longTier = 30, quick = 5)
+  void serverWhoseExpensiveRouteIsBrokenAttractsNoCalls(SeededRandom random) {
+    Setup setup = setup(random, Weights.EQUAL, 1);
+    double notFoundRate = anyOf(random, List.of(0.0, 0.3));
+    Behavior behavior =
+        (server, request, chance) -> {
+          if (request.content() > 0.7) {
+            return server == 0 ? Reply.SERVER_ERROR : Reply.SLOW_OK;
+          }
+          return request.content() < notFoundRate ? Reply.NOT_FOUND : Reply.OK;
+        };
+
+    int failed = new SimulatedService(setup, behavior).runWithBalancer().failedCalls;
+    int control = new SimulatedService(setup, behavior).runWithRoundRobin().failedCalls;
+
+    assertThat(failed)
+        .as("%s of 404s, %s", notFoundRate, setup)
+        .isLessThanOrEqualTo(control + samplingError(control));
+  }
+
   /** Asserts that no server gets much more than its share of 300 consecutive calls. */
   private static void assertSpread(List<Integer> choices, Setup setup, String situation) {
     int block = 300 * choices.size() / CALLS;

@@ -6,9 +6,8 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What time limiters and pipelines share of the rule for a limit that expires: to everything
- * outside the limit, its expiry is a timeout, and the expiry of the caller's earlier limit is an
- * abandoned call.
+ * The rule for a limit that expires, which time limiters and pipelines share. To everything outside
+ * a limit, its expiry is a timeout. If the caller's earlier limit expires, the call is abandoned.
  *
  * <p>A client inside sees only the earliest deadline, and cannot tell whose it is. It always
  * reports that its caller gave up, so the guard that owns a limit must translate that report.

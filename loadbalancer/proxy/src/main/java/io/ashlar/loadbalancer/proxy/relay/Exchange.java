@@ -335,8 +335,8 @@ public final class Exchange implements Requester, Runnable {
   public void onEnd(Headers trailers) {
     server = null;
     effectiveStatus = GrpcStatus.asHttpStatus(trailers, effectiveStatus);
-    attempts().onResponse(effectiveStatus, isGrpcError);
     isGrpcError |= GrpcStatus.isError(trailers);
+    attempts().onResponse(effectiveStatus, isGrpcError);
     client.session().recordProgress(BASE_BYTES); // Small requests are progress too.
 
     // This comes first, so that a client with a response finds it in the metrics.
