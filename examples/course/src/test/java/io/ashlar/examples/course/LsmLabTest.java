@@ -174,7 +174,23 @@ class LsmLabTest {
             "has a filter of a fixed size",
             4,
             Map.of("keys.size() * BITS_PER_KEY", "2_000 * BITS_PER_KEY"),
-            "sized for its number of keys"));
+            "sized for its number of keys"),
+        new Mistake(
+            "hashes only the start of a key",
+            4,
+            Map.of("key.hashCode()", "key.substring(0, 4).hashCode()"),
+            "of the whole key"),
+        new Mistake(
+            "counts only the keys of the memtable",
+            2,
+            Map.of("entry.value().length()", "0"),
+            "must include the values"),
+        new Mistake(
+            "numbers a table by counting the others",
+            3,
+            Map.of(
+                "tables.stream().mapToLong(TableReader::number).max().orElse(0)", "tables.size()"),
+            "a file name that is used again"));
   }
 
   @ParameterizedTest

@@ -79,7 +79,8 @@ final class LsmAdvice {
                     + " keys.";
             case OLD_VALUE ->
                 "A new table must get every entry of the memtable, and be searched before all"
-                    + " older tables, from the newest to the oldest.";
+                    + " older tables, from the newest to the oldest."
+                    + " Its number must be the highest, even after a compaction and a restart.";
             case MISSING_VALUE ->
                 "A flush must write and index every entry, including the last block and the"
                     + " write that filled the memtable. Its file needs a name that no other table has,"
@@ -91,12 +92,14 @@ final class LsmAdvice {
                 "A compaction may drop a tombstone only together with all older values of its"
                     + " key. Merge all tables first, and drop tombstones afterwards.";
             case OLD_VALUE, MISSING_VALUE ->
-                "A compaction must keep the newest entry of each key, from all of its inputs.";
+                "A compaction must keep the newest entry of each key, from all of its inputs."
+                    + " It must not rely on a highest possible key.";
           };
       case RESTART ->
           "Log every put and delete, replay the log in order, and keep it until a flush."
               + " If there are tables, open exactly the current ones in the order of their age:"
-              + " a directory lists its files in any order, and as a string, 10 sorts before 9.";
+              + " a directory lists its files in any order, and as a string, 10 sorts before 9."
+              + " A new table needs a higher number than any existing one, even after a compaction.";
     };
   }
 

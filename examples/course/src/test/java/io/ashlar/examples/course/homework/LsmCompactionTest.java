@@ -47,6 +47,15 @@ class LsmCompactionTest {
 
   @Test
   @Order(2)
+  void tablesAfterACompactionAndARestartAreTheNewest() {
+    run.check(put("a", "1"), FLUSH, put("b", "2"), FLUSH, put("c", "3"), FLUSH, COMPACT, RESTART);
+    for (int table = 1; table <= 8; table++) {
+      run.check(put("a", "in table " + table), FLUSH, RESTART);
+    }
+  }
+
+  @Test
+  @Order(3)
   void compactionMayLeaveNothing() {
     run.check(COMPACT, put("a", "1"), FLUSH, delete("a"), FLUSH, COMPACT, RESTART, COMPACT);
     run.check(unusualTexts());
@@ -54,7 +63,7 @@ class LsmCompactionTest {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void compactionSurvivesAPowerLoss() {
     run.check(put("a", "1"), put("b", "2"), put("c", "long".repeat(300)), FLUSH);
     run.check(delete("a"), FLUSH, put("b", "3"), FLUSH);
@@ -63,7 +72,7 @@ class LsmCompactionTest {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void randomStepsAgreeWithATreeMap() {
     for (int seed = 1; seed <= 5; seed++) {
       LsmRun.start(Phase.COMPACTION, 50 * seed).check(randomSteps(Phase.COMPACTION, 100, seed));
@@ -72,7 +81,7 @@ class LsmCompactionTest {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void compactionDropsOldVersionsAndTombstones() {
     for (int version = 1; version <= 3; version++) {
       run.perform(puts(KEYS, version));
@@ -89,7 +98,7 @@ class LsmCompactionTest {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void singleTableIsCompactedToo() {
     run.perform(puts(KEYS, 1));
     run.perform(deletes(KEYS.subList(1, KEYS.size())));
@@ -99,13 +108,14 @@ class LsmCompactionTest {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void interruptedCompactionLeavesNoGarbage() {
     List<String> keys = KEYS.subList(0, 200);
     for (int version = 1; version <= 2; version++) {
       run.perform(puts(keys, version));
       run.perform(FLUSH);
     }
+    run.perform(puts(keys, 3)); // The compaction begins with a flush, which is interrupted too.
     long needed = spaceFor(keys);
 
     for (Outage outage : LsmOutages.during(run.disk, () -> run.perform(COMPACT))) {
@@ -116,9 +126,20 @@ class LsmCompactionTest {
         recovered.open();
         recovered.perform(COMPACT);
         requireSpace(
-            recovered, needed, "Delete unfinished and obsolete files when the store opens.");
+            recovered,
+            needed,
+            "Delete unfinished and obsolete files when the store opens, or in every compaction.");
       }
     }
+  }
+
+  @Test
+  @Order(9)
+  void outputIsAsCheapToReadAsAFlushedTable() {
+    run.perform(puts(LsmTablesTest.KEYS, 1));
+    run.perform(List.of(FLUSH, put("a", "1"), FLUSH, COMPACT));
+
+    LsmTablesTest.checkReadCosts(run);
   }
 
   /**

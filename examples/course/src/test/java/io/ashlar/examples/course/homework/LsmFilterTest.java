@@ -20,8 +20,8 @@ class LsmFilterTest {
   private static final int TABLES = 4;
   private static final int KEYS_PER_TABLE = 2_000;
   private static final int LOOKUPS = 400;
-  private static final List<String> KEYS = keys(TABLES * KEYS_PER_TABLE, 1);
-  private static final List<String> ABSENT = keys(LOOKUPS, 2);
+  private static final List<String> KEYS = similarKeys(TABLES * KEYS_PER_TABLE, 1);
+  private static final List<String> ABSENT = similarKeys(LOOKUPS, 2);
   private static final List<String> PRESENT =
       KEYS.stream().sorted(Comparator.comparing(String::hashCode)).limit(LOOKUPS).toList();
 
@@ -33,7 +33,8 @@ class LsmFilterTest {
     requireFewReads(
         "Give each table a Bloom filter, keep it in memory, and consult it before you"
             + " read a block. It needs about ten bits for each key, and seven different"
-            + " hashes.");
+            + " hashes"
+            + " of the whole key.");
     run.perform(RESTART);
     requireFewReads("Store each filter with its table, and load it when the store opens.");
     writeTables(2);
@@ -51,6 +52,15 @@ class LsmFilterTest {
     printChange(
         "read", (double) readBefore / ENTRY_BYTES, (double) bytesPerGet(PRESENT) / ENTRY_BYTES);
     printChange("space", keptBefore / live, run.disk.bytesKept() / live);
+  }
+
+  /** Like real keys, these begin and end alike, so a hash of only a part cannot tell them apart. */
+  private static List<String> similarKeys(int count, long seed) {
+    String prefix = "shop/customers/id/";
+    String suffix = "/address";
+    return keys(count, seed).stream()
+        .map(key -> prefix + key.substring(prefix.length() + suffix.length()) + suffix)
+        .toList();
   }
 
   private void writeTables(int version) {

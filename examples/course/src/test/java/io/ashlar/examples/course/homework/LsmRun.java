@@ -29,8 +29,8 @@ final class LsmRun {
   /** A memtable size that only an explicit flush ends. */
   static final int UNLIMITED = 16 << 20;
 
-  private static final String ABOVE_ALL_KEYS = "\ufffd";
-  private static final int MAX_ITEMS_SHOWN = 8;
+  private static final String ABOVE_ALL_KEYS = "\uffff".repeat(100);
+  private static final int MAX_ITEMS_SHOWN = 16;
 
   /** The phases that add methods. A run calls only those of its phase and the earlier ones. */
   enum Phase {

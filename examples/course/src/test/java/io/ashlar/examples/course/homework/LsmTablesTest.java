@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class LsmTablesTest {
   private static final int MEGABYTE = 1_000_000;
   private static final int WRITES_PER_ROUND = 20;
-  private static final List<String> KEYS = keys(MEGABYTE / ENTRY_BYTES, 1);
+  static final List<String> KEYS = keys(MEGABYTE / ENTRY_BYTES, 1);
 
   /** Enough for a few large blocks, but far less than a table of a megabyte. */
   private static final int MAX_LOOKUP_BYTES = 80_000;
@@ -94,32 +94,8 @@ class LsmTablesTest {
   void readsTouchOnlyAFewBlocks() {
     run.perform(puts(KEYS, 1));
     run.perform(FLUSH);
-    List<String> sorted = KEYS.stream().sorted().toList();
 
-    long opening = run.disk.bytesReadBy(() -> run.perform(RESTART));
-    run.requireAtMost(
-        "Opening a store with 1 MB of flushed entries read",
-        opening,
-        MEGABYTE / 5,
-        "A flush must move the entries out of the log and into a table, and then empty"
-            + " the log. Store a sparse index in the table, with one key for each block, and"
-            + " read no blocks when you open it.");
-    for (int i = 0; i < sorted.size(); i += sorted.size() / 10) {
-      String from = sorted.get(i);
-      String to = sorted.get(i + 10);
-      // A store may put off loading its index until the first read.
-      run.requireAtMost(
-          "A get in a table of 1 MB read",
-          run.disk.bytesReadBy(() -> run.compareGet(from)),
-          i == 0 ? MEGABYTE / 5 : MAX_LOOKUP_BYTES,
-          "Keep the sparse index in memory, and read only the one block that can contain"
-              + " the key.");
-      run.requireAtMost(
-          "A scan of ten entries in a table of 1 MB read",
-          run.disk.bytesReadBy(() -> run.compareScan(from, to)),
-          MAX_LOOKUP_BYTES,
-          "Use the index to find the first block of a scan, and stop at its upper bound.");
-    }
+    checkReadCosts(run);
   }
 
   @Test
@@ -148,6 +124,35 @@ class LsmTablesTest {
     checkAutomaticFlushes(deletes(KEYS));
   }
 
+  /** The keys are short, and no single run of the store writes enough to fill the memtable. */
+  @Test
+  @Order(11)
+  void valuesAndReplayedEntriesFillTheMemTableToo() {
+    LsmRun small = LsmRun.start(Phase.TABLES, MEGABYTE / 40);
+    for (int i = 0; i < 60; i++) {
+      small.perform(List.of(put("k" + i, String.join("", keys(200, i))), RESTART));
+    }
+
+    small.requireAtMost(
+        "Opening the store read",
+        small.disk.bytesReadBy(() -> small.perform(RESTART)),
+        MEGABYTE / 4,
+        "The log keeps growing. The size of the memtable must include the values, and the entries"
+            + " that a recovery has replayed.");
+  }
+
+  @Test
+  @Order(12)
+  void emptyMemTableMakesNoTable() {
+    run.check(put("a", "1"), FLUSH);
+    long kept = run.disk.bytesKept();
+
+    run.check(FLUSH, FLUSH, FLUSH);
+
+    run.requireAtMost(
+        "The files have", run.disk.bytesKept(), kept, "A flush without entries has nothing to do.");
+  }
+
   private static void checkAutomaticFlushes(List<LsmStep> writes) {
     LsmRun small = LsmRun.start(Phase.TABLES, MEGABYTE / 40);
     long logRecord = small.disk.bytesWrittenBy(() -> small.perform(writes.get(0)));
@@ -158,7 +163,7 @@ class LsmTablesTest {
               .min()
               .orElseThrow();
       small.requireAtMost(
-          "Each of the last " + WRITES_PER_ROUND + " writes wrote at least",
+          "Each of the last " + WRITES_PER_ROUND + " calls wrote more than a log record: at least",
           cheapest,
           logRecord + ENTRY_BYTES,
           "Flush only when the memtable is full, and then count its size from zero again.");
@@ -174,5 +179,35 @@ class LsmTablesTest {
         MEGABYTE / 4,
         "The log keeps growing. Both put and delete must flush once the memtable has"
             + " reached memTableBytes, and a tombstone counts too.");
+  }
+
+  /** Checks a store that has {@link #KEYS} in one table. */
+  static void checkReadCosts(LsmRun run) {
+    List<String> sorted = KEYS.stream().sorted().toList();
+
+    long opening = run.disk.bytesReadBy(() -> run.perform(RESTART));
+    run.requireAtMost(
+        "Opening a store with 1 MB of flushed entries read",
+        opening,
+        MEGABYTE / 5,
+        "A flush must move the entries out of the log and into a table, and then empty"
+            + " the log. Store a sparse index in the table, with one key for each block, and"
+            + " read no blocks when you open it.");
+    for (int i = 0; i < sorted.size(); i += sorted.size() / 10) {
+      String from = sorted.get(i);
+      String to = sorted.get(i + 10);
+      // A store may put off loading its index until the first read.
+      run.requireAtMost(
+          "A get in a table of 1 MB read",
+          run.disk.bytesReadBy(() -> run.compareGet(from)),
+          i == 0 ? MEGABYTE / 5 : MAX_LOOKUP_BYTES,
+          "Keep the sparse index in memory, and read only the one block that can contain"
+              + " the key.");
+      run.requireAtMost(
+          "A scan of ten entries in a table of 1 MB read",
+          run.disk.bytesReadBy(() -> run.compareScan(from, to)),
+          MAX_LOOKUP_BYTES,
+          "Use the index to find the first block of a scan, and stop at its upper bound.");
+    }
   }
 }

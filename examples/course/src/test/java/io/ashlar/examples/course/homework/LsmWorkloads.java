@@ -26,6 +26,10 @@ final class LsmWorkloads {
         LsmStep.put("a =,:|\t\n\0b", " =,:|\t\r\n\0 "),
         LsmStep.put("größe", "存储"),
         LsmStep.put("键", "null"),
+        LsmStep.put("\0", "the lowest key"),
+        LsmStep.put("\uffff".repeat(99), "above any bound that a store may invent"),
+        LsmStep.put(
+            "\ud83d\ude00", "sorts below the previous key as a String, but above it in UTF-8"),
         LsmStep.put("Zero", "\0"),
         LsmStep.put("长".repeat(100), "长".repeat(10_000)),
         LsmStep.put("polygenelubricants", "its hashCode is Integer.MIN_VALUE"),

@@ -164,8 +164,7 @@ class RaftReplicationTest {
           cluster.commit(1);
 
           // New entries take the same indexes, and again reach only two of five members. Neither
-          // the
-          // old matchIndex nor a duplicate of the old reply may count as the third.
+          // the old matchIndex nor a duplicate of the old reply may count as the third.
           cluster.cutOff(follower);
           cluster.elect(leader);
           replicateToOnly(cluster, cluster.followers().get(0));

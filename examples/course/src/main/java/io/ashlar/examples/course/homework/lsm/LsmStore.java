@@ -63,10 +63,10 @@ public final class LsmStore implements Closeable {
     throw new Todo("Look in the memtable. From phase 2 on, continue with the newest table.");
   }
 
-  // Phase 2: tables. A table is an immutable file of sorted entries. It includes a sparse index,
-  // with one key and position for each block of 1 to 16 KB. Opening the store reads the indexes,
-  // but
-  // no blocks. A get or a short scan reads only the blocks that it needs.
+  // Phase 2: tables. A table is an immutable file of sorted entries. Store a sparse index with it,
+  // which has one key and position for each block of 1 to 16 KB. Opening the store reads the
+  // indexes, but no blocks. A get or a short scan reads only the blocks that it needs. Also extend
+  // recover(), which must now restore the memtable's size and the next table's number.
 
   /** Writes the memtable, if it has entries, as a new table. Then empties it and the log. */
   public void flush() throws IOException {
@@ -93,9 +93,10 @@ public final class LsmStore implements Closeable {
     throw new Todo("Switch to the merged table in one atomic step, and then delete the inputs.");
   }
 
-  // Phase 4: Bloom filters. Store a filter of about ten bits for each key with every table, and
-  // load
-  // it with the index. A get skips each table whose filter rules out its key.
+  // Phase 4: Bloom filters. This phase has no new method, so its check fails until you add them.
+  // Store a filter with every table, and load it with the index. A get skips each table whose
+  // filter rules out its key. Use ten bits and seven hashes for each key, such as the first seven
+  // numbers of a Random whose seed is the key's hashCode.
 
   /** Closes all files. It need not flush, because the log has the memtable's entries. */
   @Override
