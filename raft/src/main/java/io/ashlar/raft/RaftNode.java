@@ -4,6 +4,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.engine.RaftSettings;
+import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import java.util.List;
 import java.util.Objects;
