@@ -9,6 +9,7 @@ import io.ashlar.storage.btree.page.Pager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a commit to a tree by path copying. The changes are sorted, so one descent distributes
@@ -52,6 +53,37 @@ public final class TreeEditor {
     editor.write(edits);
     editor.obsoleteChunks.forEach(editor::delete);
     return editor.root;
+  }
+
+  /**
+   * Replaces one value if the tree keeps its shape, which is the most common commit. Each page of
+   * the path is copied as a whole, which is measurably faster than distributing and splicing a list
+   * of one edit. Returns the new root, or null if the change needs {@link #apply}.
+   */
+  public static @Nullable Page overwrite(PageBuilder builder, Page page, Cell entry) {
+    Object content = builder.pager().content(page);
+    Object copy;
+    if (content instanceof Branch branch) {
+      int index = branch.indexOf(entry.key());
+      Page child = overwrite(builder, branch.children()[index], entry);
+      if (child == null) {
+        return null;
+      }
+      Page[] children = branch.children().clone();
+      children[index] = child;
+      copy = new Branch(branch.separators(), children);
+    } else {
+      int pageBytes = builder.pager().file().pageBytes();
+      copy =
+          entry.isDeletion() || Overflow.isNeeded(entry, pageBytes)
+              ? null
+              : PageLayout.withValue((byte[]) content, entry, pageBytes);
+      if (copy == null) {
+        return null;
+      }
+    }
+    builder.retire(page);
+    return builder.create(page.entries(), copy);
   }
 
   private void write(List<Cell> edits) {

@@ -80,7 +80,13 @@ final class WriteSet {
 
   /** Returns the root of a tree with these changes. */
   Page applyTo(PageBuilder builder, Page root) {
-    return TreeEditor.apply(
-        builder, root, List.copyOf(deleted.ranges()), survey, List.copyOf(entries.values()));
+    Page overwritten =
+        entries.size() == 1 && deleted.bytes() == 0
+            ? TreeEditor.overwrite(builder, root, entries.firstEntry().getValue())
+            : null;
+    return overwritten != null
+        ? overwritten
+        : TreeEditor.apply(
+            builder, root, List.copyOf(deleted.ranges()), survey, List.copyOf(entries.values()));
   }
 }

@@ -211,6 +211,33 @@ public final class PageLayout {
     return new Cell(key(page, index, 0), page, offset, length, isOverflow(page, index), null);
   }
 
+  /**
+   * Returns a copy of a leaf in which a key has another value. Returns null if the key is absent,
+   * its old value is in overflow pages, or the new one does not fit.
+   */
+  public static byte @Nullable [] withValue(byte[] leaf, Cell entry, int pageBytes) {
+    int index = search(leaf, entry.key());
+    if (index < 0 || isOverflow(leaf, index)) {
+      return null;
+    }
+    int start = valueOffset(leaf, index);
+    int end = cellOffset(leaf, index + 1);
+    int used = usedBytes(leaf);
+    int growth = entry.length() - (end - start);
+    if (used + growth > pageBytes) {
+      return null;
+    }
+    byte[] copy = Arrays.copyOf(leaf, used + growth);
+    System.arraycopy(entry.source(), entry.offset(), copy, start, entry.length());
+    if (growth != 0) {
+      System.arraycopy(leaf, end, copy, end + growth, used - end);
+      for (int i = index + 1; i <= count(leaf); i++) {
+        CHAR.set(copy, offsetSlot(leaf, i), (char) (cellOffset(leaf, i) + growth));
+      }
+    }
+    return copy;
+  }
+
   /** Returns the size that a leaf's cells would have without a common prefix. */
   public static int uncompressedBytes(byte[] page) {
     return usedBytes(page) - PAGE_OVERHEAD + (count(page) - 1) * unsigned16(page, PREFIX_LENGTH);
