@@ -82,6 +82,7 @@
     <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
     <ashlar.doclint>all</ashlar.doclint>
+    <ashlar.skipSbom>false</ashlar.skipSbom>
     <skipTests>false</skipTests>
     <!-- Coverage data of an earlier build belongs to other classes. -->
     <jacoco.append>false</jacoco.append>
@@ -1264,6 +1265,7 @@
                   <goal>makeBom</goal>
                 </goals>
                 <configuration>
+                  <skip>${ashlar.skipSbom}</skip>
                   <outputFormat>json</outputFormat>
                   <includeProvidedScope>false</includeProvidedScope>
                 </configuration>

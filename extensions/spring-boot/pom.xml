@@ -19,6 +19,8 @@
     <!-- In all tiers: these tests start servers and frameworks, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <!-- A bill of materials would list the libraries that Boot manages as required, although the application chooses them. -->
+    <ashlar.skipSbom>true</ashlar.skipSbom>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Spring Cloud's BOM is not imported, because it overlaps with Boot's. -->
     <spring-cloud.version>4.3.3</spring-cloud.version>
