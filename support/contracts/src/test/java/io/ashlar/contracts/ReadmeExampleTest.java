@@ -174,8 +174,9 @@ class ReadmeExampleTest {
 
   @Test
   void onlyOneUserGetsAName() {
-    Cluster cluster = Cluster.of("a", "a=localhost:" + FreePorts.next());
+    String members = "a=localhost:" + FreePorts.next();
     // snippet: kv
+    Cluster cluster = Cluster.of("a", members); // "a=host1:4701,b=host2:4701,c=host3:4701"
     KvNode node = KvNode.builder(cluster).build();
     ConditionalBucket<String, Long> names =
         node.conditionalBucket("names", String.class, Long.class);
