@@ -219,7 +219,7 @@ public final class Cluster {
    */
   public Cluster withExpectedId(long id) {
     if (id == 0) {
-      throw new IllegalArgumentException("id=0, which stands for no id");
+      throw new IllegalArgumentException("id=0, which is reserved for an unknown cluster id");
     }
     return with(new Identity(identity.bootstraps, id, identity.followsReplacement));
   }

@@ -58,10 +58,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   /** The size of a batch, a compromise between copying and large writes. */
   private static final int BATCH_SIZE = 1 << 14;
 
-  /** Buffers with at most so many bytes are copied. */
+  /** Buffers with at most this many bytes are copied. */
   private static final int MAX_COPIED = 1 << 12;
 
-  /** After a large message, only so many bytes are parsed before the next one can be recognized. */
+  /**
+   * After a large message, only this many bytes are parsed before the next one can be recognized.
+   */
   private static final int PEEK_SIZE = 512;
 
   /** How long a closed connection waits for the other side's end. */
@@ -485,7 +487,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       if (cause instanceof CertificateExpiredException) {
         problem = "has expired (" + cause.getMessage() + ")";
       } else if (cause instanceof CertPathBuilderException) {
-        problem = "was issued by no trusted authority; name the authority with Tls.withTrust";
+        problem = "was not issued by a trusted authority; name the authority with Tls.withTrust";
       } else {
         continue;
       }
@@ -565,7 +567,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     } else if (state != State.CLOSED) {
       if (state == State.OPEN && cause == null && isCutOff(ctx)) {
         cause =
-            new IOException("the connection was lost: " + remoteAddress + " sent no end of TLS");
+            new IOException(
+                "the connection was lost: " + remoteAddress + " did not send a TLS close_notify");
       }
       state = State.CLOSED;
       unread.clear();

@@ -180,10 +180,11 @@ public final class TlsContext {
         hostNames = names;
         expiry = notAfter;
         versions = current;
-        LOG.info("uses new certificates: {}", options);
+        LOG.info("loaded new certificates: {}", options);
       }
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      LOG.warn("keeps its certificates, because the new ones cannot be used: {}", options, e);
+      LOG.warn(
+          "keeping the current certificates, because the new ones cannot be used: {}", options, e);
     }
   }
 

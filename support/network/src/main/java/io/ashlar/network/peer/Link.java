@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * reads its pending input before it suspects its peers.
  */
 final class Link implements ConnectionHandler, Session.Carrier {
-  /** A connection ends after so many checks without a frame. */
+  /** A connection ends after this many checks without a frame. */
   static final int MAX_SILENT_CHECKS = 12;
 
   /** A second with the default timeout. */

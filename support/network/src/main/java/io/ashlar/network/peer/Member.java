@@ -102,7 +102,7 @@ final class Member {
     }
   }
 
-  /** Records the end of the connection or the attempt. A null cause is no failure. */
+  /** Records the end of the connection or the attempt. A null cause is not a failure. */
   void onEnd(Link ended, @Nullable String cause) {
     link = null;
     attempt = null;

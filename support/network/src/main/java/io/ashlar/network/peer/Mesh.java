@@ -216,7 +216,7 @@ final class Mesh implements Connector {
       PeerId client = new PeerId("#" + ++serial, hello.incarnation());
       clients++;
       establish(link, client, hello);
-    } else if (link.dialled != null || supersedes(link, hello, member)) {
+    } else if (link.dialled != null || tryAdmitInbound(link, hello, member)) {
       if (link.dialled == null) {
         abandonAttempt(member);
       }
@@ -281,29 +281,32 @@ final class Mesh implements Connector {
     }
   }
 
-  /** Returns whether an accepted connection becomes that of a member. If not, ends it. */
-  private boolean supersedes(Link link, Hello hello, Member member) {
-    Link present = member.link;
+  /**
+   * Admits an inbound connection if it takes precedence over the member's current connection or
+   * attempt. Otherwise rejects or defers it, and returns false.
+   */
+  private boolean tryAdmitInbound(Link link, Hello hello, Member member) {
+    Link current = member.link;
     Link attempt = member.attempt;
-    if (present == null) {
+    if (current == null) {
       boolean crossed = attempt != null && attempt.connection.isOpen() && !attempt.preferred;
       if (attempt == null || !crossed || self.compareTo(member.name) > 0) {
         return true;
       }
       attempt.preferred = true;
-    } else if (Objects.requireNonNull(present.peer).incarnation() == hello.incarnation()) {
-      if (hello.serial() > present.serial) {
+    } else if (Objects.requireNonNull(current.peer).incarnation() == hello.incarnation()) {
+      if (hello.serial() > current.serial) {
         return true; // The member has lost the connection, and this side has not noticed yet.
       }
-    } else if (present.isSilent()) {
+    } else if (current.isSilent()) {
       return true;
-    } else if (present.rival == hello.incarnation() && present.heardSinceRival) {
+    } else if (current.rival == hello.incarnation() && current.heardSinceRival) {
       link.reject("another process is running as " + member.name + ": stop one of them");
       return false;
     } else {
-      present.rival = hello.incarnation();
-      present.heardSinceRival = false;
-      present.sendHeartbeat(); // A restarted machine responds with a reset.
+      current.rival = hello.incarnation();
+      current.heardSinceRival = false;
+      current.sendHeartbeat(); // A restarted machine responds with a reset.
     }
     link.defer();
     return false;

@@ -155,7 +155,7 @@ public final class Peers implements AutoCloseable {
    */
   public void setClusterId(long id) {
     if (id == 0) {
-      throw new IllegalArgumentException("id=0, which stands for no id");
+      throw new IllegalArgumentException("id=0, which is reserved for an unknown cluster id");
     }
     changeMesh(mesh -> mesh.setClusterId(id));
   }

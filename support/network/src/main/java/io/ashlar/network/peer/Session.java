@@ -356,7 +356,7 @@ final class Session {
     }
   }
 
-  /** Forgets the present pair of channels, and reports the disconnection. */
+  /** Forgets the current pair of channels, and reports the disconnection. */
   private void restart() {
     Pairing ended = pairing;
     Channel local = channel;

@@ -27,7 +27,7 @@ public final class SimulatedTransport implements Transport {
   }
 
   /**
-   * Returns a transport for the present incarnation of a node.
+   * Returns a transport for the current incarnation of a node.
    *
    * @param node the node whose program uses it
    * @return a new transport

@@ -85,7 +85,7 @@ public final class ByteInput {
   /**
    * Returns the index of the next byte in the {@link #array}.
    *
-   * @return the present position
+   * @return the current position
    */
   public int position() {
     return position;

@@ -273,7 +273,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
 
   /** A {@code Void} is always null, so its flag is all that may be sent. */
   private static Void readVoid(ByteInput in) {
-    throw new CodecException("a Void that is not null");
+    throw new CodecException("a Void value must be null");
   }
 
   private static short readShort(ByteInput in) {
@@ -303,7 +303,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
   private static BigInteger readInteger(ByteInput in) {
     byte[] bytes = in.readArray();
     if (bytes == null) {
-      throw new CodecException("a BigInteger without digits");
+      throw new CodecException("a BigInteger has no digits");
     }
     return new BigInteger(bytes);
   }
@@ -356,7 +356,7 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
     OffsetDateTime time = readOffsetDateTime(in);
     String zone = in.readText();
     if (zone == null) {
-      throw new CodecException("a ZonedDateTime without its zone");
+      throw new CodecException("a ZonedDateTime has no zone");
     }
     return ZonedDateTime.ofInstant(time.toInstant(), ZoneId.of(zone));
   }

@@ -106,7 +106,8 @@ final class UnionShape extends Shape implements TypeModel.Union {
         classes.indexOf(
             value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
     if (index < 0) {
-      throw new CodecException(value.getClass().getName() + " is no variant of " + type.getName());
+      throw new CodecException(
+          value.getClass().getName() + " is not a variant of " + type.getName());
     }
     return index;
   }

@@ -464,7 +464,7 @@ class RandomTypesTest {
     return field;
   }
 
-  /** Replaces arrays and beans by lists, and makes the order of sets and maps count. */
+  /** Replaces arrays and beans with lists, and makes the order of sets and maps count. */
   static Object contentOf(Object value) throws ReflectiveOperationException {
     List<Object> parts = new ArrayList<>();
     if (value instanceof Optional<?> optional) {
