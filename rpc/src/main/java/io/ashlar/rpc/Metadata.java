@@ -62,13 +62,14 @@ public final class Metadata {
   public static Metadata of(Map<String, String> entries) {
     if (entries.size() > MAX_ENTRIES) {
       throw new IllegalArgumentException(
-          "the metadata have " + entries.size() + " entries, the maximum is " + MAX_ENTRIES);
+          "the metadata has " + entries.size() + " entries, the maximum is " + MAX_ENTRIES);
     }
     Map<String, String> copy = new LinkedHashMap<>(entries);
     ByteOutput encoded = new ByteOutput(64);
     copy.forEach((key, value) -> {
       if (!isKey(key)) {
-        throw new IllegalArgumentException("key=\"" + key + "\", allowed are a-z, 0-9, -, . and _");
+        throw new IllegalArgumentException(
+            "key=\"" + key + "\", must contain only a-z, 0-9, -, . and _");
       }
       if (value.chars().anyMatch(Character::isISOControl)) {
         throw new IllegalArgumentException("the value of " + key + " has a control character");

@@ -47,7 +47,7 @@ public record Failure(
   public static final Failure UNCHECKED =
       rejected(
           StatusCode.DEADLINE_EXCEEDED,
-          "never sent, because the server has not responded to a ping after a quiet time");
+          "never sent, because the server has not responded to a ping after an idle period");
 
   /** The client was closed after the request was sent. */
   public static final Failure CLOSED =
@@ -150,7 +150,7 @@ public record Failure(
     String message = in.readText();
     String type = in.remaining() > 0 ? in.readText() : null;
     if (message == null) {
-      throw new CodecException("a failure without a message");
+      throw new CodecException("a failure frame has no message");
     }
     byte[] detail = null;
     if (type != null) {

@@ -65,9 +65,9 @@ final class Attempts {
   }
 
   /**
-   * Makes the attempts of a call. If its future is completed from outside, they end.
+   * Makes the attempts of a call. Completing or cancelling the returned future stops them.
    *
-   * @param failure that of the first attempt, or null if it is still to be made
+   * @param failure the first attempt's failure, or null if no attempt has been made yet
    */
   CompletableFuture<@Nullable Object> run(ClientCall template, @Nullable Throwable failure) {
     Hedge racing = isHedged(template.method()) ? hedge : null;
@@ -103,7 +103,7 @@ final class Attempts {
     return response;
   }
 
-  /** Starts an attempt with the metadata of the one before. */
+  /** Starts an attempt with the previous attempt's metadata. */
   private CompletableFuture<@Nullable Object> start(
       ClientCall template,
       TriedEndpoints tried,
@@ -132,7 +132,7 @@ final class Attempts {
     CompletableFuture<@Nullable Object> response = run(template, failure);
     Failure reason;
     try {
-      // The last attempt ends at the deadline, and knows best why.
+      // The last attempt ends at the deadline, with a more specific failure than ours.
       Object result = response.get(template.nanosLeft() + GRACE_NANOS, TimeUnit.NANOSECONDS);
       return ((Supplier<?>) Objects.requireNonNull(result)).get();
     } catch (ExecutionException e) {

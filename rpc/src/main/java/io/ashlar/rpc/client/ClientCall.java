@@ -70,7 +70,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     /** Returns the time in nanoseconds. */
     long now();
 
-    /** A call has waited for a connection until its deadline. */
+    /** Fails a call whose deadline has passed while it waited for a connection. */
     void onDeadline(ClientCall call);
 
     /** Returns why there is no connection. */
@@ -79,10 +79,10 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** The connection that a call was given to. */
   interface Carrier {
-    /** The caller no longer waits. Called by any thread. */
+    /** Drops a call whose caller has stopped waiting. Called by any thread. */
     void forget(ClientCall call);
 
-    /** The deadline of a call has passed. */
+    /** Fails a call whose deadline has passed. */
     void onDeadline(ClientCall call);
   }
 
@@ -98,7 +98,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The endpoints of other attempts of the same call; null if there is no other one. */
   private final @Nullable TriedEndpoints tried;
 
-  /** The handler that makes the call and with which it ends, or null. */
+  /** The handler that makes this call, or null. Cancelling the handler cancels the call. */
   private final @Nullable CallScope parent;
 
   /** This attempt as its interceptors have seen it, or null. */
@@ -106,16 +106,16 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   private volatile State state = State.UNSENT;
 
-  /** Read by a caller that gives up. */
+  /** The assigned connection, or null. Volatile because a caller that gives up reads it. */
   private volatile @Nullable Carrier connection;
 
-  /** The last one, also after it was closed. */
+  /** The latest load balancer lease. It is kept after closing, to name the endpoint in errors. */
   private @Nullable Lease lease;
 
   /** The number of connections that did not send the call. */
   int moves;
 
-  /** The number on the connection, once the call is sent. */
+  /** The stream id on the connection, once the call is sent. */
   int stream;
 
   /** Reads the results of the server that has responded. Set before {@link #succeed}. */
@@ -266,7 +266,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /**
    * Returns whether the call ran out of its caller's time, which was shorter than the method's
    * timeout. A call that has found no connection by then ends as unavailable. A server that reports
-   * a timeout long before the deadline has had one of its own.
+   * a timeout long before the deadline has hit a timeout of its own.
    */
   private boolean isDueToInheritedDeadline(Failure failure) {
     return (failure.code() == StatusCode.DEADLINE_EXCEEDED
@@ -291,7 +291,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     }
   }
 
-  /** The server of the last connection that the call was given to. */
+  /** Returns the endpoint of the last connection that the call was assigned to, or null. */
   final @Nullable Endpoint endpoint() {
     return lease == null ? null : lease.endpoint();
   }
@@ -321,9 +321,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     moves++;
   }
 
-  /**
-   * Returns whether the connection may write the request, which it may not if the call has ended.
-   */
+  /** Marks the call as sent. Returns false if it has ended, and so must not be written. */
   final boolean tryMarkSent() {
     return STATE.compareAndSet(this, State.UNSENT, State.SENT);
   }
@@ -333,7 +331,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     return state == State.ENDED;
   }
 
-  /** Reports what became of the call to the load balancer; later reports change nothing. */
+  /** Reports the call's outcome to the load balancer; later reports change nothing. */
   final void closeLease(Outcome outcome) {
     Lease open = lease;
     if (open != null) {
@@ -386,9 +384,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
             ? State.ENDED // The usual case, which needs no reading of the clock.
             : end(failure.code(), StatusCodes.outcomeOf(failure.code()), router.now());
     if (previous != State.ENDED) {
-      Carrier present = connection;
-      if (present != null) {
-        present.forget(this);
+      Carrier carrier = connection;
+      if (carrier != null) {
+        carrier.forget(this);
       }
       fail(previous == State.UNSENT ? failure.neverSent() : failure);
     }
@@ -396,15 +394,15 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   @Override
   protected final void onDeadline() {
-    Carrier present = connection;
-    if (present != null) {
-      present.onDeadline(this);
+    Carrier carrier = connection;
+    if (carrier != null) {
+      carrier.onDeadline(this);
     } else {
       router.onDeadline(this);
     }
   }
 
-  /** Returns what a caller learns that has waited until the deadline. */
+  /** Returns the failure for a caller that has waited until the deadline. */
   final Failure timeOut() {
     return connection == null ? router.notConnected() : Failure.NO_RESPONSE;
   }

@@ -59,7 +59,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private static final int MAX_SERVER_CALLS = 1_000;
 
   private static final long HANDSHAKE_SECONDS = 5;
-  private static final long TRUST_CHECK_SECONDS = 1;
+  private static final long IDLE_CHECK_SECONDS = 1;
 
   private enum State {
     ACTIVE,
@@ -85,23 +85,23 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** A method, and how to read the results of this connection's server. */
   private record Announced(RemoteMethod method, Decoder<Object> results) {}
 
-  private final long bornNanos;
+  private final long createdNanos;
   private int lastStream;
 
   /** The open calls with streams. They do not count against the server's {@code maxCalls}. */
   private int streamingCalls;
 
-  /** The last stream that the server has executed, as far as it has said so. */
+  /** The highest stream id that the server may have executed. A GOAWAY frame lowers it. */
   private int lastExecuted = Integer.MAX_VALUE;
 
   private State state = State.ACTIVE;
 
   /** Whether the server has responded to a call. */
-  private boolean useful;
+  private boolean hasServedCall;
 
   private long lastReadNanos;
 
-  /** When a ping was sent that has no response, or 0. */
+  /** When the outstanding ping was sent, or 0 if there is none. */
   private long pingNanos;
 
   private @Nullable String goAwayReason;
@@ -121,7 +121,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     this.dispatcher = link.dispatcher();
     this.settings = settings;
     this.wheel = new DeadlineWheel(connection.executor(), settings.ticker());
-    this.bornNanos = now;
+    this.createdNanos = now;
   }
 
   @Override
@@ -131,16 +131,18 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     link.onAccepted();
     sendPreface();
     heartbeat =
-        connection.executor().schedule(this::onSilence, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        connection
+            .executor()
+            .schedule(this::onHandshakeTimeout, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void onSilence() {
+  private void onHandshakeTimeout() {
     if (peer == null) {
       reset("no preface within " + HANDSHAKE_SECONDS + " s");
     }
   }
 
-  /** The server has broken a rule: no call may wait for the end of this connection. */
+  /** Retires the connection after a protocol violation, so that no call waits for it to close. */
   @Override
   protected void goAway(StatusCode code, String reason) {
     beginDraining();
@@ -196,7 +198,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       ping();
       connection.flush();
     }
-    if (!isRetired() && now - bornNanos >= link.maxAgeNanos()) {
+    if (!isRetired() && now - createdNanos >= link.maxAgeNanos()) {
       link.replace(this);
     }
     scheduleHeartbeat();
@@ -229,7 +231,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   @Override
   protected void transmitQueued() {
-    while (!waiting.isEmpty() && (isRetired() || canTransmit())) {
+    while (!waiting.isEmpty() && (isRetired() || tryPrepareTransmit())) {
       dispatch(waiting.remove());
     }
     for (ClientCall call = poll(); call != null; call = poll()) {
@@ -238,7 +240,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
         continue;
       }
       wheel.add(call, call.deadlineNanos());
-      if (isRetired() || (waiting.isEmpty() && canTransmit())) {
+      if (isRetired() || (waiting.isEmpty() && tryPrepareTransmit())) {
         dispatch(call);
       } else {
 
@@ -260,8 +262,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
   }
 
-  /** Returns whether a call can be written now. May begin to check the connection instead. */
-  private boolean canTransmit() {
+  /**
+   * Returns whether a call can be written now. If the connection has been idle for too long, sends
+   * a ping to check it and returns false.
+   */
+  private boolean tryPrepareTransmit() {
     Preface server = peer;
     if (state != State.ACTIVE
         || server == null
@@ -275,7 +280,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       ScheduledFuture<?> unused =
           connection
               .executor()
-              .schedule(() -> endCheck(sent), TRUST_CHECK_SECONDS, TimeUnit.SECONDS);
+              .schedule(() -> endCheck(sent), IDLE_CHECK_SECONDS, TimeUnit.SECONDS);
       return false;
     }
     return connection.isWritable();
@@ -283,9 +288,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private void endCheck(long sent) {
     if (state == State.CHECKING && pingNanos == sent) {
-      LOG.info("resets the connection with {}, which was idle", connection.remoteAddress());
+      LOG.info(
+          "resetting the idle connection with {}, which did not respond to a ping",
+          connection.remoteAddress());
 
-      reset("no response to a ping after a quiet time");
+      reset("no response to a ping after an idle period");
     }
   }
 
@@ -328,11 +335,12 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (duplex != null && Objects.requireNonNull(server).streamWindow() == 0) {
       wheel.remove(call);
       call.onFailure(
-          Failure.rejected(StatusCode.UNIMPLEMENTED, "the release of the server has no streams"),
+          Failure.rejected(
+              StatusCode.UNIMPLEMENTED, "the server's release does not support streams"),
           now);
       return;
     }
-    if (isPostponed(call, call.length())) {
+    if (maybePostpone(call, call.length())) {
 
       return;
     }
@@ -359,14 +367,14 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       open(call, duplex);
     }
     if (stream == Integer.MAX_VALUE) {
-      beginDraining(); // the numbers are used up
+      beginDraining(); // The stream ids are exhausted.
       link.retire(this, true);
     }
   }
 
   private void open(ClientCall call, Duplex duplex) {
     wheel.remove(call);
-    call.closeLease(Outcome.NONE); // The duration of a stream is no latency of its server.
+    call.closeLease(Outcome.NONE); // A stream's duration does not measure the server's latency.
     streamingCalls++;
     long idleNanos = call.method().idleNanos();
     duplex.open(
@@ -392,7 +400,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       announced.add(null);
     }
     if (announced.get(number) == null) {
-      // A server that describes nothing claims the same types.
+      // Until the server describes its result type, assume that it matches ours.
       announced.set(number, new Announced(method, method.formats().resultOf(new byte[0])));
       ByteOutput out = beginFrame();
       out.writeVarint(number);
@@ -450,7 +458,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (call == null && (stream <= 0 || stream > lastStream)) {
       throw new ProtocolException("a response to call " + stream + " of " + lastStream);
     }
-    useful |= call != null;
+    hasServedCall |= call != null;
     return call;
   }
 
@@ -488,7 +496,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     LongMessage partial = partials.size() == 0 ? null : partials.get(stream);
     if ((partial != null) != (type == FrameLayout.DATA)) {
-      throw new ProtocolException("the response to call " + stream + " has no beginning, or two");
+      throw new ProtocolException(
+          "the response to call " + stream + " has a missing or duplicate first frame");
     }
     if (partial != null) {
       partial.append(body);
@@ -530,7 +539,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     beginDraining();
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
-      LOG.warn("{} ends the connection: {}", connection.remoteAddress(), goAwayReason);
+      LOG.warn("{} is closing the connection: {}", connection.remoteAddress(), goAwayReason);
     }
   }
 
@@ -597,7 +606,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
         heartbeat.cancel(false);
       }
       dispatcher.remove(this);
-      link.onClosed(this, failure != null ? failure : failureOf(cause), useful);
+      link.onClosed(this, failure != null ? failure : failureOf(cause), hasServedCall);
     }
     String reason = "the connection was lost" + (goAwayReason == null ? "" : ", " + goAwayReason);
     // A client that is closed by a callback may end its connections before it ends their calls.
@@ -626,8 +635,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   private @Nullable String failureOf(@Nullable IOException cause) {
     String message = cause == null ? null : cause.getMessage();
     String seen = cause == null || message != null ? message : cause.toString();
-    boolean openedInVain = heartbeat != null && peer == null;
-    return openedInVain
+    boolean endedBeforePreface = heartbeat != null && peer == null;
+    return endedBeforePreface
         ? ENDED_WITHOUT_PREFACE + (seen == null ? "" : " (" + seen + ")") + "; does it expect TLS?"
         : seen;
   }

@@ -31,9 +31,7 @@ import org.jspecify.annotations.Nullable;
  * and parks the calls that find no connection. Thread-safe.
  */
 final class Dispatcher implements ClientCall.Router {
-  /**
-   * How often a call may be handed on before it was sent; each time takes at least a round trip.
-   */
+  /** How often an unsent call may move to another connection before it fails. */
   private static final int MAX_MOVES = 20;
 
   private final Transport transport;
@@ -43,7 +41,7 @@ final class Dispatcher implements ClientCall.Router {
   private final Map<String, EndpointLink> links = new ConcurrentHashMap<>();
   private final LoadBalancer balancer;
 
-  /** Also those that are draining, whose streams may last indefinitely. */
+  /** All open connections, including draining ones, whose streams may last indefinitely. */
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
 
   private final @Nullable HandOff handOff;
@@ -135,7 +133,7 @@ final class Dispatcher implements ClientCall.Router {
       Lease lease = lease(call.tried());
       ClientConnection ready = link(lease.endpoint()).ready();
       if (ready == null) {
-        // No failure: the endpoint must get calls as soon as it has a connection again.
+        // Do not report a failure: the endpoint must get calls as soon as it has reconnected.
         lease.close(Outcome.NONE);
         TriedEndpoints tried = call.tried();
         boolean onlyOthers = tried != null && tried.allowsOnlyOthers();
@@ -234,7 +232,7 @@ final class Dispatcher implements ClientCall.Router {
     return Failure.lost(false, reason.replace('\n', ';'), null);
   }
 
-  /** Returns a source that also tells this client, which connects to new endpoints in advance. */
+  /** Wraps a source so that this client connects to new endpoints before their first call. */
   private EndpointSource observed(EndpointSource source) {
     return listener ->
         source.subscribe(endpoints -> {

@@ -82,7 +82,7 @@ final class EndpointLink {
     return failures > 0 && ready.get() == null;
   }
 
-  /** Returns the age at which a connection is replaced: 10 % more or less, so that not all are. */
+  /** Returns the age at which a connection is replaced, with 10% jitter to spread reconnects. */
   long maxAgeNanos() {
     return settings.maxAgeNanos() / 1_000 * (1_000 + ageShare);
   }
@@ -239,12 +239,12 @@ final class EndpointLink {
 
   /** Returns one line for people. */
   String describe() {
-    ClientConnection present = ready.get();
+    ClientConnection current = ready.get();
     return (endpoint.id().equals(address()) ? "" : endpoint.id() + " at ")
         + address()
         + ": "
-        + (present != null
-            ? "connected, " + present.inFlight() + " calls in flight"
+        + (current != null
+            ? "connected, " + current.inFlight() + " calls in flight"
             : "not connected: " + lastFailure);
   }
 }

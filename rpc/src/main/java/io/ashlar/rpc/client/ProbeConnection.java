@@ -123,7 +123,7 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ping
       return;
     }
     if (body.readLong() != ping.id) {
-      throw new ProtocolException("the response to another ping");
+      throw new ProtocolException("received the response to a different ping");
     }
     boolean healthy = body.readByte() == 1;
     int inFlight = (int) Math.min(Math.max(body.readVarint(), 0), Integer.MAX_VALUE);

@@ -11,13 +11,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The code behind the client's implementation of a service interface. */
+/** Turns calls on a client's service proxy into remote calls. */
 final class ServiceProxy implements InvocationHandler {
   private final Class<?> service;
   private final ClientEngine client;
   private final Map<Method, RemoteMethod> methods = new HashMap<>();
 
-  /** Default methods run here. They may call the others, which are remote. */
+  /** Default methods run in the client. They may call the abstract methods, which are remote. */
   private final Map<Method, MethodHandle> defaults = new HashMap<>();
 
   ServiceProxy(Class<?> service, ClientEngine client, Map<String, RemoteMethod> byName) {
@@ -36,7 +36,7 @@ final class ServiceProxy implements InvocationHandler {
     }
   }
 
-  /** An interface may declare a method again that it inherits; callers use either one. */
+  /** Registers every declaration of a method, because an interface may redeclare one. */
   private void addAll(Method method, RemoteMethod remote) {
     for (Method same : service.getMethods()) {
       if (same.getName().equals(method.getName())

@@ -114,7 +114,7 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
     return future;
   }
 
-  /** Waits for a result that is no stream, within the current deadline if there is one. */
+  /** Waits for a result that is not a stream, within the current deadline if there is one. */
   @Nullable Object await() throws Throwable {
     Deadline deadline = Deadline.current();
     try {

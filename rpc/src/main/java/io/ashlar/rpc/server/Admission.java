@@ -58,7 +58,7 @@ public final class Admission {
     if (metadataBytes > settings.maxMetadataBytes()) {
       return Failure.rejected(
           StatusCode.OUT_OF_RANGE,
-          "the metadata have "
+          "the metadata has "
               + metadataBytes
               + " bytes, maxMetadataBytes of the server is "
               + settings.maxMetadataBytes());
@@ -97,8 +97,8 @@ public final class Admission {
   }
 
   /**
-   * Takes a call whose body has arrived with its header. The origin must {@link #close} it in the
-   * end.
+   * Admits a call whose body has arrived with its header. The origin must eventually {@link #close}
+   * the call.
    */
   public void open(ServedCall call, int metadataBytes, ByteInput body, long now) {
     if (tryAdmit(call, metadataBytes, body.remaining())) {
@@ -107,7 +107,7 @@ public final class Admission {
   }
 
   /**
-   * Takes a call whose body is passed to {@link #onBody} later. Returns false if it is rejected.
+   * Admits a call whose body is passed to {@link #onBody} later. Returns false if it is rejected.
    *
    * @param bodyBytes the size of the body, as far as it is known
    */

@@ -96,7 +96,7 @@ final class ConnectionBuffers {
 
   private void reset(String reason) {
     if (connection.isOpen()) {
-      LOG.info("resets the connection with {}: {}", connection.remoteAddress(), reason);
+      LOG.info("resetting the connection with {}: {}", connection.remoteAddress(), reason);
 
       close();
       connection.reset();

@@ -63,10 +63,10 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   private static final ByteOutput NOTHING = new ByteOutput(0);
 
   /** A larger result is not written into the connection's buffer, which it may not fit. */
-  private static final int SMALL_RESULT = 8 << 10;
+  private static final int SMALL_RESULT_BYTES = 8 << 10;
 
   /** Encoders reserve a few bytes more than they write, which must not double the array. */
-  private static final int SLACK = 8;
+  private static final int SLACK_BYTES = 8;
 
   /** A future with more dependents is shared, and one of the other calls logs its failure. */
   private static final int MAX_DEPENDENTS = 8;
@@ -108,10 +108,10 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** The calls that were running when this one began, or -1 if they are not counted. */
   private int loadBefore = -1;
 
-  /** The arguments as they have come, unless they are decoded already. */
+  /** The encoded arguments, or null once they have been decoded. */
   private @Nullable ByteInput request;
 
-  /** What the request adds to the server's count of bytes. */
+  /** The bytes that the request has reserved from the server's memory budget. */
   private int heldBytes;
 
   private final MemoryBudget.Reservation memory;
@@ -229,7 +229,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
             });
   }
 
-  /** Returns the permit of a load shedder. */
+  /** Releases the load shedder's permit, if the call holds one. */
   final void releasePermit() {
     if (permit != null) {
       permit.complete(null);
@@ -249,7 +249,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     }
   }
 
-  /** Executes the call in the calling thread, which knows the time. */
+  /** Executes the call in the calling thread, using the caller's reading of the ticker. */
   private void run(long now) {
     if (isAbandoned() || isExpiredAt(now)) {
       finish(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, "the deadline passed before the call"));
@@ -321,7 +321,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
 
   private void await(@Nullable Object result) {
     if (!(result instanceof CompletionStage<?> stage)) {
-      throw new IllegalStateException(method() + " has returned no stage: " + result);
+      throw new IllegalStateException(method() + " did not return a CompletionStage: " + result);
     }
     CompletableFuture<?> future = stage.toCompletableFuture();
     if (future.isDone() && !future.isCompletedExceptionally()) {
@@ -364,15 +364,15 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     Failure problem;
     try {
       problem = format == null || tryRespondNow(format, value) ? null : keepResult(format, value);
-    } catch (Throwable thrown) { // a type that cannot be encoded, or thrown by its code
+    } catch (Throwable thrown) { // The type cannot be encoded, or its own code has thrown.
       problem = failureOf(thrown);
     }
     finish(problem);
   }
 
-  /** If this succeeds, the current thread is the connection's, and has closed the call. */
+  /** Tries to write the result and close the call, which only the connection's thread can do. */
   private boolean tryRespondNow(Format<Object> format, @Nullable Object value) {
-    return target.method.expectedSize <= SMALL_RESULT
+    return target.method.expectedSize <= SMALL_RESULT_BYTES
         && !isAbandoned()
         && !isStreaming()
         && responseMetadata().asMap().isEmpty()
@@ -382,7 +382,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** Encodes a result and keeps it until the caller takes it, or returns why that is impossible. */
   private @Nullable Failure keepResult(Format<Object> format, @Nullable Object value) {
     int expected = target.method.expectedSize;
-    ByteOutput encoded = new ByteOutput(expected + SLACK);
+    ByteOutput encoded = new ByteOutput(expected + SLACK_BYTES);
     format.write(value, encoded);
     if (encoded.size() != expected) {
       target.method.expectedSize = encoded.size();
@@ -401,7 +401,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     return null;
   }
 
-  /** Logs an exception of the handler or of an interceptor, and returns what the caller learns. */
+  /** Logs an exception of the handler or of an interceptor, and returns the failure to send. */
   final Failure failureOf(Throwable thrown) {
     CodecException problem = malformed;
     if (problem != null) {
@@ -416,7 +416,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     return reason;
   }
 
-  /** The caller has left, which is no fault of the handler. */
+  /** Returns the failure to record when the caller has left, which is not the handler's fault. */
   private Failure cancellation() {
     return nanosLeft() <= 0 && !isStreaming()
         ? Failure.of(StatusCode.DEADLINE_EXCEEDED, method() + " timed out", null)
@@ -458,9 +458,9 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   }
 
   /**
-   * A failure may wait as long as a result, and its message or its cause may hold the whole
-   * request. So only the part that is sent is kept, and that is counted: once encoded, and once as
-   * an object.
+   * Keeps only the part of a failure that is sent, because the failure may be queued for a long
+   * time, and its message or cause may retain the whole request. That part counts twice against the
+   * memory budget: once encoded, and once as an object.
    */
   private void keepFailure(Failure reason) {
     malformed = null;

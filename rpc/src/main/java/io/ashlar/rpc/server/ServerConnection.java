@@ -55,16 +55,16 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   private static final int METHOD_BYTES = 64;
 
-  /** So much of an unknown name is kept for the response to its calls. */
-  private static final int MAX_NAME = 256;
+  /** How many characters of an unknown method name are kept for error responses. */
+  private static final int MAX_NAME_LENGTH = 256;
 
   /** More pings within a second are an attack. Responses to our own pings are not counted. */
   private static final int MAX_PINGS = 10_000;
 
-  /** So long may a client leave its responses untouched. */
-  private static final long MAX_PAUSE = TimeUnit.MINUTES.toNanos(1);
+  /** How long a client may leave its responses unread before the connection is reset. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerEngine server;
   private final Handlers handlers;
@@ -82,8 +82,8 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   /**
    * A method as the client has announced it.
    *
-   * @param target for the codec of its description, or null if the client has sent none and so
-   *     claims the same types
+   * @param target the method with the decoder for the client's parameter types, or null if the
+   *     client has not described them or its codec is not accepted
    * @param shape the streams of the client's version
    * @param messages reads the stream from the client, if there is one
    */
@@ -110,8 +110,8 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private boolean backedUp;
   private long pausedSince;
 
-  /** Whether a task will look at the pause. */
-  private boolean watched;
+  /** Whether {@link #endLongPause} is scheduled. */
+  private boolean isPauseCheckScheduled;
 
   private @Nullable Thread thread;
 
@@ -225,12 +225,13 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       methods = Arrays.copyOf(methods, Math.max(2 * methods.length, index + 1));
     }
     ServedMethod method = server.method(name);
-    buffers.addRetainedBytes(method == null ? 2 * MAX_NAME : METHOD_BYTES);
+    buffers.addRetainedBytes(method == null ? 2 * MAX_NAME_LENGTH : METHOD_BYTES);
 
     methods[index] = method == null ? null : announce(index, method, codec, body);
     if (method == null) {
       unknown.remove(index);
-      unknown.put(index, name.length() > MAX_NAME ? name.substring(0, MAX_NAME) : name);
+      unknown.put(
+          index, name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) : name);
     }
   }
 
@@ -239,15 +240,15 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       throws ProtocolException {
     byte[] description = body.remaining() > 0 ? body.readArray() : null;
     int shape = body.remaining() > 0 ? body.readByte() : 0;
-    byte[] ofMessages = body.remaining() > 0 ? body.readArray() : null;
+    byte[] streamDescription = body.remaining() > 0 ? body.readArray() : null;
     MethodFormats formats = method.formats(codec);
     if (description == null || formats == null) {
       return new Announced(method, null, 0, in -> null);
     }
     Format<Object> streamed = formats.streamed();
     Decoder<Object> messages = streamed == null ? in -> null : streamed;
-    if (streamed != null && ofMessages != null) {
-      messages = decoderOf(streamed, streamed.description(), ofMessages);
+    if (streamed != null && streamDescription != null) {
+      messages = decoderOf(streamed, streamed.description(), streamDescription);
     }
     ServedCall.Target target =
         new ServedCall.Target(
@@ -269,7 +270,10 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     foreignBytes += theirs.length;
     buffers.addRetainedBytes(METHOD_BYTES + theirs.length);
     if (foreignBytes > MAX_FOREIGN_BYTES) {
-      throw new ProtocolException("more than " + MAX_FOREIGN_BYTES + " bytes describe other types");
+      throw new ProtocolException(
+          "more than "
+              + MAX_FOREIGN_BYTES
+              + " bytes of type descriptions differ from the server's");
     }
     return new LazyDecoder<>(format, theirs);
   }
@@ -387,7 +391,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   private void requireBegun(int stream) throws ProtocolException {
     if (stream > lastStream) {
-      throw new ProtocolException("stream=" + stream + " continues and has not begun");
+      throw new ProtocolException("stream=" + stream + " received a frame before its request");
     }
   }
 
@@ -421,7 +425,10 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     dropResponse(call);
   }
 
-  /** A call in an earlier state is closed when it has finished and leaves the queue. */
+  /**
+   * Drops a response that is ready to be sent. A call in an earlier state is closed when it has
+   * finished and leaves the queue.
+   */
   private void dropResponse(ServedCall call) {
     if (call.state() == ServedCall.State.RESPONDING) {
       unsent.remove(call);
@@ -432,7 +439,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   @Override
   protected void onPing(ByteInput body) throws ProtocolException {
-    if (now - pingsSince >= SECOND) {
+    if (now - pingsSince >= SECOND_NANOS) {
       pingsSince = now;
       pings = 0;
     }
@@ -465,9 +472,10 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     }
   }
 
-  /** Reads no further requests while the responses are not taken. */
+  /** Stops reading requests while the client is not reading its responses. */
   @Override
   protected void afterIteration() {
+    resetBacklogIfWritable();
     boolean full = isBackedUp() || !unsent.isEmpty();
     if (full != backedUp) {
       backedUp = full;
@@ -475,7 +483,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       if (full) {
         connection.pauseReading();
         pausedSince = now;
-        watchPause(MAX_PAUSE);
+        watchPause(MAX_PAUSE_NANOS);
       } else {
         connection.resumeReading();
       }
@@ -484,23 +492,24 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   }
 
   private void watchPause(long nanos) {
-    if (!watched) {
-      watched = true;
+    if (!isPauseCheckScheduled) {
+      isPauseCheckScheduled = true;
       ScheduledFuture<?> unused =
           connection.executor().schedule(this::endLongPause, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
   private void endLongPause() {
-    watched = false;
+    isPauseCheckScheduled = false;
     if (backedUp && !hasEnded()) {
       long since = lastWritableNanos - pausedSince > 0 ? lastWritableNanos : pausedSince;
-      long left = since + MAX_PAUSE - ticker.getAsLong();
+      long left = since + MAX_PAUSE_NANOS - ticker.getAsLong();
       if (left > 0) {
         watchPause(left);
       } else {
         LOG.info(
-            "resets the connection with {}, which takes no responses", connection.remoteAddress());
+            "resetting the connection with {}, which is not reading its responses",
+            connection.remoteAddress());
         connection.reset();
       }
     }
@@ -510,7 +519,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   protected void transmit(ServedCall call) {
     if (call.isAbandoned()) {
       close(call);
-    } else if (call.failure() != null || !isPostponed(call, call.response().size())) {
+    } else if (call.failure() != null || !maybePostpone(call, call.response().size())) {
       respond(call);
       if (!hasFragments(call.stream)) {
         close(call);
@@ -538,7 +547,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   /**
    * Writes a result directly, if the handler has run in the connection's thread. It saves an array
-   * and the way through the queue.
+   * and a pass through the queue.
    *
    * @return false if the response has to be queued
    */
@@ -583,13 +592,13 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     }
   }
 
-  /** Asks the client to make its further calls elsewhere. It closes the connection at the end. */
+  /** Asks the client to send new calls elsewhere, and to disconnect once its calls have ended. */
   private void announceEnd() {
-    writeGoAway(Integer.MAX_VALUE, StatusCode.UNAVAILABLE, "the server shuts down");
+    writeGoAway(Integer.MAX_VALUE, StatusCode.UNAVAILABLE, "the server is shutting down");
     connection.flush();
   }
 
-  /** Announces the end from another thread. */
+  /** Announces the shutdown to the client. Called by any thread. */
   @Override
   public void beginShutdown() {
     runInThread(() -> {
@@ -601,9 +610,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     });
   }
 
-  /**
-   * Ends the connection, although the client still has calls. They learn whether they were read.
-   */
+  /** Closes the connection even if calls are open. GOAWAY tells the client which ones were read. */
   @Override
   public void endShutdown() {
     runInThread(() -> goAway(StatusCode.UNAVAILABLE, "the server has shut down"));

@@ -120,7 +120,7 @@ public final class ServerEngine {
     public void onClosed(@Nullable IOException cause) {}
   }
 
-  /** Runs in the only thread of a server that is no daemon, and so keeps the process alive. */
+  /** Runs in the server's only non-daemon thread, which keeps the process alive. */
   private void awaitDrained() {
     try {
       drained.await();

@@ -158,7 +158,7 @@ public final class Duplex implements FrameSource {
   /** Receives the body of a MESSAGES frame, and owns it from now on. */
   public void onMessages(ByteInput bytes, Decoder<Object> decoder) throws ProtocolException {
     if (inbound == null) {
-      throw new ProtocolException("messages for a call that receives no stream");
+      throw new ProtocolException("received stream messages for a call without an inbound stream");
     }
     if (Objects.requireNonNull(route).connection.splitsMessages()) {
       inbound.requireCredit(bytes.remaining());

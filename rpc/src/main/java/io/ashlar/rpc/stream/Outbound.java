@@ -33,7 +33,7 @@ public final class Outbound {
   /** Two frames: one is filled while the connection's thread writes the other. */
   private static final int MAX_UNSENT = 2 * FrameLayout.FRAGMENT;
 
-  /** After so many messages, a task lets others use its thread. */
+  /** After this many messages, a task lets others use its thread. */
   private static final int MESSAGES_PER_TASK = 1_024;
 
   /** A larger scratch buffer is not kept between messages, so that a quiet stream is small. */

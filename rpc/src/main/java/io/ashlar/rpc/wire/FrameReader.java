@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the frames in the bytes of a connection, without copying them. Not thread-safe.
  *
  * <p>A frame is handed over when all its bytes have arrived. Its length is checked as soon as the
- * header has, so that no peer can make the transport keep more than {@link FrameLayout#MAX_BODY}
- * bytes.
+ * header is complete, so that no peer can make the transport keep more than {@link
+ * FrameLayout#MAX_BODY} bytes.
  *
  * <p><b>Small frames</b> are parsed in the transport's buffer. <b>A large frame</b> gets an array
  * of its own as soon as its header has arrived, and the transport fills that directly. If only one
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ByteBufferBackingArray") // All buffers wrap whole arrays or add their offset.
 public final class FrameReader {
   /** Below this length, an array for each frame costs more than the copies that it saves. */
-  private static final int LARGE = 8 << 10;
+  private static final int LARGE_FRAME_BYTES = 8 << 10;
 
   private static final byte[] NONE = {};
 
@@ -56,7 +56,7 @@ public final class FrameReader {
      * @param codec the codec
      * @param stream the stream
      * @param body the body without its checksum; valid during this call
-     * @throws ProtocolException if the frame breaks a rule
+     * @throws ProtocolException if the frame violates the protocol
      */
     void onFrame(int type, int flags, int codec, int stream, ByteInput body)
         throws ProtocolException;
@@ -119,7 +119,7 @@ public final class FrameReader {
    *
    * @param bytes is moved to the beginning of the first incomplete frame
    * @param sink takes the frames
-   * @throws ProtocolException if the bytes break a rule
+   * @throws ProtocolException if the bytes violate the protocol
    */
   public void read(ByteBuffer bytes, Sink sink) throws ProtocolException {
     while (sink.isReading()
@@ -135,7 +135,7 @@ public final class FrameReader {
     }
     byte[] array = bytes.array();
     int position = bytes.arrayOffset() + bytes.position();
-    int present = bytes.remaining() - FrameLayout.HEADER_SIZE;
+    int available = bytes.remaining() - FrameLayout.HEADER_SIZE;
     int length = bytes.getInt(bytes.position()) >>> 8;
     if (length > FrameLayout.MAX_BODY) {
       throw new ProtocolException(
@@ -143,11 +143,11 @@ public final class FrameReader {
     }
     int flags = array[position + 4];
     boolean isLarge =
-        length >= LARGE
+        length >= LARGE_FRAME_BYTES
             && length <= FrameLayout.FRAGMENT
             && (flags & FrameLayout.CHECKSUM) == 0
-            && (present < length || (flags & FrameLayout.SIZED) != 0);
-    if (present < (isLarge ? Integer.BYTES : length)) {
+            && (available < length || (flags & FrameLayout.SIZED) != 0);
+    if (available < (isLarge ? Integer.BYTES : length)) {
       return false;
     }
     if ((flags & ~FrameLayout.KNOWN_FLAGS & 0xFF) != 0) {
@@ -156,7 +156,8 @@ public final class FrameReader {
     int type = array[position + 3] & 0xFF;
     int codec = array[position + 5] & 0xFF;
     int stream = bytes.getInt(bytes.position() + 6);
-    int size = (flags & FrameLayout.CHECKSUM) != 0 ? verified(array, position, length) : length;
+    int size =
+        (flags & FrameLayout.CHECKSUM) != 0 ? verifyChecksum(array, position, length) : length;
     bytes.position(bytes.position() + FrameLayout.HEADER_SIZE + (isLarge ? 0 : length));
     if (isLarge) {
       LongMessage message = type == FrameLayout.DATA ? sink.unfinished(stream) : null;
@@ -206,7 +207,7 @@ public final class FrameReader {
   }
 
   /** Compares the checksum and returns the length without it. */
-  private int verified(byte[] array, int position, int length) throws ProtocolException {
+  private int verifyChecksum(byte[] array, int position, int length) throws ProtocolException {
     int size = length - FrameLayout.CHECKSUM_SIZE;
     if (size < 0) {
       throw new ProtocolException("a frame of " + length + " bytes is too short for its checksum");
@@ -218,7 +219,7 @@ public final class FrameReader {
     if ((int) checksum.getValue() != expected) {
       throw new ProtocolException(
           String.format(
-              "a frame has the checksum %08x, its bytes give %08x",
+              "a frame has the checksum %08x, but the computed checksum is %08x",
               expected, (int) checksum.getValue()));
     }
     return size;

@@ -43,12 +43,10 @@ import org.slf4j.LoggerFactory;
 public abstract class FramedConnection<T>
     implements ConnectionHandler, FrameReader.Sink, StreamCarrier {
   private static final Logger LOG = LoggerFactory.getLogger(FramedConnection.class);
-  private static final int CHUNK = 64;
+  private static final int QUEUE_CHUNK_SIZE = 64;
 
-  /**
-   * How many long messages are sent at a time, so that a receiver keeps no more unfinished ones.
-   */
-  protected static final int MAX_LONG = 4;
+  /** The limit on long messages in flight, which bounds the receiver's reassembly buffers. */
+  protected static final int MAX_LONG_MESSAGES = 4;
 
   private static final byte[] NO_HEADER = new byte[FrameLayout.HEADER_SIZE];
   private static final byte[] EMPTY = {};
@@ -85,7 +83,7 @@ public abstract class FramedConnection<T>
   protected final Preface own;
 
   private final MpscUnboundedAtomicUnpaddedArrayQueue<T> queue =
-      new MpscUnboundedAtomicUnpaddedArrayQueue<>(CHUNK);
+      new MpscUnboundedAtomicUnpaddedArrayQueue<>(QUEUE_CHUNK_SIZE);
   private final Queue<FrameSource> sources = new ConcurrentLinkedQueue<>();
   private final Runnable iteration = this::iterateNow;
 
@@ -106,7 +104,7 @@ public abstract class FramedConnection<T>
   /** The messages whose last pieces have not arrived. */
   protected final StreamTable<LongMessage> partials = new StreamTable<>();
 
-  /** The bytes since the connection was last writable, without those of streams. */
+  /** The bytes written since the connection was last writable, excluding stream messages. */
   private long backlog;
 
   /** When the connection last became writable again. */
@@ -115,7 +113,7 @@ public abstract class FramedConnection<T>
   private boolean checksums;
   private boolean reading;
   private boolean iterating;
-  private boolean again;
+  private boolean needsAnotherPass;
   private boolean ended;
 
   /** The time at the beginning of the iteration or of the read batch. */
@@ -197,7 +195,10 @@ public abstract class FramedConnection<T>
     return connection.executor();
   }
 
-  /** The transport has no thread any more. Called by the thread that has added the message. */
+  /**
+   * Handles a message that cannot be sent because the transport is closed. Called by the thread
+   * that has added the message.
+   */
   protected abstract void onRejected(T message);
 
   protected final @Nullable T poll() {
@@ -231,13 +232,13 @@ public abstract class FramedConnection<T>
       return;
     }
     if (iterating) {
-      again = true;
+      needsAnotherPass = true;
       return;
     }
     iterating = true;
     try {
       do {
-        again = false;
+        needsAnotherPass = false;
         transmitQueued();
         transmitFragments();
         transmitStreams();
@@ -246,7 +247,7 @@ public abstract class FramedConnection<T>
         } else {
           connection.flush();
         }
-      } while (again);
+      } while (needsAnotherPass);
       afterIteration();
     } finally {
       iterating = false;
@@ -288,22 +289,29 @@ public abstract class FramedConnection<T>
    * do not count: they are written only while the connection is writable, so they cannot pile up.
    */
   protected final boolean isBackedUp() {
+    return !connection.isWritable()
+        && (backlog > FrameLayout.FRAGMENT / 4 || !queue.isEmpty() || !fragments.isEmpty());
+  }
+
+  /** Restarts the count of unread bytes if the other side is keeping up. */
+  protected final void resetBacklogIfWritable() {
     if (connection.isWritable()) {
       backlog = 0;
-      return false;
     }
-    return backlog > FrameLayout.FRAGMENT / 4 || !queue.isEmpty() || !fragments.isEmpty();
   }
 
   private void admitPostponed() {
-    while (fragments.size() < MAX_LONG && !postponed.isEmpty()) {
+    while (fragments.size() < MAX_LONG_MESSAGES && !postponed.isEmpty()) {
       transmit(postponed.remove());
     }
   }
 
-  /** Returns whether a message has to wait for other long ones, after which it is transmitted. */
-  protected final boolean isPostponed(T message, int length) {
-    if (length <= FrameLayout.FRAGMENT / 2 || fragments.size() < MAX_LONG) {
+  /**
+   * Postpones a long message if too many others are being sent, and returns whether it did. A
+   * postponed message is passed to {@link #transmit} again later.
+   */
+  protected final boolean maybePostpone(T message, int length) {
+    if (length <= FrameLayout.FRAGMENT / 2 || fragments.size() < MAX_LONG_MESSAGES) {
       return false;
     }
     postponed.add(message);
@@ -348,8 +356,8 @@ public abstract class FramedConnection<T>
       throw new ProtocolException("a long message does not announce its size");
     } else if (size > own.maxMessageBytes()) {
       throw new ProtocolException("a message has more than " + own.maxMessageBytes() + " bytes");
-    } else if (partials.size() >= MAX_LONG) {
-      throw new ProtocolException("more than " + MAX_LONG + " long messages at a time");
+    } else if (partials.size() >= MAX_LONG_MESSAGES) {
+      throw new ProtocolException("more than " + MAX_LONG_MESSAGES + " long messages at a time");
     }
     LongMessage message = new LongMessage(keep(first), (int) size);
     partials.put(stream, message);
@@ -371,7 +379,7 @@ public abstract class FramedConnection<T>
     return reading;
   }
 
-  /** Returns where to write what precedes the message in its first frame. */
+  /** Starts a frame, and returns the buffer for the fields that precede its message. */
   public final ByteOutput beginFrame() {
     if (head.array().length > FrameLayout.FRAGMENT) {
       head = new ByteOutput(64); // a long response was written here
@@ -386,7 +394,7 @@ public abstract class FramedConnection<T>
     writeFrame(type, flags, 0, stream, EMPTY, 0, 0);
   }
 
-  /** Writes a frame whose message was written behind what precedes it. */
+  /** Writes a frame whose message is already in the buffer that {@link #beginFrame} returned. */
   protected final void endFrame(int type, int flags, int codec, int stream) {
     writeFrame(type, flags, codec, stream, EMPTY, 0, 0);
   }
@@ -490,13 +498,13 @@ public abstract class FramedConnection<T>
         reader.read(bytes, this);
       }
     } catch (ProtocolException | CodecException e) {
-      LOG.info("closes the connection with {}: {}", connection.remoteAddress(), e.getMessage());
+      LOG.info("closing the connection with {}: {}", connection.remoteAddress(), e.getMessage());
       goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } finally {
       afterRead();
     }
     if (!connection.isOpen()) {
-      runInThread(iteration); // instead of the end of the batch, which is not reported
+      runInThread(iteration); // A closed connection does not get onReadComplete.
     }
   }
 
@@ -530,7 +538,7 @@ public abstract class FramedConnection<T>
     return connection.isOpen();
   }
 
-  /** Deals with frames that are the same on both sides, and with unknown ones. */
+  /** Handles the frames that are the same on both sides, and unknown frames. */
   protected final void onCommonFrame(int type, int flags, ByteInput body) throws ProtocolException {
     if (type == FrameLayout.PING) {
       onPing(body);

@@ -77,20 +77,19 @@ public final class MetadataFormat {
       String key = in.readText();
       String value = in.readText();
       if (key == null || value == null) {
-        throw new CodecException("the metadata have an invalid entry");
+        throw new CodecException("the metadata has an invalid entry");
       }
       if (entries.put(key, value) != null) {
         throw new CodecException("a key occurs twice in the metadata");
       }
       if (entries.size() > Metadata.MAX_ENTRIES) {
-        throw new CodecException(
-            "the metadata have more than " + Metadata.MAX_ENTRIES + " entries");
+        throw new CodecException("the metadata has more than " + Metadata.MAX_ENTRIES + " entries");
       }
     }
     try {
       return Metadata.of(entries);
     } catch (IllegalArgumentException e) {
-      throw new CodecException("the metadata have an invalid entry", e);
+      throw new CodecException("the metadata has an invalid entry", e);
     }
   }
 }

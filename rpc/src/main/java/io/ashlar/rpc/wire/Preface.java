@@ -83,18 +83,18 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
    * @param bytes is moved behind the preface, if it is complete
    * @param defaults the values of missing settings
    * @return the preface, or null if bytes are missing
-   * @throws ProtocolException if this is no preface
+   * @throws ProtocolException if the bytes are not a preface
    */
   public static @Nullable Preface read(ByteBuffer bytes, Preface defaults)
       throws ProtocolException {
     int start = bytes.position();
-    int present = bytes.remaining();
-    for (int i = 0; i < Math.min(4, present); i++) {
+    int available = bytes.remaining();
+    for (int i = 0; i < Math.min(4, available); i++) {
       if (bytes.get(start + i) != (byte) (MAGIC >>> (24 - 8 * i))) {
         throw new ProtocolException("the other side speaks another protocol");
       }
     }
-    if (present < HEADER_SIZE) {
+    if (available < HEADER_SIZE) {
       return null;
     }
     int length = bytes.getShort(start + 6) & 0xFFFF;
@@ -102,7 +102,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
       throw new ProtocolException(
           "settings length " + length + " exceeds the maximum of " + MAX_SETTINGS);
     }
-    if (present < HEADER_SIZE + length) {
+    if (available < HEADER_SIZE + length) {
       return null;
     }
     int newest = bytes.get(start + 4) & 0xFF;

@@ -101,7 +101,7 @@ final class SimulatedCalls {
       List.of(StatusCode.UNAVAILABLE, StatusCode.RESOURCE_EXHAUSTED, StatusCode.UNAUTHENTICATED);
 
   /**
-   * A handler samples one of so many outcomes. The first ones throw the retryable codes, two have
+   * A handler samples one of this many outcomes. The first ones throw the retryable codes, two have
    * names below, and all others respond.
    */
   private static final int OUTCOMES = 40;
