@@ -10,7 +10,7 @@ import java.util.Locale;
  * <p>Later releases may add components, so use the accessors rather than a constructor or a record
  * pattern.
  *
- * @param clusterId the random id that the cluster got when it was founded
+ * @param clusterId the random id that the cluster got when it was bootstrapped
  * @param epoch rises when partitions move and when a node starts
  * @param isMoving whether a change of the members is in progress
  * @param nodes the members, sorted by name
@@ -24,8 +24,8 @@ public record ClusterStatus(
    * @param name its name
    * @param address its {@code host:port}
    * @param state its state
-   * @param isJoining whether it joins in the present move
-   * @param isLeaving whether it leaves in the present move
+   * @param isJoining whether it joins in the current move
+   * @param isLeaving whether it leaves in the current move
    * @param leadsGroup whether it leads the metadata group
    * @param partitions the number of partitions that it replicates, summed over all replication
    *     factors

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket whose writes can depend on the present value of their key.
+ * A bucket whose writes can depend on the current value of their key.
  *
  * <pre>{@code
  * boolean isMine = owners.putIfAbsent("ada", userId);
@@ -143,7 +143,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
   CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected);
 
   /**
-   * Replaces the value of a key atomically with the result of a function. If the present value has
+   * Replaces the value of a key atomically with the result of a function. If the current value has
    * an expiry, the new one keeps it. Otherwise the bucket's time to live applies.
    *
    * <p>The function runs in this process, and again whenever another write came first, so it should

@@ -38,11 +38,11 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the zone and the weight of a founding member. Default: those of {@link Host#of(String)}.
+   * Sets the zone and the weight of an initial member. Default: those of {@link Host#of(String)}.
    * Has no effect once the cluster has formed; a later node gets them from {@link
    * ClusterChange#withPlacement}.
    *
-   * @param host a member's name, zone and weight, which must be the same on all founders
+   * @param host a member's name, zone and weight, which must be the same on all initial members
    * @return this builder
    * @throws IllegalArgumentException if the host is not one of the members
    */
@@ -58,7 +58,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    * Sets the number of partitions of a new cluster. Default: 256, enough for a few dozen nodes. Has
    * no effect once the cluster has formed.
    *
-   * @param count from 1 to 65,535, the same on all founders
+   * @param count from 1 to 65,535, the same on all initial members
    * @return this builder
    * @throws IllegalArgumentException if the count is out of range
    */

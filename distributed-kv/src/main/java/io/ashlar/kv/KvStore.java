@@ -329,7 +329,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
 
   /**
    * Adds a node, as {@link #change} does. Start it before or after this call, with an empty
-   * directory, and with itself and the present members in its configuration.
+   * directory, and with itself and the current members in its configuration.
    *
    * @param member as {@code name=host:port}
    * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}

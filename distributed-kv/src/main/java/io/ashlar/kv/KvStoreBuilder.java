@@ -183,7 +183,7 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
     return self();
   }
 
-  /** Replaces the machine by a simulated one. */
+  /** Replaces the machine with a simulated one. */
   final B machine(Machine simulated) {
     this.machine = simulated;
     return self();

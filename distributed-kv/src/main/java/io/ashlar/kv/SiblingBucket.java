@@ -134,8 +134,8 @@ public interface SiblingBucket<K, V> {
   }
 
   /**
-   * Reads a key and replaces its values by one. If another writer does the same at the same time,
-   * both results are kept, and the next reader merges them.
+   * Reads a key and replaces its values with a single value. If another writer does the same at the
+   * same time, both results are kept, and the next reader merges them.
    *
    * @param key the key
    * @param merger computes the new value from the current siblings; the list may be empty

@@ -12,7 +12,7 @@ import io.ashlar.resilience.Outcome;
  * <ul>
  *   <li>In a conditional bucket, it never overwrites a write that begins after this exception. That
  *       does not depend on the time of day. It assumes that the processes' monotonic clocks keep
- *       running, at rates within 0.1 % of each other.
+ *       running, at rates within 0.1% of each other.
  *   <li>In a linearizable or last-write-wins bucket, it never overwrites a later write through the
  *       same {@link KvStore} instance. It can overwrite a later write through another one.
  *   <li>In a sibling bucket, it replaces only the versions of its context, so a retry may create a

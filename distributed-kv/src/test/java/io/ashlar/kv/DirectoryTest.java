@@ -54,7 +54,7 @@ class DirectoryTest {
           cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
 
       LocalCluster.eventually(() -> ada.state() == NodeState.FAILED);
-      log.await("its cluster was founded without");
+      log.await("its cluster keeps data only in memory");
       assertThat(ada.isReady()).isFalse();
     }
   }

@@ -53,7 +53,7 @@ public final class Quotas {
     zoneLimit = limit;
   }
 
-  /** Returns how many replicas each zone can hold if it may hold so many of one partition. */
+  /** Returns how many replicas each zone can hold if it may hold this many of one partition. */
   private int[] zoneCaps(int limit) {
     int[] caps = new int[zoneCount];
     for (int host = 0; host < zones.length; host++) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads all live cells of a bucket, page by page. Thread-safe; its methods block. */
 final class Scanner {
-  /** Small partitions are combined until a page has so many entries. */
+  /** Small partitions are combined until a page has this many entries. */
   private static final int MIN_ENTRIES = 256;
 
   /**

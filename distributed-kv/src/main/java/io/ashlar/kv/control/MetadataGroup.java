@@ -79,7 +79,7 @@ public final class MetadataGroup {
             .group(FOLDER + topology.generation())
             .stateMachine(new TopologyRegister(onCommit))
             .maxLogBytes(MAX_LOG_BYTES);
-    // Naming a single node as the founder would bypass the check of Cluster.withBootstrap.
+    // Naming a single node as the initial member would bypass the check of Cluster.withBootstrap.
     if (topology.exists() || peers.cluster().members().size() > 1) {
       builder.founders(founders.toArray(String[]::new));
     }

@@ -31,7 +31,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   }
 
   /**
-   * Makes the write depend on the present value.
+   * Makes the write depend on the current value.
    *
    * @param value a cell that was read, a new one without a tag, or a tombstone for an absent key
    * @param lost as {@link Swap#retries}

@@ -21,7 +21,7 @@ final class MemberView {
   private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The present state of a partition's replicas, as {@link Positions}.
+   * The current state of a partition's replicas, as {@link Positions}.
    *
    * @param serving those that are reachable and have caught up
    * @param suspected those that are silent or have a stalled disk

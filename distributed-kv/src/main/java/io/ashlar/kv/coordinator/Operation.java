@@ -35,7 +35,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   long startNanos;
   long deadlineNanos;
 
-  /** Identifies the present round in messages. Its low bits are a slot of the coordinator. */
+  /** Identifies the current round in messages. Its low bits are a slot of the coordinator. */
   long number;
 
   long reservedBytes;

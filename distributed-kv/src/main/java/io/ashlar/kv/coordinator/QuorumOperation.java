@@ -77,7 +77,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   /** Returns the stored key, or the prefix of the shard. */
   abstract byte[] keyIn(Binding.Bound definition);
 
-  /** Starts the first round, or the present one again. */
+  /** Starts the first round, or the current one again. */
   abstract void resume();
 
   /** Writes the round's request. */
@@ -95,7 +95,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   }
 
   /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
-  boolean maySend() {
+  boolean tryPrepareRequests() {
     return true;
   }
 
@@ -148,7 +148,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     startRound(SingleReplicaRound.ToProposer::new, MAJORITY);
   }
 
-  /** Starts a round in the present epoch. Responses to earlier rounds are ignored from now on. */
+  /** Starts a round in the current epoch. Responses to earlier rounds are ignored from now on. */
   final void startRound(Function<Round.Start, Round> kind, int quorum) {
     replicas = latestReplicas();
     round =
@@ -191,7 +191,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   private void sendMissing() {
     MemberView.Health health = coordinator.members.healthOf(replicas);
     if (mayHaveWritten() || canSucceedWith(health.serving())) {
-      if (maySend()) {
+      if (tryPrepareRequests()) {
         round.askMissing(health, coordinator.now);
       }
     } else if (!canSucceedWith(health.reachable()) && !coordinator.isStarting()) {

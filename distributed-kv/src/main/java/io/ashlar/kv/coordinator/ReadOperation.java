@@ -52,13 +52,13 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   private final int readQuorum;
 
-  /** Otherwise only one replica sends a large cell, and the others send its digest. */
+  /** If false, only one replica sends a large cell, and the others send its digest. */
   private boolean wantsAllCells;
 
   private boolean hasRequestedCell;
-  private boolean isStale;
+  private boolean needsRetry;
   private boolean isUrgent;
-  private int reserved;
+  private int reservedBytes;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
 
@@ -98,16 +98,17 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   }
 
   /**
-   * Reserves the likely size in advance. Otherwise replicas would read what this call must reject.
+   * Reserves memory for the expected cell size, so that replicas do not read a cell that this call
+   * would have to reject for lack of memory.
    */
   @Override
-  boolean maySend() {
+  boolean tryPrepareRequests() {
     return reserveUpTo(binding.cellBytes);
   }
 
   private boolean reserveUpTo(int bytes) {
-    int more = bytes - reserved;
-    reserved = Math.max(reserved, bytes);
+    int more = bytes - reservedBytes;
+    reservedBytes = Math.max(reservedBytes, bytes);
     return reserve(more);
   }
 
@@ -199,7 +200,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
         coordinator.stats.addRepair();
         writeBack(holders);
       } else {
-        isStale = true; // The read is repeated until anti-entropy has spread the cell.
+        needsRetry = true; // The read is repeated until anti-entropy has spread the cell.
       }
     } else {
       int behind = without(intersection(responders(), replicas.currentMask()), holders);
@@ -232,31 +233,35 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     }
   }
 
-  /** The replica takes this cell from anti-entropy only, or the key has changed meanwhile. */
+  /**
+   * Retries or forwards the read after a rejected write-back. Either the key has changed meanwhile,
+   * or the replica accepts this cell only from anti-entropy.
+   */
   @Override
   void onOutdated(long counter) {
     if (isUpdating() && bound.bucket().model() == Model.CONDITIONAL) {
-      isStale = false;
+      needsRetry = false;
       forwardToProposer();
     } else {
-      isStale = true;
+      needsRetry = true;
     }
   }
 
   /**
-   * Repeats the read with a write-back that may take the last space, unless the other replicas
-   * complete it first. If every write-back could, reads would fill the disk of a lagging replica.
+   * Repeats the read with a write-back that may use the reserved disk space, unless the other
+   * replicas complete it first. If every write-back could, reads would fill the disk of a lagging
+   * replica.
    */
   @Override
   void onDiskFull() {
-    isStale |= !isUrgent;
+    needsRetry |= !isUrgent;
     isUrgent = true;
   }
 
   @Override
   void tick(long now) {
-    if (isStale) {
-      isStale = false;
+    if (needsRetry) {
+      needsRetry = false;
       resume();
     } else {
       super.tick(now);
@@ -265,6 +270,6 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   @Override
   boolean canRecover() {
-    return isStale;
+    return needsRetry;
   }
 }

@@ -51,7 +51,7 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
 
   /** A message above the limit of a client's connection would fail the other calls of its batch. */
   @Override
-  boolean maySend() {
+  boolean tryPrepareRequests() {
     if (cell == null
         && payload != null
         && coordinator.links.self().isClient()

@@ -16,17 +16,20 @@ import org.jspecify.annotations.Nullable;
  * Writes a value or a tombstone. The write gets its tag once, before any replica has seen it.
  *
  * <p>In a linearizable bucket, a first round asks a majority for the greatest counter of the key's
- * shard. Each completed write is known to one of them, so the new tag is greater, regardless of
- * clock skew. In a last-write-wins bucket, a hybrid timestamp takes the place of that round.
+ * shard. At least one of those replicas has seen each completed write, so the new tag is greater,
+ * regardless of clock skew. In a last-write-wins bucket, a hybrid timestamp takes the place of that
+ * round.
  *
- * <p>The tags of one coordinator increase, and a write gets none after its deadline. So a write
- * that was given up cannot overwrite a later one of the same coordinator.
+ * <p>The tags of one coordinator increase, and a write gets none after its deadline. An abandoned
+ * write therefore cannot overwrite a later write from the same coordinator.
  */
 public final class WriteOperation extends KeyOperation<@Nullable Void> {
   private final Cell cell;
   private final int writeQuorum;
   private long timeToLiveMillis;
   private boolean isStamped;
+
+  /** The greatest counter that the query round has seen. */
   private long high;
 
   /** Creates the write of a cell without a tag; a quorum of 0 is a majority. */
@@ -67,7 +70,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   }
 
   @Override
-  boolean maySend() {
+  boolean tryPrepareRequests() {
     if (!isLinearizable() && !isStamped) {
       if (coordinator.expireIfOverdue(this)) {
         return false;

@@ -25,7 +25,10 @@ public final class Neighbor {
   private static final Duration GRACE = Duration.ofMillis(500);
   private static final int HEARTBEATS_PER_WINDOW = 20;
 
-  /** Two tickers drift apart by at most one part in this many. NTP slews each by half of that. */
+  /**
+   * Two tickers drift apart by at most the elapsed time divided by this number. NTP slews each
+   * ticker by up to half of that.
+   */
   private static final int DRIFT_DIVISOR = 1_000;
 
   /** An older reading is replaced even by a lower one, because a ticker may have stood still. */

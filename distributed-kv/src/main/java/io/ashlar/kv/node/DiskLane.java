@@ -354,7 +354,10 @@ final class DiskLane implements Outbox {
     try {
       compaction.run();
     } catch (RuntimeException e) {
-      LOG.info("{} frees the space of deleted data later: {}", name, e.getMessage());
+      LOG.info(
+          "{} cannot reclaim the space of deleted data now, and will retry: {}",
+          name,
+          e.getMessage());
     }
   }
 

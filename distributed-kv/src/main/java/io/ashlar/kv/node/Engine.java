@@ -91,7 +91,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private boolean isTicking;
   private @Nullable String fork;
 
-  /** Connected nodes that are no members here, and have the metadata of another side of a fork. */
+  /** Connected nodes that are not members here, and have the metadata of another side of a fork. */
   private final Set<String> forkedStrangers = new HashSet<>();
 
   private boolean isInTurn;
@@ -333,8 +333,11 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     if (isSameCluster ? !next.isNewerThan(last) : server != null || !next.exists()) {
       return;
     }
-    if (server != null && !server.fits(next)) {
-      return;
+    if (server != null) {
+      server.fenceIfStorageDiffers(next);
+      if (server.isFenced()) {
+        return;
+      }
     }
     topology = next;
     byte[] encoded = next.encode();

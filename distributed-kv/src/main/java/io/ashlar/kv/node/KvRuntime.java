@@ -324,7 +324,7 @@ public final class KvRuntime {
   public Topology awaitTopology() {
     long start = settings.nanos();
     long left = timeLeftNanos(start, timeoutNanos);
-    while (!topology().exists() || !hasHeardMembers()) {
+    while (!topology().exists() || !pollMembers()) {
       Optional<String> conflict = peers.conflict();
       if (conflict.isPresent()) {
         throw new KvException(conflict.get() + ". " + describe());
@@ -337,10 +337,11 @@ public final class KvRuntime {
   }
 
   /**
-   * A client that has just started would otherwise report nodes as unreachable that it is still
-   * dialling.
+   * Returns whether all members are reachable, or the grace period has ended. That period starts
+   * with the first poll that finds a reachable member. Without it, a client that has just started
+   * would report nodes as unreachable that it is still dialling.
    */
-  private boolean hasHeardMembers() {
+  private boolean pollMembers() {
     List<ClusterStatus.Node> nodes = status().nodes();
     long heard = nodes.stream().filter(node -> node.state() != NodeState.UNREACHABLE).count();
     if (heard > 0 && firstHeardNanos == 0) {

@@ -188,16 +188,15 @@ public final class Server implements Controller.Environment {
     loop.execute(task);
   }
 
-  /** Returns whether this node can take part in a cluster. If not, it fails. */
-  boolean fits(Topology topology) {
+  /** Fences this node if it has a directory and the cluster has none, or the reverse. */
+  void fenceIfStorageDiffers(Topology topology) {
     if (topology.hasDirectories() != (disk != null)) {
       fence(
           (disk == null
                   ? "has no directory, but its cluster keeps data on disk"
-                  : "has a directory, but its cluster was founded without")
+                  : "has a directory, but its cluster keeps data only in memory")
               + ": start it as before. To change that, back the cluster up and restore it into a new one");
     }
-    return !isFenced();
   }
 
   /** Fails this node until it is restarted. It keeps its data, and adopts no further topology. */
@@ -396,10 +395,10 @@ public final class Server implements Controller.Environment {
       case CATCHING_UP ->
           // The count of shards means nothing until the disk thread has adopted this incarnation.
           progress.incarnation() == 0
-              ? "begins to catch up, and counts for no quorum"
+              ? "begins to catch up, and does not count toward quorums"
               : progress.toCatchUp() == 0
                   ? "has caught up, and waits for the metadata group to confirm that"
-                  : "is catching up on %d shards, and counts for no quorum. It needs most replicas of each to be complete, or all to be connected"
+                  : "is catching up on %d shards, and does not count toward quorums. It needs most replicas of each to be complete, or all to be connected"
                       .formatted(progress.toCatchUp());
       case FAILED -> String.valueOf(failure());
       case NOT_A_MEMBER -> "is not a member of the cluster, and holds no data: join it, or stop it";

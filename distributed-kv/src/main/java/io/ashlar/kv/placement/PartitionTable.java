@@ -29,8 +29,9 @@ import java.util.stream.IntStream;
  * <h2>Guarantees</h2>
  *
  * <ul>
- *   <li>The replicas of a partition are on different hosts, and the most that one zone holds of
- *       them is as low as possible. If there are enough zones, each replica is in a different one.
+ *   <li>The replicas of a partition are on different hosts, and the largest number of them in one
+ *       zone is as small as possible. If there are enough zones, each replica is in a different
+ *       one.
  *   <li>Each host has its share of the replicas by weight, rounded to whole partitions. Zones limit
  *       that: with three replicas and three zones, each zone has a third of the replicas, whatever
  *       the weight of its hosts.
@@ -49,7 +50,7 @@ public final class PartitionTable implements Placement<Host> {
   private final List<KeyOwner<Host>> members;
   private final int replicas;
 
-  /** The hosts of the first partition in the order in which they are asked, then of the second. */
+  /** The host indices, with one row per partition. Each row is in preference order. */
   private final int[] slots;
 
   private PartitionTable(List<Host> hosts, int replicas, int[] slots) {
@@ -111,11 +112,11 @@ public final class PartitionTable implements Placement<Host> {
     List<Host> sorted = checked(hosts, replicas);
     Map<String, Integer> indices = new HashMap<>();
     sorted.forEach(host -> indices.put(host.name(), indices.size()));
-    int[] renamed =
+    int[] newIndices =
         this.hosts.stream()
             .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NOBODY))
             .toArray();
-    int[] earlier = IntStream.of(slots).map(host -> renamed[host]).toArray();
+    int[] earlier = IntStream.of(slots).map(host -> newIndices[host]).toArray();
     Quotas quotas = new Quotas(sorted, Host::zone, Host::weight, partitions(), replicas);
     return new PartitionTable(sorted, replicas, Allocation.adapt(quotas, earlier));
   }
@@ -152,11 +153,11 @@ public final class PartitionTable implements Placement<Host> {
    * Returns a host of a partition.
    *
    * @param partition from 0 to the number of partitions minus one
-   * @param copy from 0 to the number of replicas minus one, in the order in which they are asked
+   * @param replica from 0 to the number of replicas minus one, in the order in which they are asked
    * @return the index of the host in {@link #members}, which are sorted by name
    */
-  public int hostIndex(int partition, int copy) {
-    return slots[partition * replicas + copy];
+  public int hostIndex(int partition, int replica) {
+    return slots[partition * replicas + replica];
   }
 
   /**
@@ -167,8 +168,8 @@ public final class PartitionTable implements Placement<Host> {
    */
   public List<Host> hosts(int partition) {
     List<Host> row = new ArrayList<>(replicas);
-    for (int copy = 0; copy < replicas; copy++) {
-      row.add(hosts.get(hostIndex(partition, copy)));
+    for (int replica = 0; replica < replicas; replica++) {
+      row.add(hosts.get(hostIndex(partition, replica)));
     }
     return row;
   }

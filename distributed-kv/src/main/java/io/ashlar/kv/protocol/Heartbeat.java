@@ -37,7 +37,7 @@ public record Heartbeat(
     OK,
     /** It needs an operator. */
     FAILED,
-    /** Its disk is not responding at present, although its event loop is. */
+    /** Its disk is currently not responding, although its event loop is. */
     STALLED
   }
 

@@ -6,7 +6,7 @@ import io.ashlar.network.bytes.ByteOutput;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message at the present position of a batch. The object is reused, and its body is a view of
+ * The message at the current position of a batch. The object is reused, and its body is a view of
  * the batch.
  *
  * <p>All messages have the same fields, so a receiver can skip or reject one without understanding

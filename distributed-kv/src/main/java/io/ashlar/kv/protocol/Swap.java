@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param retries how often the caller has lost to other writes, which gives it precedence
  * @param expected the {@link #fingerprint} that the key must have, or null for any value
  * @param next the cell to write, without a tag; null for a read
- * @param keepsExpiry whether the expiry of the present value, if it has one, replaces that of the
+ * @param keepsExpiry whether the expiry of the current value, if it has one, replaces that of the
  *     new cell
  * @param deadlineNanos when the caller of a write gives up, by the proposer's ticker
  */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallServer {
   /** A smaller cell is always sent, because its digest would save little. */
-  private static final int SMALL_CELL = 256;
+  private static final int SMALL_CELL_BYTES = 256;
 
   private static final int MAX_SIBLING_BYTES = 1 << 24;
 
@@ -44,7 +44,7 @@ final class CallServer {
   private final LocalShards local;
   private final Outbox outbox;
 
-  /** The sender of the present request, and the number of its call. */
+  /** The sender of the current request, and the number of its call. */
   private String peer = "";
 
   private long call;
@@ -111,7 +111,8 @@ final class CallServer {
   }
 
   /**
-   * Returns the cell that a write replaces. A new key with a wrong hash could never be repaired.
+   * Returns the cell that a write replaces. Rejects a client's new key if its hash is wrong,
+   * because anti-entropy could never repair that key.
    */
   private @Nullable Cell cellToReplace(Shard shard, byte[] key) {
     Cell stored = shard.get(key);
@@ -129,16 +130,15 @@ final class CallServer {
     Message.reject(response(0), call, 0, reason);
   }
 
-  /** Rejects the request unless a response of this size can be sent now. */
-  private boolean admits(int size) {
-    if (size > SMALL_CELL && outbox.isCongested(peer)) {
-      reject(Rejection.BUSY);
-      return false;
-    }
-    return true;
+  /** Returns whether the connection is too congested for a response of this size. */
+  private boolean isTooCongestedFor(int size) {
+    return size > SMALL_CELL_BYTES && outbox.isCongested(peer);
   }
 
-  /** Reports a full store already now, so that the write fails before it has any effect. */
+  /**
+   * Responds with the shard's highest counter. A full store rejects the probe, so that the write
+   * fails before it has any effect.
+   */
   private void probe(Shard shard, long size) {
     if (size > 0 && !local.store.fits(size, Watermark.NEW_VALUE)) {
       reject(local.full());
@@ -157,10 +157,12 @@ final class CallServer {
       Message.write(response(0), MessageType.OK, call, null, shard.purged());
     } else if (!cell.isReadable()) {
       reject(Rejection.UNREADABLE);
-    } else if (!wantsCell && cell.length > SMALL_CELL) {
+    } else if (!wantsCell && cell.length > SMALL_CELL_BYTES) {
       byte[] digest = Fields.encode(out -> out.writeLong(cell.digest()));
       Message.write(response(0), MessageType.DIGEST, call, null, shard.purged(), digest);
-    } else if (admits(cell.length)) {
+    } else if (isTooCongestedFor(cell.length)) {
+      reject(Rejection.BUSY);
+    } else {
       Message.write(response(cell.length), MessageType.OK, call, null, shard.purged(), cell);
     }
   }
@@ -231,7 +233,9 @@ final class CallServer {
     } else if ((growthBytes > 0 && !local.store.fits(growthBytes, Watermark.NEW_VALUE))
         || (stored == null && !local.fits(held, null, promised, Watermark.ADMITTED))) {
       reject(local.full());
-    } else if (admits(promised.length)) {
+    } else if (isTooCongestedFor(promised.length)) {
+      reject(Rejection.BUSY);
+    } else {
       if (stored == null || stored.ballot().compareTags(ballot) < 0) {
         shard.replace(key, stored, promised);
       }
@@ -263,14 +267,14 @@ final class CallServer {
                 local.settings.latestPlausibleMillis());
   }
 
-  /** Returns whether a write would change what is sealed. */
+  /** Returns whether a write would change data at or below the shard's sealed counter. */
   private boolean isDelayed(Shard shard, @Nullable Cell stored, Cell cell) {
     if (cell.counter() > shard.sealed()) {
       return false;
     } else if (stored == null) {
       return !cell.isTombstone() || cell.counter() > shard.purged();
     }
-    // An expiry is no change, because every replica is about to make it by itself.
+    // An expiry does not count as a change, because every replica is about to apply it anyway.
     boolean isExpiry =
         cell.isTombstone()
             && cell.compareTags(stored) == 0
@@ -299,7 +303,7 @@ final class CallServer {
     return Math.min(MAX_SIBLING_BYTES, Message.MAX_CELL / held.bucket.replicas());
   }
 
-  /** Replaces the siblings of a context by a new one, or by none. */
+  /** Replaces the siblings that a context covers with a new value, or deletes them. */
   private void write(HeldShard held, byte[] key, ByteInput body) {
     if (held.bucket.model() != Model.SIBLINGS) {
       throw new CodecException("the bucket " + held.bucket.name() + " has no siblings");
@@ -327,7 +331,9 @@ final class CallServer {
       reject(Rejection.TOO_LARGE);
     } else if (!local.fits(held, stored, next, Watermark.NEW_VALUE)) {
       reject(local.full());
-    } else if (admits(next.length)) {
+    } else if (isTooCongestedFor(next.length)) {
+      reject(Rejection.BUSY);
+    } else {
       shard.replace(key, stored, next);
       Message.write(response(next.length), MessageType.OK, call, null, 0, next);
     }
@@ -352,12 +358,14 @@ final class CallServer {
     ByteOutput body = new ByteOutput(1 << 10);
     Fields.writeBoolean(body, isLast);
     page.writeTo(body);
-    if (admits(body.size())) {
+    if (isTooCongestedFor(body.size())) {
+      reject(Rejection.BUSY);
+    } else {
       Message.write(response(body.size()), MessageType.OK, call, null, 0, body.toByteArray());
     }
   }
 
-  /** Responds without the root if the count may include expired values. */
+  /** Responds with the value count and the Merkle root, unless values may have expired. */
   private void count(Shard shard, long nowMillis) {
     if (shard.mayHaveExpired(nowMillis)) {
       Message.write(response(0), MessageType.OK, call, null, 0);

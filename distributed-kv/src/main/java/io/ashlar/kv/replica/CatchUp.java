@@ -101,7 +101,7 @@ final class CatchUp {
 
   void review(HeldShard held) {
     Set<HeldShard> open = held.isCurrent ? toCatchUp : toCopy;
-    if (open.contains(held) && (!local.holds(held) || isDone(held))) {
+    if (open.contains(held) && (!local.holds(held) || checkCaughtUp(held))) {
       open.remove(held);
       if (open.isEmpty() && toCatchUp.isEmpty()) {
         local.store.markComplete(local.incarnation());
@@ -109,7 +109,8 @@ final class CatchUp {
     }
   }
 
-  private boolean isDone(HeldShard held) {
+  /** Returns whether a shard has copied enough sources, and warns once if data may be lost. */
+  private boolean checkCaughtUp(HeldShard held) {
     int complete = held.isCurrent && local.isComplete(held.bucket) ? 1 : 0;
     boolean hasAll = true;
     for (HeldShard.Source source : held.sources) {
@@ -125,7 +126,7 @@ final class CatchUp {
     if (!meetsEachMajority && hasAll && !hasWarned) {
       hasWarned = true;
       LOG.warn(
-          "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with all that is left",
+          "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with the remaining data",
           local.settings.name(),
           replicas - complete,
           replicas,

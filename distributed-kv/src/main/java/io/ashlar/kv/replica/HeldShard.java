@@ -13,16 +13,16 @@ final class HeldShard {
   static final class Source {
     final int member;
 
-    /** Its last report in the present epoch. */
+    /** Its last report in the current epoch. */
     @Nullable Report last;
 
     /** Its last report, if that differed from this shard and no pull has begun since. */
     @Nullable Report due;
 
-    /** It was sealed up to this counter before a complete pull in the present epoch. */
+    /** It was sealed up to this counter before a complete pull in the current epoch. */
     long pulledSealed;
 
-    /** Whether a pull was completed for the present catch-up, and from complete data. */
+    /** Whether a pull was completed for the current catch-up, and from complete data. */
     boolean isCopied;
 
     boolean wasComplete;

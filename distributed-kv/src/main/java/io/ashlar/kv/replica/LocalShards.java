@@ -31,7 +31,7 @@ final class LocalShards {
 
   Topology topology = Topology.NONE;
 
-  /** This node's id, or 0 if it is no member. */
+  /** This node's id, or 0 if it is not a member. */
   int self;
 
   /** This node, or null if the cluster has not registered this start. */
@@ -40,7 +40,7 @@ final class LocalShards {
   /** In the order of buckets and partitions. */
   List<HeldShard> all = List.of();
 
-  /** The shards of each bucket by partition; null where this node is no replica. */
+  /** The shards of each bucket by partition; null where this node is not a replica. */
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
 
   /**
@@ -155,7 +155,7 @@ final class LocalShards {
     return shards == null || partition >= shards.length ? null : shards[partition];
   }
 
-  /** Returns whether a shard still belongs to the present layout. */
+  /** Returns whether a shard still belongs to the current layout. */
   boolean holds(HeldShard held) {
     return held.equals(find(held.bucket.id(), held.partition));
   }

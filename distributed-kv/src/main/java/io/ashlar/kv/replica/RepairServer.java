@@ -51,7 +51,7 @@ final class RepairServer {
       case TREE -> tree(held.shard.tree, request.body(), out);
       case DIFF -> diff(held.shard, request.key, request.body(), out);
       case WANT -> want(held.shard, request.body(), out);
-      default -> throw new CodecException(request.type + " is no request to a replica");
+      default -> throw new CodecException(request.type + " is not a request that a replica serves");
     }
     Message.write(
         outbox.to(peer, local.lane, out.size()),

@@ -158,18 +158,20 @@ public final class Replica {
   /** Does periodic work. Called at each heartbeat. */
   public void tick() {
     if (canWrite) {
-      guarded(antiEntropy::tick);
+      tryRun(antiEntropy::tick);
       catchUp.review();
       purge.tick();
     }
   }
 
-  /** Frees the space in about so many leaves, and returns whether more can be freed immediately. */
+  /**
+   * Frees the space in about this many leaves, and returns whether more can be freed immediately.
+   */
   public boolean sweep(int maxLeaves) {
-    return canWrite && guarded(() -> purge.sweep(maxLeaves)) && purge.isSweeping();
+    return canWrite && tryRun(() -> purge.sweep(maxLeaves)) && purge.isSweeping();
   }
 
-  private boolean guarded(Runnable work) {
+  private boolean tryRun(Runnable work) {
     try {
       work.run();
       return true;

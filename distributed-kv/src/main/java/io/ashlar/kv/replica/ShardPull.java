@@ -25,8 +25,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges one shard of another replica into this one. At its end, this shard has everything that the
- * source had when it sent its report.
+ * Merges one shard of another replica into this one. When the pull completes, this shard has
+ * everything that the source had when it sent its report.
  *
  * <ol>
  *   <li>{@code TREE} compares the branches, and then the leaves of those that differ.
@@ -55,12 +55,12 @@ final class ShardPull {
   private final LocalShards local;
   private final Shard shard;
 
-  /** The leaves that differ, and those of them in the last request. */
+  /** The leaves that differ, and the subset that the last request covered. */
   private final BitSet leaves = new BitSet();
 
   private final BitSet requested = new BitSet();
 
-  /** Everything up to this key is compared. */
+  /** All entries up to this key have been compared. */
   private byte[] after;
 
   private final List<byte[]> listed = new ArrayList<>();

@@ -87,7 +87,7 @@ public final class DiskSpace {
         freeBytes = usableBytes.getAsLong();
       }
     } catch (IOException e) {
-      LOG.debug("cannot write {}, which the next measurement tries again", reserve, e);
+      LOG.debug("cannot write {}; the next disk space check will retry", reserve, e);
     }
   }
 
@@ -99,7 +99,7 @@ public final class DiskSpace {
       freeBytes = usableBytes.getAsLong();
       return isDeleted;
     } catch (IOException e) {
-      LOG.debug("cannot delete {}, which the next measurement tries again", reserve, e);
+      LOG.debug("cannot delete {}; the next disk space check will retry", reserve, e);
       return false;
     }
   }

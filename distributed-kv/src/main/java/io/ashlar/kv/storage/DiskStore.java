@@ -57,7 +57,7 @@ public final class DiskStore implements ShardStore {
   /** A full disk is compacted in ranges of about this size, so that each copy fits. */
   private static final long RANGE_BYTES = DiskSpace.MAX_COMPACTION_BYTES / 4;
 
-  /** A range is worth compacting once one part in this many has been deleted or overwritten. */
+  /** A range is worth compacting once its ratio of live to dead bytes falls to this value. */
   private static final int GARBAGE_RATIO = 32;
 
   private static final int MIN_GARBAGE_BYTES = 1 << 16;

@@ -71,7 +71,7 @@ public abstract class Shard {
     return scan(leaves, after, visitor);
   }
 
-  /** Returns how many leaves of average size have about so many bytes; at least one. */
+  /** Returns how many leaves of average size have about this many bytes; at least one. */
   public final long leavesOf(long size) {
     return 1 + size * MerkleTree.LEAVES / (bytes + 1);
   }

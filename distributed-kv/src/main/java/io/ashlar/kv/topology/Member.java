@@ -12,7 +12,7 @@ import io.ashlar.kv.placement.Host;
  */
 public record Member(
     int id, Host host, String address, Role role, long run, long incarnation, long served) {
-  /** The part of a member in the present move. The order is that of the format. */
+  /** The role of a member in the current move. The order is that of the format. */
   public enum Role {
     ACTIVE,
     JOINING,
@@ -23,7 +23,7 @@ public record Member(
     return host.name();
   }
 
-  /** Returns whether its present incarnation counts for quorums. */
+  /** Returns whether its current incarnation counts for quorums. */
   public boolean isServing() {
     return incarnation != 0 && served == incarnation;
   }

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The metadata group commits each topology, and nodes pass it on to each other and to clients.
  * Calls use only this local copy, so they continue while the group has no majority.
  *
- * @param clusterId random, chosen when the cluster is founded
- * @param generation counts how often the metadata group was founded again
- * @param founders of a new generation of the group, until it has committed its first topology
+ * @param clusterId random, chosen when the cluster is bootstrapped
+ * @param generation counts how often the metadata group was bootstrapped again
+ * @param founders the initial members of a new generation of the group, until it has committed its
+ *     first topology
  * @param version rises with each change
  * @param epoch rises when partitions move and when a node starts. A replica rejects calls of
  *     another epoch, so a quorum never mixes acknowledgements from before and after such an event
@@ -115,7 +116,7 @@ public record Topology(
         || replicaSets().anyMatch(ReplicaSet::isMoving);
   }
 
-  /** Returns whether the present move depends on a member, because it joins or gains partitions. */
+  /** Returns whether the current move depends on a member, because it joins or gains partitions. */
   public boolean receives(Member member) {
     return member.role() == Member.Role.JOINING
         || replicaSets().anyMatch(set -> set.isAdded(member.id()));

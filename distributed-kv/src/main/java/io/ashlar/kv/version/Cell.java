@@ -74,7 +74,7 @@ public final class Cell {
   /**
    * Returns a view of bytes from another process.
    *
-   * @throws CodecException if they are no cell
+   * @throws CodecException if the bytes are not a valid cell
    */
   public static Cell checked(byte[] array, int offset, int length) {
     Cell cell = new Cell(array, offset, length);

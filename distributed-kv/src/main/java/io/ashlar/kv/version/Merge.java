@@ -93,7 +93,7 @@ public final class Merge {
       @Nullable Cell stored, long storedFloor, @Nullable Cell incoming, long incomingFloor) {
     SiblingSet known = SiblingSet.tryRead(stored);
     SiblingSet offered = SiblingSet.tryRead(incoming);
-    // An unreadable cell is evidence of nothing, and any readable one replaces it.
+    // An unreadable cell carries no information, so any readable cell replaces it.
     if (known == null || offered == null) {
       return offered == null || incoming == null ? stored : incoming;
     }

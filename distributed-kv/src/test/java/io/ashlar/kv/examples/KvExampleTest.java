@@ -98,7 +98,7 @@ class KvExampleTest {
     String name = "ada";
     String members = members(name);
     MeterRegistry registry = new SimpleMeterRegistry();
-    // A node that lists only itself must be told once to found its cluster.
+    // A node that lists only itself must be told once to bootstrap its cluster.
     awaitServing(
             KvNode.builder(Cluster.of(name, members).withDirectory(home).withBootstrap()).build())
         .close();

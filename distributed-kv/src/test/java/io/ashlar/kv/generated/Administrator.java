@@ -286,7 +286,7 @@ final class Administrator {
     }
   }
 
-  /** A handle drops only the bucket that it has used, so it must first find the present one. */
+  /** A handle drops only the bucket that it has used, so it must first find the current one. */
   private void dropThroughHandle(KvStore store, Model model) {
     BlockingBucket bucket = open(store, model);
     bucket.get(-1);

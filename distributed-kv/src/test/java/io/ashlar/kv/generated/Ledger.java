@@ -404,7 +404,7 @@ final class Ledger {
     return replicaSetOf(topology, key).current().stream().map(topology::nameOf).toList();
   }
 
-  /** Checks that a majority of the replicas after the present move has a key now. */
+  /** Checks that a majority of the replicas after the current move has a key now. */
   void requireMajorityOfTargets(Key key) {
     List<Integer> targets = replicaSetOf(topology, key).target();
     assertThat(

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** Runs buckets with random options in a cluster with other options, and counts their pairs. */
 final class OptionPairs {
-  /** So many consecutive seeds have every pair of the cluster's options. */
+  /** This many consecutive seeds cover every pair of the cluster's options. */
   static final int SEEDS = 16;
 
   private static final int BUCKETS = 12;

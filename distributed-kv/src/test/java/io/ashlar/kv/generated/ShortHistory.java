@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few calls on one key of three nodes, and at most one fault. Each direction of each link has its
- * own delay. Finds the weakest guarantee that the history breaks, and tells it in words.
+ * Simulates a few calls on one key of three nodes, and at most one fault. Each direction of each
+ * link has its own delay. Finds the weakest guarantee that the history breaks, and describes the
+ * history.
  */
 final class ShortHistory {
   /** The guarantees, each stronger than the one before. */
@@ -41,7 +42,10 @@ final class ShortHistory {
   /** A combination of settings, with three replicas. */
   record Combination(Model model, int read, int write, boolean hasSkew) {}
 
-  /** The weakest guarantee that a history breaks, and its events. */
+  /**
+   * The weakest guarantee that a history breaks, and its events. {@code ALL} means that it
+   * satisfies all guarantees.
+   */
   record Result(Guarantee broken, String story) {}
 
   private static final String KEY = "k";
@@ -51,7 +55,7 @@ final class ShortHistory {
     final @Nullable String written;
     final long start;
     long end = Calls.NEVER;
-    List<String> read = List.of();
+    List<String> returned = List.of();
 
     Call(String node, @Nullable String written, long start) {
       this.node = node;
@@ -70,7 +74,7 @@ final class ShortHistory {
     String outcome() {
       return written != null
           ? "is acknowledged"
-          : "returns " + (read.isEmpty() ? "nothing" : String.join(" and ", read));
+          : "returns " + (returned.isEmpty() ? "nothing" : String.join(" and ", returned));
     }
   }
 
@@ -83,8 +87,8 @@ final class ShortHistory {
   private final HistoryRecorder<RegisterModel.Input<String>, Reply<String>> history =
       HistoryRecorder.timedBy(this::now);
 
-  /** The node that loses its data when it has acknowledged a write, or nothing. */
-  private String doomed = "";
+  /** The node that will lose its data after it acknowledges a write, or null if there is none. */
+  private @Nullable String nodeToCrash;
 
   private ShortHistory(Combination combination, long seed) {
     this.simulation = SimulatedNodes.simulation(seed);
@@ -119,9 +123,10 @@ final class ShortHistory {
       }
     }
     if (random.nextInt(4) == 0) {
-      doomed = anyNode();
-      tell(doomed + " is cut off");
-      simulation.network().partition(List.of(doomed), others(doomed));
+      String isolated = anyNode();
+      nodeToCrash = isolated;
+      recordEvent(isolated + " is cut off");
+      simulation.network().partition(List.of(isolated), others(isolated));
     }
     for (int i = 0, written = 0; i < size; i++) {
       Call call =
@@ -137,7 +142,7 @@ final class ShortHistory {
     simulation.runFor(Duration.ofSeconds(3));
     nodes.await("all agree", nodes::haveConverged);
     Call last = new Call("n0", null, now());
-    last.read = nodes.call("n0", this::read).join();
+    last.returned = nodes.call("n0", this::read).join();
     if (isStale(last)) {
       return new Result(Guarantee.DURABLE, story() + "; in the end, a read " + last.outcome());
     }
@@ -161,7 +166,7 @@ final class ShortHistory {
     return simulation.elapsed().toNanos();
   }
 
-  private void tell(String event) {
+  private void recordEvent(String event) {
     events.put(events.isEmpty() ? now() : Math.max(now(), events.lastKey() + 1), event);
   }
 
@@ -193,7 +198,7 @@ final class ShortHistory {
       return;
     }
     calls.add(call);
-    tell(call.name() + " begins");
+    recordEvent(call.name() + " begins");
     var recorded =
         history.invoke(
             history.newProcess(),
@@ -203,14 +208,14 @@ final class ShortHistory {
     nodes
         .begin(call.node, at -> call.written == null ? read(at) : write(at, call.written))
         .thenAccept(values -> {
-          call.read = values.stream().sorted().toList();
+          call.returned = values.stream().sorted().toList();
           call.end = now();
           recorded.ok(
-              call.written == null ? Reply.value(String.join("", call.read)) : Reply.done());
-          tell(call.name() + " " + call.outcome());
-          if (call.node.equals(doomed) && call.written != null) {
-            doomed = "";
-            tell(call.node + " loses its data");
+              call.written == null ? Reply.value(String.join("", call.returned)) : Reply.done());
+          recordEvent(call.name() + " " + call.outcome());
+          if (call.node.equals(nodeToCrash) && call.written != null) {
+            nodeToCrash = null;
+            recordEvent(call.node + " loses its data");
             simulation
                 .executor()
                 .execute(() -> simulation.node(call.node).crash(CrashKind.PROCESS_KILL));
@@ -228,23 +233,26 @@ final class ShortHistory {
   private boolean isStale(Call read) {
     List<Call> writes = calls.stream().filter(call -> call.written != null).toList();
     Call source =
-        writes.stream().filter(write -> read.read.contains(write.written)).findFirst().orElse(null);
+        writes.stream()
+            .filter(write -> read.returned.contains(write.written))
+            .findFirst()
+            .orElse(null);
     return writes.stream()
         .filter(write -> write.isBefore(read))
         .anyMatch(write ->
             combination.model == Model.SIBLINGS
-                ? !read.read.contains(write.written)
+                ? !read.returned.contains(write.written)
                 : source == null || source.isBefore(write));
   }
 
   private boolean isLinearizable() {
     return combination.model == Model.SIBLINGS
-        ? calls.stream().allMatch(call -> call.read.size() <= 1)
+        ? calls.stream().allMatch(call -> call.returned.size() <= 1)
         : LinearizabilityChecker.ofDefaults(new RegisterModel<>("")).check(history.history()).kind()
             != Verdict.Kind.VIOLATION;
   }
 
-  /** Tells the events in order. A call during which nothing else happens is one event. */
+  /** Describes the events in order. A call during which nothing else happens is one event. */
   private String story() {
     String text = String.join("; ", events.values());
     for (Call call : calls) {

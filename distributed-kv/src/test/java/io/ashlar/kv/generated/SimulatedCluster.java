@@ -335,7 +335,7 @@ final class SimulatedCluster {
     }
   }
 
-  /** Requests the opposite of one part of the present move. */
+  /** Requests the opposite of one part of the current move. */
   private void cancelMove() {
     List<Member> members = nodes.topology().members();
     long staying = members.stream().filter(member -> !member.isLeaving()).count();

@@ -225,7 +225,7 @@ public final class SimulatedNodes implements NodeProgram {
     configurations.replaceAll((name, earlier) -> List.copyOf(members));
   }
 
-  /** Returns whether there is a copy of a node's directory from before its present start. */
+  /** Returns whether there is a copy of a node's directory from before its current start. */
   boolean hasBackup(String name) {
     return backups.containsKey(name);
   }
@@ -525,7 +525,7 @@ public final class SimulatedNodes implements NodeProgram {
     }
   }
 
-  /** Returns the present incarnation of a process, or null if it is down or paused. */
+  /** Returns the current incarnation of a process, or null if it is down or paused. */
   public @Nullable Incarnation incarnation(String name) {
     return incarnations.containsKey(name) && !simulation.node(name).isPaused()
         ? incarnations.get(name)

@@ -228,7 +228,7 @@ final class Stage {
     nodes.await("all replicas agree", () -> nodes.haveConverged() && isQuiet());
   }
 
-  /** Returns whether all members have one topology, in which their present starts serve. */
+  /** Returns whether all members have one topology, in which their current starts serve. */
   private boolean isQuiet() {
     Topology newest = nodes.topology();
     return newest.members().stream()

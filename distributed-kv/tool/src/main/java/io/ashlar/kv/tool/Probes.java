@@ -42,7 +42,7 @@ final class Probes implements AutoCloseable {
         exchange -> {
           switch (exchange.getRequestURI().getPath()) {
             case "/metrics" -> respond(exchange, 200, registry.scrape());
-            // A missing quorum is no reason to restart a node, and would restart all of them.
+            // A missing quorum is not a reason to restart a node, and would restart all of them.
             case "/health" ->
                 respond(
                     exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
