@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -38,8 +37,54 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EquivalenceTest {
   private static final long SEED = SeedRange.selectOne(1);
 
-  private static final String PAUSED =
+  private static final String UNDEFINED_FUNCTION = "42883";
+
+  /** Inserts begin after this step, so that the first queries find empty shards. */
+  private static final int LAST_EMPTY_STEP = 20;
+
+  /** Inserts stop at this step, so that the table stays small in long runs. */
+  private static final int FIRST_READ_ONLY_STEP = 1_000;
+
+  private static final int INSERTS_BEFORE_MOVES = 60;
+  private static final int STATEMENTS_BEFORE_RECOVERY = 20;
+
+  // Moves choose among the keys with these numbers. The limit is exclusive.
+  private static final int MIN_KEY = -10;
+  private static final int KEY_LIMIT = 20;
+
+  // Each of these events has a probability of 1/n.
+  private static final int INSERT_ONE_IN = 5;
+  private static final int INTERLEAVED_INSERT_ONE_IN = 6;
+  private static final int IDLE_INSTANCE_ONE_IN = 25;
+  private static final int EXTRA_BUCKET_ONE_IN = 2;
+  private static final int CRASH_WHILE_COPYING_ONE_IN = 15;
+  private static final int CRASH_AFTER_SWITCH_ONE_IN = 4;
+
+  /** Counts the advisory locks that pause writes. The class id comes from shard-1.sql. */
+  private static final String COUNT_PAUSE_LOCKS =
       "SELECT count(*) FROM pg_locks WHERE classid = 1634953324 AND objsubid = 2 AND mode = 'ExclusiveLock'";
+
+  private enum MoveState {
+    /** No move is in progress. */
+    SETTLED,
+    /** The target is copying buckets that the source still owns. */
+    COPYING,
+    /** The target owns the buckets, but some shards still have an older map. */
+    SWITCHED,
+    /** All shards have the new map, and the source's rows are being deleted. */
+    DELETING
+  }
+
+  /** When the rebalancer may crash. */
+  private enum Crash {
+    NEVER,
+    WHILE_COPYING,
+    AFTER_SWITCH
+  }
+
+  /** The rounds cycle through this schedule. */
+  private static final List<Crash> CRASHES =
+      List.of(Crash.NEVER, Crash.WHILE_COPYING, Crash.NEVER, Crash.AFTER_SWITCH);
 
   @AutoClose private Twins twins;
   private RandomStatements random;
@@ -65,7 +110,7 @@ class EquivalenceTest {
   private void compareWithoutMoves(Layout layout) throws SQLException {
     start(layout);
     for (int i = 0; i < Tier.select(600, 600, 10_000); i++) {
-      if (i > 20 && i < 1_000 && random.chance(5)) { // The first queries find empty shards.
+      if (i > LAST_EMPTY_STEP && i < FIRST_READ_ONLY_STEP && random.chance(INSERT_ONE_IN)) {
         insert(twins.sharded);
       } else {
         compare(twins.sharded);
@@ -86,7 +131,7 @@ class EquivalenceTest {
   @EnumSource(names = {"HASHED_INTEGER", "MODULO"})
   void randomStatementsEqualOneDatabaseWhileBucketsMove(Layout layout) throws SQLException {
     start(layout);
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < INSERTS_BEFORE_MOVES; i++) {
       insert(twins.sharded);
     }
     Outage outage = new Outage();
@@ -95,65 +140,92 @@ class EquivalenceTest {
       Rebalancer rebalancer =
           Databases.rebalancer(operator, twins.pools).maxPause(Duration.ofSeconds(5)).build();
       for (int round = 0; round < Tier.select(4, 4, 40); round++) {
-        String fatalState = round % 2 == 0 ? "none" : round % 4 == 1 ? "copying" : "switched";
+        Crash crash = CRASHES.get(round % CRASHES.size());
         List<Throwable> failures = new ArrayList<>();
         outage.at(event -> {
-          String[] state = {""};
-          failures.add(catchThrowable(() -> state[0] = interleave(idle)));
-          return state[0].equals(fatalState)
-              && random.chance(fatalState.equals("copying") ? 15 : 4);
-        });
-        String source = twins.sharded.shardOf(layout.key(round % 20));
-        String target = "s" + (source.charAt(1) - '0' + 1) % 3;
-        Set<Integer> buckets = new HashSet<>();
-        for (int number = -10; number < 20; number++) {
-          Object key = layout.key(number);
-          if (twins.sharded.shardOf(key).equals(source)
-              && (number == round % 20 || random.chance(2))) {
-            buckets.add(twins.sharded.bucketOf(key));
+          try {
+            return sampleCrash(crash, interleave(idle));
+          } catch (Throwable failure) {
+            failures.add(failure); // If it were thrown here, the rebalancer might handle it.
+            return false;
           }
-        }
+        });
+        int keyNumber = round % KEY_LIMIT;
+        String source = twins.sharded.shardOf(layout.key(keyNumber));
+        String target = shardAfter(source);
+        Set<Integer> buckets = sampleBuckets(layout, source, keyNumber);
 
         Throwable death = catchThrowable(() -> rebalancer.move(buckets, target));
 
-        assertThat(failures).filteredOn(Objects::nonNull).isEmpty();
+        assertThat(failures).isEmpty();
         assertThat(death != null).as("%s", death).isEqualTo(outage.hasHappened());
         random.count(death == null ? "complete move" : "interrupted move");
         outage.end();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < STATEMENTS_BEFORE_RECOVERY; i++) {
           interleave(idle);
         }
         eventually(() -> assertThat(catchThrowable(rebalancer::recover)).isNull());
         assertNoRowIsLostOrLeftBehind();
       }
     }
-    assertDrawn(List.of("copying", "switched", "deleting", "outdated map", "insert during a move"));
+    assertDrawn(
+        List.of(MoveState.COPYING.name(), MoveState.SWITCHED.name(), MoveState.DELETING.name()));
+    assertDrawn(List.of("outdated map", "insert during a move"));
     assertDrawn(List.of("complete move", "interrupted move", "one shard", "several shards"));
   }
 
+  private boolean sampleCrash(Crash crash, MoveState state) {
+    return switch (crash) {
+      case NEVER -> false;
+      case WHILE_COPYING -> state == MoveState.COPYING && random.chance(CRASH_WHILE_COPYING_ONE_IN);
+      case AFTER_SWITCH -> state == MoveState.SWITCHED && random.chance(CRASH_AFTER_SWITCH_ONE_IN);
+    };
+  }
+
+  private static String shardAfter(String shard) {
+    List<String> shards = List.of("s0", "s1", "s2");
+    return shards.get((shards.indexOf(shard) + 1) % shards.size());
+  }
+
+  /** Returns the bucket of one key, and the buckets of some other keys on the same shard. */
+  private Set<Integer> sampleBuckets(Layout layout, String shard, int keyNumber)
+      throws SQLException {
+    Set<Integer> buckets = new HashSet<>();
+    for (int number = MIN_KEY; number < KEY_LIMIT; number++) {
+      Object key = layout.key(number);
+      if (twins.sharded.shardOf(key).equals(shard)
+          && (number == keyNumber || random.chance(EXTRA_BUCKET_ONE_IN))) {
+        buckets.add(twins.sharded.bucketOf(key));
+      }
+    }
+    return buckets;
+  }
+
   /** Runs a statement, and returns the state of the move that it has met. */
-  private String interleave(ShardedDatabase idle) throws SQLException {
+  private MoveState interleave(ShardedDatabase idle) throws SQLException {
     List<ShardMap> maps = new ArrayList<>();
     for (DataSource pool : twins.pools) {
       maps.add(Jdbc.with(pool, ShardMap::read));
     }
     ShardMap newest = Collections.max(maps, Comparator.comparing(ShardMap::version));
-    String state = newest.move() == null ? "settled" : "copying";
+    MoveState state = newest.move() == null ? MoveState.SETTLED : MoveState.COPYING;
     if (newest.move() != null && !newest.move().incoming()) {
-      state = maps.stream().allMatch(newest::equals) ? "deleting" : "switched";
+      state = maps.stream().allMatch(newest::equals) ? MoveState.DELETING : MoveState.SWITCHED;
     }
-    ShardedDatabase instance = random.chance(25) ? idle : twins.sharded;
+    ShardedDatabase instance = random.chance(IDLE_INSTANCE_ONE_IN) ? idle : twins.sharded;
     if (instance.stats().mapVersion() < newest.version()) {
       random.count("outdated map");
     }
     // A writer would wait for the end of a pause, and this thread is the rebalancer's.
-    if (random.chance(6) && value(twins.whole, PAUSED).equals("0")) {
-      random.count(state.equals("settled") ? "INSERT" : "insert during a move");
+    if (random.chance(INTERLEAVED_INSERT_ONE_IN)
+        && value(twins.whole, COUNT_PAUSE_LOCKS).equals("0")) {
+      random.count(state == MoveState.SETTLED ? "INSERT" : "insert during a move");
       insert(instance);
     } else {
       compare(instance);
     }
-    return random.count(state);
+    random.count(state.name());
+    return state;
   }
 
   private void assertNoRowIsLostOrLeftBehind() throws SQLException {
@@ -184,7 +256,7 @@ class EquivalenceTest {
     if (!expected.state().isEmpty()) {
       assertThat(expected.state())
           .as("a function for another type: %s", expected)
-          .isEqualTo("42883");
+          .isEqualTo(UNDEFINED_FUNCTION);
       random.count("both fail");
       return;
     }

@@ -260,7 +260,7 @@ public final class BucketMove {
         Connection to = Jdbc.open(cluster.pool(target))) {
       while (true) {
         Deadline soon = Deadline.after(Duration.ofSeconds(1));
-        if (hasCaughtUp(marker, to, soon)
+        if (awaitCatchUp(marker, to, soon)
             && awaitReplicas(to, replicas, soon)
             && tryPause(marker, to, step)) {
           return;
@@ -286,7 +286,7 @@ public final class BucketMove {
               .formatted(maxPause.toMillis(), maxPause.toMillis() + 10_000));
       activity = "waiting for long transactions on " + source + " to end; raise maxPause";
       Fence.pause(from, buckets);
-      if (!hasCaughtUp(marker, to, end) || !step.run(from, to, end)) {
+      if (!awaitCatchUp(marker, to, end) || !step.run(from, to, end)) {
         return false;
       }
       from.commit();
@@ -305,9 +305,10 @@ public final class BucketMove {
   }
 
   /**
-   * Transactions are applied in commit order, so a new row proves that all earlier ones arrived.
+   * Writes a marker row on the source, and returns whether it reaches the target by the deadline.
+   * Transactions are applied in commit order, so the marker proves that all earlier ones arrived.
    */
-  private boolean hasCaughtUp(Connection from, Connection to, Deadline end) throws SQLException {
+  private boolean awaitCatchUp(Connection from, Connection to, Deadline end) throws SQLException {
     activity = "waiting for " + target + " to catch up; check its log";
     UUID id = mark(from);
     while (!Jdbc.exists(to, "SELECT FROM ashlar_sharding.marker WHERE id = ?", id)) {

@@ -45,7 +45,7 @@ public final class Barrier {
    * @return whether to reserve; false if the try is repeated
    * @throws SQLException with SQLSTATE 55000 if the branch was cancelled
    */
-  public static boolean shouldTry(Connection connection, String branch) throws SQLException {
+  public static boolean beginTry(Connection connection, String branch) throws SQLException {
     requireTransaction(connection);
     if (Jdbc.update(connection, INSERT, branch, "tried") == 1) {
       return true;
@@ -60,11 +60,11 @@ public final class Barrier {
    * Begins a confirm.
    *
    * @param connection the connection on which the work runs, with auto-commit off
-   * @param branch the branch id that was passed to {@link #shouldTry}
+   * @param branch the branch id that was passed to {@link #beginTry}
    * @return whether to use the reservation; false if the confirm is repeated
    * @throws SQLException with SQLSTATE 55000 if the branch was never tried, or cancelled
    */
-  public static boolean shouldConfirm(Connection connection, String branch) throws SQLException {
+  public static boolean beginConfirm(Connection connection, String branch) throws SQLException {
     requireTransaction(connection);
     return end(connection, branch, "confirmed");
   }
@@ -74,11 +74,11 @@ public final class Barrier {
    * does.
    *
    * @param connection the connection on which the work runs, with auto-commit off
-   * @param branch the branch id that was passed to {@link #shouldTry}
+   * @param branch the branch id that was passed to {@link #beginTry}
    * @return whether to release the reservation; false if there is none
    * @throws SQLException with SQLSTATE 55000 if the branch was confirmed
    */
-  public static boolean shouldCancel(Connection connection, String branch) throws SQLException {
+  public static boolean beginCancel(Connection connection, String branch) throws SQLException {
     requireTransaction(connection);
     return Jdbc.update(connection, INSERT, branch, "cancelled") == 0
         && end(connection, branch, "cancelled");

@@ -96,8 +96,8 @@ public final class SagaBuilder {
     locations.putIfAbsent(step, location);
     return remoteStep(
         step,
-        Step.guarded(location, Barrier::shouldTry, action),
-        Step.guarded(location, Barrier::shouldCancel, compensation));
+        Step.guarded(location, Barrier::beginTry, action),
+        Step.guarded(location, Barrier::beginCancel, compensation));
   }
 
   private Step.Location locationOf(DataSource database) {
@@ -196,7 +196,7 @@ public final class SagaBuilder {
       LocalAction confirm,
       LocalAction cancel) {
     localStep(step, location, reserve, cancel);
-    return confirm(step, Step.guarded(location, Barrier::shouldConfirm, confirm));
+    return confirm(step, Step.guarded(location, Barrier::beginConfirm, confirm));
   }
 
   /**

@@ -49,7 +49,7 @@ record Step(
     };
   }
 
-  /** One of the checks of a {@link Barrier}, such as {@link Barrier#shouldTry}. */
+  /** One of the checks of a {@link Barrier}, such as {@link Barrier#beginTry}. */
   interface Question {
     boolean ask(Connection connection, String branch) throws SQLException;
   }

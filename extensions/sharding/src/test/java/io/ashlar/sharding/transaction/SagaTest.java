@@ -53,17 +53,17 @@ class SagaTest {
 
   @Test
   void repeatedCallsDoTheirWorkOnce() throws SQLException {
-    assertThat(List.of(ask(Barrier::shouldTry, "a"), ask(Barrier::shouldTry, "a")))
+    assertThat(List.of(ask(Barrier::beginTry, "a"), ask(Barrier::beginTry, "a")))
         .containsExactly(true, false);
-    assertThat(List.of(ask(Barrier::shouldConfirm, "a"), ask(Barrier::shouldConfirm, "a")))
+    assertThat(List.of(ask(Barrier::beginConfirm, "a"), ask(Barrier::beginConfirm, "a")))
         .containsExactly(true, false);
-    assertThatThrownBy(() -> ask(Barrier::shouldCancel, "a"))
+    assertThatThrownBy(() -> ask(Barrier::beginCancel, "a"))
         .hasMessageContaining("it was confirmed");
-    ask(Barrier::shouldTry, "b");
-    assertThat(List.of(ask(Barrier::shouldCancel, "b"), ask(Barrier::shouldCancel, "b")))
+    ask(Barrier::beginTry, "b");
+    assertThat(List.of(ask(Barrier::beginCancel, "b"), ask(Barrier::beginCancel, "b")))
         .containsExactly(true, false);
-    assertThatThrownBy(() -> ask(Barrier::shouldConfirm, "c")).hasMessageContaining("never tried");
-    assertThatThrownBy(() -> Jdbc.with(BANK.east, c -> Barrier.shouldTry(c, "d")))
+    assertThatThrownBy(() -> ask(Barrier::beginConfirm, "c")).hasMessageContaining("never tried");
+    assertThatThrownBy(() -> Jdbc.with(BANK.east, c -> Barrier.beginTry(c, "d")))
         .hasMessageContaining("autoCommit");
     int purged = Jdbc.with(BANK.east, c -> Barrier.purge(c, Duration.ZERO));
     assertThat(purged).isGreaterThanOrEqualTo(2);
@@ -71,9 +71,9 @@ class SagaTest {
 
   @Test
   void compensationBeforeItsStepDoesNothingAndPreventsTheStep() throws SQLException {
-    assertThat(ask(Barrier::shouldCancel, "overtaken")).isFalse();
+    assertThat(ask(Barrier::beginCancel, "overtaken")).isFalse();
 
-    assertThatThrownBy(() -> ask(Barrier::shouldTry, "overtaken"))
+    assertThatThrownBy(() -> ask(Barrier::beginTry, "overtaken"))
         .hasMessageContaining("it was cancelled");
   }
 

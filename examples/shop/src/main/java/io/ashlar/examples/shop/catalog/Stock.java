@@ -38,7 +38,7 @@ class Stock implements Catalog {
   @Override
   @Transactional
   public boolean reserve(String reservation, long productId, int quantity) {
-    if (!jdbc.execute((Connection connection) -> Barrier.shouldTry(connection, reservation))
+    if (!jdbc.execute((Connection connection) -> Barrier.beginTry(connection, reservation))
         || products.addStock(productId, -quantity)) {
       return true;
     }
@@ -50,7 +50,7 @@ class Stock implements Catalog {
   @Override
   @Transactional
   public void release(String reservation, long productId, int quantity) {
-    if (jdbc.execute((Connection connection) -> Barrier.shouldCancel(connection, reservation))) {
+    if (jdbc.execute((Connection connection) -> Barrier.beginCancel(connection, reservation))) {
       products.addStock(productId, quantity);
     }
   }
@@ -58,7 +58,7 @@ class Stock implements Catalog {
   @Override
   @Transactional
   public void restock(String key, long productId) {
-    if (jdbc.execute((Connection connection) -> Barrier.shouldTry(connection, key))) {
+    if (jdbc.execute((Connection connection) -> Barrier.beginTry(connection, key))) {
       products.addStock(productId, 1);
     }
   }
