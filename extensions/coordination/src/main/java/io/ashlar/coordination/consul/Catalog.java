@@ -139,7 +139,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
           return false;
         } else if (!registered.isEmpty()
             && updateCheck(isHealthy).status() == 200
-            && !isLostInCatalog()) {
+            && !pollForCatalogLoss()) {
           return true;
         }
       }
@@ -151,10 +151,12 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
     }
 
     /**
-     * After a restore of the servers, the agent notices only a minute later. An instance that was
-     * never seen in the catalog may be hidden by the ACL.
+     * Counts a health report, and periodically looks the instance up in the catalog. Returns true
+     * if that lookup shows that it has disappeared. After a restore of the servers, the agent
+     * notices only a minute later. An instance that was never seen in the catalog may be hidden by
+     * the ACL.
      */
-    private boolean isLostInCatalog() {
+    private boolean pollForCatalogLoss() {
       if (reports++ % REPORTS_PER_LOOKUP != 0) {
         return false;
       }

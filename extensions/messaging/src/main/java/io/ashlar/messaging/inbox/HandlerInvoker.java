@@ -124,20 +124,20 @@ final class HandlerInvoker {
   }
 
   /**
-   * Returns whether a failure counts as an attempt. A deadlock or a lost connection is usually not
-   * the message's fault, unless it keeps recurring. A database outage of any length causes only one
-   * such failure, because no handler is called while it lasts.
+   * Tries to excuse a failure, and returns false if it must count as an attempt instead. A deadlock
+   * or a lost connection is usually not the message's fault, unless it keeps recurring. A database
+   * outage of any length causes only one such failure, because no handler is called while it lasts.
    */
-  boolean counts(ReceivedMessage message, Throwable failure) {
+  boolean tryExcuse(ReceivedMessage message, Throwable failure) {
     if (excused.size() > MAX_EXCUSED_MESSAGES) {
       excused.clear();
     }
     if (Failures.isTransient(failure)
         && excused.merge(message.idHash, 1, Integer::sum) <= MAX_EXCUSED_FAILURES) {
-      return false;
+      return true;
     }
     excused.remove(message.idHash);
-    return true;
+    return false;
   }
 
   Failure failureOf(ReceivedMessage message, int attempt, Throwable cause) {

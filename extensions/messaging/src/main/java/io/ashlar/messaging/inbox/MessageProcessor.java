@@ -55,7 +55,7 @@ final class MessageProcessor {
         }
         // A backoff would hold up all keys. If the database is down, the next transaction finds
         // out.
-        if (invoker.counts(first.message(), e)) {
+        if (!invoker.tryExcuse(first.message(), e)) {
           first.message().failure = e;
         }
         continue;

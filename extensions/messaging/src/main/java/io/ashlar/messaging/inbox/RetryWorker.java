@@ -49,7 +49,7 @@ final class RetryWorker implements Loop.Step {
       if (first == null || isClosed.getAsBoolean()) {
         throw e;
       }
-      if (!invoker.counts(first.message(), e)) {
+      if (invoker.tryExcuse(first.message(), e)) {
         return 0; // A backoff would hold up the other parked keys.
       }
       HandlerInvoker.Failure failure = invoker.failureOf(first.message(), first.attempts() + 1, e);
