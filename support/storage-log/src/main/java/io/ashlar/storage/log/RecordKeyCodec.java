@@ -125,7 +125,7 @@ final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
     try {
       Object value = component.type.read(in);
       if (value == null) {
-        throw mismatch("it has another type in the place of " + component.name);
+        throw mismatch("it has a different type for " + component.name);
       }
       return value;
     } catch (BufferUnderflowException e) {

@@ -230,7 +230,7 @@ class RecordKeysTest {
         .withMessageContaining("it lacks Longer.part");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> StorageCodec.recordKeys(Reordered.class).decode(stored))
-        .withMessageContaining("it has another type in the place of Reordered.id");
+        .withMessageContaining("it has a different type for Reordered.id");
   }
 
   @Test

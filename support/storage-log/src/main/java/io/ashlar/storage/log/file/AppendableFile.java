@@ -68,7 +68,7 @@ public final class AppendableFile implements AutoCloseable {
 
   private void attempt(Runnable operation) {
     if (failure != null) {
-      throw new StorageException(path() + " has failed before", failure);
+      throw new StorageException(path() + " is unusable after an earlier failure", failure);
     }
     try {
       operation.run();

@@ -164,7 +164,7 @@ final class OwnerSocket {
         Files.delete(file);
       }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "The next owner deletes " + file, e);
+      LOG.log(Level.DEBUG, "Cannot delete " + file + "; the next owner will delete it", e);
     }
   }
 }

@@ -80,7 +80,8 @@ public final class ReadableFile implements AutoCloseable {
     try (ReadableFile file = open(path)) {
       long size = file.size();
       if (size > longest) {
-        throw new CorruptionException(path + " has " + size + " bytes, may have " + longest);
+        throw new CorruptionException(
+            path + " has " + size + " bytes, which exceeds the maximum of " + longest);
       }
       byte[] bytes = new byte[(int) size];
       file.read(0, bytes, 0, bytes.length);

@@ -318,7 +318,9 @@ public final class StoreDirectory implements AutoCloseable {
     forcing.lock();
     try {
       if (forceFailure != null) {
-        throw new StorageException("names in " + path + " may be lost already", forceFailure);
+        throw new StorageException(
+            "an earlier fsync of " + path + " failed, so directory entries may be lost",
+            forceFailure);
       }
       verifyIdentity();
       if (names != null) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Replaces a closed store by a backup, so that a power loss leaves one of the two.
+ * Replaces a closed store with a backup, so that a power loss leaves one of the two.
  *
  * <p>The directory may be a mount point or a link, and its parent may not be writable, so it cannot
  * be swapped with another one. All work therefore happens inside it, in three steps. The name of a

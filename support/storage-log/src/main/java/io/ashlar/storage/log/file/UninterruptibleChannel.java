@@ -374,7 +374,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
   public void force(boolean metaData) {
     boolean interrupted = Thread.interrupted();
     try {
-      FileChannel second = Objects.requireNonNull(secondChannel, "only opened to read");
+      FileChannel second = Objects.requireNonNull(secondChannel, "the file was opened read-only");
       requireStillOpen();
       try {
         channel.force(metaData);
@@ -383,7 +383,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
         interrupted |= forceUndisturbed(second, metaData);
       }
     } catch (IOException e) {
-      throw new StorageException("cannot force " + path, e);
+      throw new StorageException("cannot fsync " + path, e);
     } finally {
       restore(interrupted);
     }

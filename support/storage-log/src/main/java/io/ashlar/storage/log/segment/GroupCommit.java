@@ -47,7 +47,7 @@ final class GroupCommit {
   /** The number of calls that have begun to wait. It affects only when an fsync begins. */
   private final AtomicLong calls = new AtomicLong();
 
-  /** Written by the holder of {@link #forcing}, like the fields below. */
+  /** The position up to which the log is durable. Written by the holder of {@link #forcing}. */
   private volatile long synced;
 
   private volatile @Nullable Throwable failure;
@@ -57,7 +57,10 @@ final class GroupCommit {
   @GuardedBy("forcing")
   private long servedCalls;
 
-  /** An estimate of {@link #calls} once each thread of the last fsync has called again. */
+  /**
+   * The value that {@link #calls} is expected to reach once every thread that the last fsync
+   * released has called again.
+   */
   private volatile long expectedCalls;
 
   /**

@@ -302,7 +302,7 @@ final class Segment implements AutoCloseable {
     try {
       windows.force(from, to);
     } catch (UncheckedIOException e) {
-      throw new StorageException("cannot force " + file.path(), e);
+      throw new StorageException("cannot fsync " + file.path(), e);
     }
   }
 

@@ -390,7 +390,7 @@ public final class SegmentedLog implements AutoCloseable {
     if (position > written()) {
       throw new IllegalArgumentException(
           LogPosition.describe(position)
-              + " is beyond the last record: it is of another log, or its record was lost");
+              + " is beyond the last record: it belongs to another log, or its record was lost");
     }
   }
 

@@ -99,7 +99,7 @@ final class StandaloneRecovery {
               + directory
               + " ends at "
               + LogPosition.describe(from)
-              + ": the position is of another log, or its record was lost");
+              + ": the position belongs to another log, or its record was lost");
     }
   }
 

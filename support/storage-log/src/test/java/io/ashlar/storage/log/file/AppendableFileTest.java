@@ -78,7 +78,7 @@ class AppendableFileTest {
 
       assertThatThrownBy(file::force)
           .isInstanceOf(StorageException.class)
-          .hasMessage("/000001.sst has failed before")
+          .hasMessage("/000001.sst is unusable after an earlier failure")
           .hasStackTraceContaining("Input/output error");
       assertThat(disk.operationCount(OperationKind.FORCE)).isEqualTo(1);
     }
@@ -92,7 +92,8 @@ class AppendableFileTest {
 
       assertThatThrownBy(() -> append(file, "half of it")).isInstanceOf(StorageException.class);
 
-      assertThatThrownBy(() -> append(file, "more")).hasMessageContaining("has failed before");
+      assertThatThrownBy(() -> append(file, "more"))
+          .hasMessageContaining("is unusable after an earlier failure");
       assertThat(file.size()).isZero();
     }
   }

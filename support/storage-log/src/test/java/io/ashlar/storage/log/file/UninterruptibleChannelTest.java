@@ -176,7 +176,7 @@ class UninterruptibleChannelTest {
 
       assertThatThrownBy(() -> file.force(true))
           .isInstanceOf(StorageException.class)
-          .hasMessage("cannot force /file")
+          .hasMessage("cannot fsync /file")
           .hasStackTraceContaining("Input/output error");
       assertThat(Thread.interrupted()).isTrue();
     }

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A mapped segment cannot run on the simulated file system, so it is proven by real kills: what
- * {@link SegmentedLog#append} has acknowledged is there after each.
+ * Kills a real process repeatedly, and checks that every record that {@link SegmentedLog#append}
+ * has acknowledged survives. The simulated file system cannot test this, because it does not
+ * support memory-mapped segments.
  */
 @Tag("generated")
 class LogKillTest {
@@ -54,9 +55,7 @@ class LogKillTest {
     assertThat(acknowledged).as("seed %s", seed).hasSizeGreaterThan(100 * CYCLES);
   }
 
-  /**
-   * Appends numbered records indefinitely, now and then in a new segment, and prints each number.
-   */
+  /** Appends numbered records indefinitely, rolls the log regularly, and prints each number. */
   static final class Writer {
     private Writer() {}
 
