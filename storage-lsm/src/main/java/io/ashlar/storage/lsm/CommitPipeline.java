@@ -54,8 +54,11 @@ final class CommitPipeline {
   /** The memory that a memtable may allocate in addition to a copy of a batch. */
   private static final int MEMTABLE_STEP_BYTES = 256 << 10;
 
-  /** The copies of a smaller value take only a small part of the heap. */
-  private static final long HUGE_BYTES = Runtime.getRuntime().maxMemory() / 32;
+  /**
+   * Smaller batches need no memory check for their flush, because the copies of their values take
+   * only a small part of the heap.
+   */
+  private static final long HUGE_BATCH_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
   /** How long a requested flush waits for the lock. The budget then repeats its request. */
   private static final long LOCK_WAIT_MILLIS = 10;
@@ -78,7 +81,7 @@ final class CommitPipeline {
   /** Returns once all writes that have bypassed the log are in tables. */
   private final Runnable flushUnlogged;
 
-  /** Also guards the end of the log, and the writes of the volatile fields. */
+  /** Orders the writes. Also guards appends to the log, and writes to the volatile fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The last sequence number assigned. */
@@ -167,11 +170,15 @@ final class CommitPipeline {
       try {
         requireUsable();
         if (options.durability() != Durability.NONE) {
-          // The caller has done this without the lock, but another write may have come since.
+          // The caller has already flushed unlogged writes without the lock, but another one may
+          // have arrived since.
           flushUnlogged.run();
         }
-        if (condition != null && !isFulfilled(condition)) {
-          return false;
+        if (condition != null) {
+          publication.awaitVisible(lastSequence);
+          if (!condition.getAsBoolean()) {
+            return false;
+          }
         }
         if (needsMemTable
             || reserve.isShort()
@@ -212,7 +219,7 @@ final class CommitPipeline {
     return true;
   }
 
-  /** Rejects all but deletions while the disk is full. */
+  /** Rejects a batch while the disk is full, unless it contains only deletions. */
   @GuardedBy("lock")
   private void requireSpace(WriteBatch batch) {
     if (batch.onlyDeletes()) {
@@ -224,12 +231,6 @@ final class CommitPipeline {
           null);
     }
     nextSpaceCheck = writtenBytes + DiskReserve.CHECK_INTERVAL_BYTES;
-  }
-
-  @GuardedBy("lock")
-  private boolean isFulfilled(BooleanSupplier condition) {
-    publication.awaitVisible(lastSequence);
-    return condition.getAsBoolean();
   }
 
   /**
@@ -252,7 +253,7 @@ final class CommitPipeline {
       maintenance.wake(); // A failed flush may be due for its retry.
       long left = policy.longestWaitNanos() - (nanoTime.getAsLong() - begin);
       stalls.await(
-          "all memtables wait to be flushed",
+          "all memtables are waiting to be flushed",
           left,
           nanos -> maintenance.await(flushes.unlessStuck(this::hasRoom), nanos));
       lock.lock();
@@ -263,7 +264,8 @@ final class CommitPipeline {
 
   @GuardedBy("lock")
   private boolean isFull() {
-    // On a full disk, the log of the deletions must leave space for the flush that releases it.
+    // On a full disk, keep the memtable small. Otherwise the log records of deletions would use up
+    // the space that their flush needs.
     long limit =
         reserve.isShort()
             ? Math.min(memTableBytes, DiskReserve.CHECK_INTERVAL_BYTES)
@@ -289,7 +291,7 @@ final class CommitPipeline {
 
   /**
    * Makes the write fail before it is in the log if there is too little memory for the memtable's
-   * copy. The memory is allocated and given up immediately: the copy takes its place.
+   * copy. The memory is allocated only as a test, and is free again when the memtable needs it.
    */
   @SuppressWarnings("ReachabilityFenceUsage") // It only keeps the compiler from removing this.
   private static void requireMemory(WriteBatch batch) {
@@ -307,7 +309,7 @@ final class CommitPipeline {
    */
   @SuppressWarnings("ReachabilityFenceUsage") // It only keeps the compiler from removing this.
   private static void requireMemoryToFlush(WriteBatch batch) {
-    if (batch.sizeBytes() < HUGE_BYTES) {
+    if (batch.sizeBytes() < HUGE_BATCH_BYTES) {
       return;
     }
     int largest = 0;
@@ -355,7 +357,7 @@ final class CommitPipeline {
       }
       return lastPosition;
     } catch (Throwable e) {
-      health.fail("a write may have reached the log in part", e);
+      health.fail("a write may have been partially appended to the log", e);
       throw e;
     }
   }
@@ -367,7 +369,7 @@ final class CommitPipeline {
       }
       reviveRanges(batch);
     } catch (Throwable e) {
-      health.fail("a write is in the log, but only a part of it in memory", e);
+      health.fail("a write is in the log, but was only partially applied to the memtable", e);
       throw e;
     }
   }

@@ -41,7 +41,7 @@ final class KeyCheck {
       throw rejection("cannot compare", bytes, offset, length, e);
     }
     if (!isItself) {
-      throw rejection("does not find equal to itself", bytes, offset, length, null);
+      throw rejection("returns nonzero for two copies of", bytes, offset, length, null);
     }
   }
 

@@ -300,7 +300,7 @@ public final class LsmIterator implements AutoCloseable {
     if (!closed) {
       closed = true;
       buffers.close();
-      state.active.steppedOver(cursor.steppedOver());
+      state.active.recordSkipped(cursor.steppedOver());
       state.leave();
     }
   }
@@ -339,7 +339,7 @@ public final class LsmIterator implements AutoCloseable {
         break;
       } else if (hasOtherPrefix()) {
         cursor.next();
-      } else if (showsValue()) {
+      } else if (tryPositionAtEntry()) {
         break;
       } else {
         decide(cursor);
@@ -356,12 +356,15 @@ public final class LsmIterator implements AutoCloseable {
     dead.end(true);
   }
 
-  /** Makes the cursor's entry the current one if it gives its key a value. */
-  private boolean showsValue() {
+  /**
+   * Makes the cursor's entry the current one. Returns false instead if it is a tombstone or has
+   * expired.
+   */
+  private boolean tryPositionAtEntry() {
     switch (Trailer.kind(cursor.trailer())) {
       case Trailer.PUT -> showCursor(0);
       case Trailer.PUT_UNTIL -> {
-        if (isOver()) {
+        if (recordIfExpired()) {
           return false;
         }
         showCursor(Long.BYTES);
@@ -451,7 +454,7 @@ public final class LsmIterator implements AutoCloseable {
       return live;
     }
     newerOperands.clear();
-    if (kind == Trailer.DELETE || (kind == Trailer.PUT_UNTIL && isOver())) {
+    if (kind == Trailer.DELETE || (kind == Trailer.PUT_UNTIL && recordIfExpired())) {
       return false;
     }
     int skip = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
@@ -486,13 +489,16 @@ public final class LsmIterator implements AutoCloseable {
   private byte @Nullable [] liveValue(int kind) {
     return switch (kind) {
       case Trailer.PUT -> copyOfValue(0);
-      case Trailer.PUT_UNTIL -> isOver() ? null : copyOfValue(Long.BYTES);
+      case Trailer.PUT_UNTIL -> recordIfExpired() ? null : copyOfValue(Long.BYTES);
       default -> null;
     };
   }
 
-  /** Returns whether the cursor's expiring value has expired. */
-  private boolean isOver() {
+  /**
+   * Checks the cursor's expiring value. If it has expired, records its expiry time in the run of
+   * dead keys and returns true.
+   */
+  private boolean recordIfExpired() {
     long until = BatchFormat.longAt(cursor.value(), cursor.valueOffset());
     boolean over = clock.isOver(until);
     if (over) {

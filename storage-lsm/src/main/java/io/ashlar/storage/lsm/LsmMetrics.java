@@ -118,8 +118,8 @@ public final class LsmMetrics implements MeterBinder {
     gauge(registry, meters, "memory", tags.and("part", "cache"), "bytes", LsmStats::cacheBytes);
     gauge(registry, meters, "tables", tags, "bytes", LsmStats::tableBytes);
     gauge(registry, meters, "dead", tags, "bytes", LsmStats::deadBytes);
-    LsmStats present = store.stats();
-    for (String reason : present.tableBytesByReason().keySet()) {
+    LsmStats current = store.stats();
+    for (String reason : current.tableBytesByReason().keySet()) {
       count(
           registry,
           meters,
@@ -128,7 +128,7 @@ public final class LsmMetrics implements MeterBinder {
           "bytes",
           stats -> stats.tableBytesByReason().getOrDefault(reason, 0L));
     }
-    for (int i = 0; i < present.levels().size(); i++) {
+    for (int i = 0; i < current.levels().size(); i++) {
       int level = i;
       Tags levelTags = tags.and("level", Integer.toString(level));
       gauge(

@@ -200,8 +200,7 @@ public final class LsmOptionsBuilder {
    * Sets the size of the Bloom filters, which let a lookup skip tables that do not contain its key.
    *
    * @param bits the number of bits per key in the last level, from 0 (no filters) to 64. Default:
-   *     10, with a false positive rate of one in a hundred. The small levels above use 1.5 times as
-   *     many
+   *     10, with a false positive rate of 1%. The small levels above use 1.5 times as many
    * @return this builder
    * @throws IllegalArgumentException if the number is out of range
    */

@@ -91,7 +91,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. The whole
+   * Replaces a closed store with a {@linkplain #backup backup}, which is not changed. The whole
    * backup is read and its checksums are verified first, which needs neither its comparator nor its
    * compression codec. On the same file system, tables are hard-linked instead of copied.
    *
@@ -181,7 +181,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
   private static long saturatedSum(long millis, Duration duration) {
     try {
       return Math.addExact(millis, duration.toMillis());
-    } catch (ArithmeticException longerThanTime) {
+    } catch (ArithmeticException overflow) {
       return Long.MAX_VALUE;
     }
   }
@@ -216,7 +216,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
     writeAlone(batch);
   }
 
-  /** Removes all keys from one on: the range up to the last key, and that key. */
+  /**
+   * Removes all keys from {@code from} onward. A range tombstone needs an exclusive end, so this
+   * deletes the range up to the store's last key, and then that key.
+   */
   private void deleteFrom(byte[] from) {
     WriteBatch batch = new WriteBatch().delete(from);
     BooleanSupplier upToTheLastKey =
@@ -367,7 +370,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * entry, including its expiry.
    *
    * @param key the key
-   * @param function receives the present value, or null if there is none, and returns the new one,
+   * @param function receives the current value, or null if there is none, and returns the new one,
    *     or null to delete the key. If another thread changes the key at the same time, it is called
    *     again
    * @return the new value, or null if the key was deleted
@@ -377,8 +380,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   public byte @Nullable [] update(
       byte[] key, Function<byte @Nullable [], byte @Nullable []> function) {
     while (true) {
-      try (Snapshot present = snapshot()) {
-        Reads.ExpiringValue old = engine.reads.getWithExpiry(key, present.sequence(engine.reads));
+      try (Snapshot current = snapshot()) {
+        Reads.ExpiringValue old = engine.reads.getWithExpiry(key, current.sequence(engine.reads));
         byte[] value = function.apply(old.value());
         WriteBatch batch = new WriteBatch();
         if (value == null) {
@@ -388,7 +391,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
         } else {
           batch.put(key, value, old.expiryMillis());
         }
-        if (writeIfUnchanged(batch, present, List.of(key))) {
+        if (writeIfUnchanged(batch, current, List.of(key))) {
           return value;
         }
       }

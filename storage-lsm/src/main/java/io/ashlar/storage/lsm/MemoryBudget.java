@@ -65,10 +65,8 @@ public final class MemoryBudget {
   /** The objects of an open store, apart from its data. */
   private static final long STORE_BYTES = 48 << 10;
 
-  /**
-   * The runs of deleted keys that iterators remember take one part in this many, for all stores.
-   */
-  private static final int DEAD_RANGES_PART = 32;
+  /** Iterators may use 1/32 of the budget, across all stores, to remember runs of deleted keys. */
+  private static final int DEAD_RANGES_DIVISOR = 32;
 
   /** Enough for a few thousand runs in one store. Each change copies the list of all of them. */
   private static final long MAX_DEAD_RANGE_BYTES = 512 << 10;
@@ -154,7 +152,7 @@ public final class MemoryBudget {
   @GuardedBy("this")
   private void divideDeadRangeMemory() {
     for (DeadRanges ranges : deadRanges) {
-      long equalPart = bytes / DEAD_RANGES_PART / deadRanges.size();
+      long equalPart = bytes / DEAD_RANGES_DIVISOR / deadRanges.size();
       ranges.setMaxBytes(Math.min(equalPart, MAX_DEAD_RANGE_BYTES));
     }
   }

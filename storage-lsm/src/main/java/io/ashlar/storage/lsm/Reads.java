@@ -154,10 +154,16 @@ final class Reads {
             : new PrefixScan(prefixRule, order, filters, exactPrefix, lower, upper);
     ReadState state;
     long snapshot;
-    do {
+    while (true) {
       state = tree.enter();
       snapshot = resolve(sequence);
-    } while (!hasAllWrites(state));
+      if (tree.isActive(state.active)) {
+        break;
+      }
+      // The active memtable was replaced meanwhile. The new one may contain writes that the
+      // sequence number covers and that the dead ranges already reflect, so start again.
+      state.leave();
+    }
     try {
       IteratorBuffers buffers = new IteratorBuffers(bufferBytes);
       ReadPurpose purpose = options.fillsCache() ? ReadPurpose.QUERY : ReadPurpose.SCAN;
@@ -189,7 +195,7 @@ final class Reads {
   void requireBytewiseOrder(String feature) {
     if (!order.equals(KeyComparator.bytewise())) {
       throw new IllegalArgumentException(
-          feature + " needs the default comparator, the store has " + order.name());
+          feature + " needs the default comparator, but the store has " + order.name());
     }
   }
 
@@ -291,19 +297,6 @@ final class Reads {
   private static boolean isDeleted(RangeTombstones tombstones, byte[] key, long since) {
     return !tombstones.isEmpty()
         && tombstones.newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE) > since;
-  }
-
-  /**
-   * Returns whether the active memtable is still the one in the state. If it is not, leaves the
-   * state. The new memtable may contain writes that the sequence number covers, and that {@link
-   * io.ashlar.storage.lsm.version.DeadRanges} already reflect.
-   */
-  private boolean hasAllWrites(ReadState state) {
-    if (tree.isActive(state.active)) {
-      return true;
-    }
-    state.leave();
-    return false;
   }
 
   private long resolve(long sequence) {

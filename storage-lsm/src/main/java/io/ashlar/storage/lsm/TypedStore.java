@@ -262,7 +262,7 @@ public final class TypedStore<K, V> {
    * including its expiry.
    *
    * @param key the key
-   * @param function receives the present value or null, and returns the new one, or null to delete
+   * @param function receives the current value or null, and returns the new one, or null to delete
    *     the key. It may be called more than once
    * @return the new value, or null if the key was deleted
    * @throws IllegalArgumentException if the encoded key or value is too long
@@ -271,8 +271,8 @@ public final class TypedStore<K, V> {
     return space.valueOrNull(
         store.update(
             space.rawKey(key),
-            present -> {
-              V next = function.apply(space.valueOrNull(present));
+            current -> {
+              V next = function.apply(space.valueOrNull(current));
               return next == null ? null : space.rawValue(next);
             }));
   }

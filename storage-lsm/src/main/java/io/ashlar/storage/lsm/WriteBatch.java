@@ -314,7 +314,7 @@ public final class WriteBatch {
     long needed = size + 1L + 2 * BatchFormat.MAXIMUM_VARINT + key.length + valueLength;
     if (needed > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "the batch would have " + needed + " bytes, at most " + MAX_BYTES + " are allowed");
+          "the batch would have " + needed + " bytes, which exceeds the maximum of " + MAX_BYTES);
     }
     if (needed > bytes.length) {
       bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(2L * bytes.length, MAX_BYTES)));
@@ -333,7 +333,7 @@ public final class WriteBatch {
   static void checkKey(byte[] key) {
     if (key.length > MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
-          "a key has " + key.length + " bytes, at most " + MAX_KEY_BYTES + " are allowed");
+          "a key has " + key.length + " bytes, which exceeds the maximum of " + MAX_KEY_BYTES);
     }
   }
 

@@ -63,8 +63,8 @@ final class WriteSide implements AutoCloseable {
    */
   private static final int MAX_DEBT = 25;
 
-  /** Changes in the size of flushes are ignored if they are smaller than one part in this many. */
-  private static final int LARGE_CHANGE = 4;
+  /** A change in the flush size is ignored if it is smaller than a quarter. */
+  private static final int MIN_CHANGE_DIVISOR = 4;
 
   private static final long CLOSING_RECLAMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -285,7 +285,7 @@ final class WriteSide implements AutoCloseable {
     if (options.baseLevelBytes == 0 && isTypical) {
       double compressionRatio = (double) tableBytes / memoryBytes;
       long newBaseBytes = Math.max(1, (long) (compressionRatio * BASE_FLUSHES * usualBytes));
-      if (Math.abs(newBaseBytes - baseBytes) > baseBytes / LARGE_CHANGE) {
+      if (Math.abs(newBaseBytes - baseBytes) > baseBytes / MIN_CHANGE_DIVISOR) {
         baseBytes = newBaseBytes;
         strategy = strategy(options, newBaseBytes);
       }
@@ -443,7 +443,7 @@ final class WriteSide implements AutoCloseable {
         };
 
     stalls.await(
-        "the memtables of the stores in the memory budget wait to be flushed",
+        "the memtables of the stores in the memory budget are waiting to be flushed",
         policy.longestWaitNanos(),
         nanos -> account.awaitRoom(requireUsable, nanos));
   }
@@ -455,7 +455,7 @@ final class WriteSide implements AutoCloseable {
           () ->
               flush(timedWait ->
                   stalls.await(
-                      "earlier writes of Durability.NONE wait to be flushed",
+                      "earlier writes of Durability.NONE are waiting to be flushed",
                       Long.MAX_VALUE,
                       timedWait));
       runWithFallback(flush, flush);
@@ -608,14 +608,14 @@ final class WriteSide implements AutoCloseable {
         BooleanSupplier done = flushes.unlessStuck(() -> engine.tree.frozen().isEmpty());
         if (!maintenance.await(done, maxWaitNanos)) {
           throw new StorageException(
-              engine.directory + " is closed before all writes of Durability.NONE were flushed",
+              engine.directory + " was closed before all writes of Durability.NONE were flushed",
               null);
         }
       }
       reclaimBeforeClosing(Math.min(maxWaitNanos, CLOSING_RECLAMATION_NANOS));
     } finally {
       if (!maintenance.stop(this::hasManySmallTables, maxWaitNanos)) {
-        LOG.warn("{} is closed although a flush or compaction has not ended", engine.directory);
+        LOG.warn("{} was closed while a flush or compaction was still running", engine.directory);
       }
       throttle.setPressure(0); // Wakes delayed writers, which then find the store closed.
     }

@@ -17,7 +17,7 @@ public final class WriteStallException extends StorageException {
   WriteStallException(String reason, Duration retryAfter) {
     // The cause tells retries and circuit breakers that this is a rejection.
     super(
-        "write not made: " + reason + "; try again after " + retryAfter,
+        "write rejected: " + reason + "; try again after " + retryAfter,
         new RejectedExecutionException(reason));
     this.retryAfter = retryAfter;
   }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What each byte costs that is written, in a whole store: each of so many keys is overwritten five
- * times in random order, and a memtable holds less than a hundredth of them.
+ * Measures the write amplification of a whole store: each key is overwritten five times in random
+ * order, and a memtable holds less than a hundredth of them.
  */
 @Tag("long")
 class AmplificationTest {

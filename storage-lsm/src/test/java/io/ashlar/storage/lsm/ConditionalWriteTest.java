@@ -208,7 +208,7 @@ class ConditionalWriteTest {
     }
   }
 
-  /** Fails if the codec replaces the surrogate by a question mark, as {@code getBytes} does. */
+  /** Fails if the codec replaces the surrogate with a question mark, as {@code getBytes} does. */
   @Test
   void aStringWithAnUnpairedSurrogateDoesNotOverwriteAnotherKey() {
     TypedStore<String, Integer> counts =

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The statistics show dead data, whatever its cause. In each case, 30 % of the keys are affected.
+ * The statistics show dead data, whatever its cause. In each case, 30% of the keys are affected.
  */
 class DeadDataStatsTest extends InMemoryStoreFixture {
   private static final int KEYS = 4_000;

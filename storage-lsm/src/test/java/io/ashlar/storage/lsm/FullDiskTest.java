@@ -27,7 +27,7 @@ class FullDiskTest {
   /** In writes; the disk is full for the first half of it. */
   private static final int PERIOD = 300;
 
-  /** After so many writes at the latest a flush is tried again. */
+  /** A failed flush is retried after at most this many writes. */
   private static final int PAUSE = 25;
 
   /** More than the log grows by at once. */

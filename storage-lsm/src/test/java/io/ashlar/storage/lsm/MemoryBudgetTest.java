@@ -37,7 +37,7 @@ class MemoryBudgetTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
   }
 
-  /** Writes and reads so many bytes. */
+  /** Writes and reads the given number of bytes. */
   private static void use(LsmStore store, int bytes) {
     int entries = bytes / 1000;
     IntStream.range(0, entries).forEach(i -> store.put(key(i), new byte[1000]));

@@ -39,7 +39,7 @@ public final class BackgroundThreads {
   @GuardedBy("this")
   private int leases;
 
-  /** Adds a store, which runs at most so many compactions concurrently. */
+  /** Registers a store that runs at most {@code compactionThreads} compactions concurrently. */
   public synchronized Lease lease(int compactionThreads, long closeTimeoutNanos) {
     Pools current = pools == null ? new Pools() : pools;
     Lease lease = new Lease(current, closeTimeoutNanos);
@@ -92,7 +92,7 @@ public final class BackgroundThreads {
     final Pool compactions = new Pool("ashlar-lsm-compaction");
     final Pool shortTasks = new Pool("ashlar-lsm-cleanup");
 
-    /** The most compactions that any store so far may run. Guarded by the outer object. */
+    /** The largest compaction thread count of any store so far. Guarded by the outer object. */
     private int maxCompactions;
 
     void growFor(int compactionThreads) {
@@ -103,11 +103,11 @@ public final class BackgroundThreads {
     }
 
     /** Waits for the submitted tasks to end, up to a time limit, and interrupts the rest. */
-    void shutDown(long longestWaitNanos) throws InterruptedException {
+    void shutDown(long maxWaitNanos) throws InterruptedException {
       List<Pool> all = List.of(flushes, compactions, shortTasks);
       all.forEach(pool -> pool.executor.shutdown());
       for (Pool pool : all) {
-        if (!pool.executor.awaitTermination(longestWaitNanos / all.size(), TimeUnit.NANOSECONDS)) {
+        if (!pool.executor.awaitTermination(maxWaitNanos / all.size(), TimeUnit.NANOSECONDS)) {
           pool.executor.shutdownNow();
         }
       }
@@ -125,7 +125,7 @@ public final class BackgroundThreads {
     @GuardedBy("lock")
     private final List<Pool> running = new ArrayList<>();
 
-    /** Whether the pools have replaced the threads of the running tasks. */
+    /** Whether {@link #close} has stopped waiting, and added a thread for each running task. */
     @GuardedBy("lock")
     private boolean isAbandoned;
 
@@ -156,7 +156,7 @@ public final class BackgroundThreads {
 
     /**
      * Runs the store's one periodic task until this lease is closed. A run that fails, for example
-     * because the disk is full, does not end the repetition.
+     * because the disk is full, does not cancel later runs.
      */
     public void repeat(Runnable task, long periodNanos) {
       Pool pool = shared.shortTasks;
@@ -165,7 +165,10 @@ public final class BackgroundThreads {
               () -> runUnlessClosed(pool, task), periodNanos, periodNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A store stops its jobs and runs its pending cleanup itself before it closes the lease. */
+    /**
+     * Runs a task, or drops it if the lease is closed. Dropping is safe, because a store stops its
+     * jobs and runs its pending cleanup before it closes the lease.
+     */
     private void runUnlessClosed(Pool pool, Runnable task) {
       lock.lock();
       try {
@@ -179,7 +182,7 @@ public final class BackgroundThreads {
       try {
         task.run();
       } catch (RuntimeException | OutOfMemoryError e) {
-        LOG.debug("a background task failed, and is retried later", e);
+        LOG.debug("a background task failed and will be retried", e);
       } finally {
         end(pool);
       }

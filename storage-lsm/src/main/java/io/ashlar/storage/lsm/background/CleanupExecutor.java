@@ -19,7 +19,10 @@ public final class CleanupExecutor implements Executor, AutoCloseable {
   /** Held while tasks run, so that {@link #finish} waits for them. */
   private final ReentrantLock running = new ReentrantLock();
 
-  /** Whether the executor has a task. There is only one, so a hanging disk takes one thread. */
+  /**
+   * Whether a drain task is queued or running. There is at most one, so a hanging disk blocks only
+   * one thread.
+   */
   private final AtomicBoolean isSubmitted = new AtomicBoolean();
 
   private volatile boolean closed;

@@ -66,7 +66,7 @@ public final class Compactions implements Maintenance.Work {
   public static final class Request {
     private final @Nullable KeyRange range;
 
-    /** If present, the request is only for its next step. */
+    /** The stepwise compaction whose next step is requested, or null for an ordinary request. */
     private final @Nullable StepwiseCompaction steps;
 
     /**
@@ -204,11 +204,12 @@ public final class Compactions implements Maintenance.Work {
     if (request != null) {
       return next(version, request, busy);
     }
-    if (pause.isOn()) {
+    if (pause.isActive()) {
       return null;
     }
     busy.addAll(corrupted.keySet());
-    // Only regular samples tell a lasting step of the clock from two brief errors.
+    // The expiry clock needs regular samples to distinguish a permanent clock jump from two brief
+    // glitches.
     sampleClock.run();
     CompactionPlan picked = pick(version, busy::contains);
     if (picked == null || conflictsWithRunningPlan(version, picked)) {
@@ -280,7 +281,7 @@ public final class Compactions implements Maintenance.Work {
   private @Nullable StorageException compact(
       Version version, CompactionPlan plan, BooleanSupplier cancelled) {
     long beginNanos = workLog.now();
-    TableSet input = tree.retainTables(); // So that they stay if the store is closed.
+    TableSet input = tree.retainTables(); // Keeps them open even if the store is closed.
     try {
       VersionEdit edit;
       try {
@@ -300,7 +301,10 @@ public final class Compactions implements Maintenance.Work {
     }
   }
 
-  /** Determines why a plan failed. Nothing has changed yet. */
+  /**
+   * Quarantines the corrupted input tables of a failed plan or, if there are none, delays the next
+   * attempt. Returns the error to report. The failed plan has not changed the tree.
+   */
   private StorageException handleFailure(CompactionPlan plan, StorageException error) {
     CorruptionException first = null;
     for (FileMetadata file : plan.files()) {
@@ -334,8 +338,8 @@ public final class Compactions implements Maintenance.Work {
   }
 
   /**
-   * Merges the part of a range in the uppermost level that has some into the next level that has
-   * some.
+   * Plans the next step of a range compaction: it merges the range's files in the uppermost level
+   * that overlaps the range into the next level that overlaps them.
    */
   private CompactionPlan nextStep(Version version, KeyRange range, int uppermost, int bottommost) {
     KeyRange keys = range;

@@ -12,10 +12,10 @@ import java.util.List;
  * Estimates how many bytes of a store's tables are dead, for its statistics. It uses the results
  * that the last {@link GarbageSurvey} has left in the tables, and reads no file.
  *
- * <p>Unlike the survey, it asks what the application has given up, and not what a compaction could
- * drop now. It therefore counts entries that a snapshot still needs, and those whose deletion has
- * not been flushed. An entry that a memtable overwrites still counts as live, because it stands for
- * its successor, which is in no table yet.
+ * <p>Unlike the survey, it measures the data that the application no longer needs, even if a
+ * compaction could not drop it yet. It therefore counts entries that a snapshot still needs, and
+ * those whose deletion has not been flushed. An entry that a memtable overwrites still counts as
+ * live, because it stands in for the new value, which is not in a table yet.
  */
 final class DeadBytes {
   private DeadBytes() {}

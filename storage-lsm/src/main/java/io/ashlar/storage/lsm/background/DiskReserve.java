@@ -29,16 +29,19 @@ public final class DiskReserve {
   /** The limit of the automatic size, in memtables: enough to merge level 0 into the next level. */
   private static final int MAX_MEMTABLES = 16;
 
-  /** The limit in tables, if that is more: enough for one step of a stepwise compaction. */
+  /**
+   * An alternative limit, in tables: enough for one step of a stepwise compaction. The larger of
+   * the two limits applies.
+   */
   private static final int MAX_TABLES = 8;
 
-  /** Covers the log of the deletions, and the writes until the next check. */
+  /** Extra space for the log records of deletions, and for the writes until the next check. */
   private static final int SLACK_BYTES = 4 * CHECK_INTERVAL_BYTES;
 
   /** A disk is nearly full if the reserve would leave less than this. */
   private static final long AMPLE_BYTES = 2L << 30;
 
-  /** The time for which freed space is left to the work that needed it. */
+  /** How long the reserve stays released, so that the failed work can use its space. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final SpaceReserve space;
@@ -52,7 +55,7 @@ public final class DiskReserve {
 
   private final LongSupplier nanoTime;
 
-  /** Also guards the writes of {@link #isShort}. */
+  /** Guards the reserve file, the pause, and writes to {@link #isShort}. */
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -79,7 +82,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Reserves the space for the data and a write of some bytes. Returns whether the store may grow.
+   * Tries to reserve enough space for the current data plus {@code addedBytes}. Returns whether the
+   * store may grow.
    */
   public boolean hold(long addedBytes) {
     lock.lock();
@@ -141,7 +145,7 @@ public final class DiskReserve {
     }
   }
 
-  /** Returns whether the store lacked its reserve at the last attempt. */
+  /** Returns whether the reserve has been released or could not be allocated. */
   public boolean isShort() {
     return isShort;
   }

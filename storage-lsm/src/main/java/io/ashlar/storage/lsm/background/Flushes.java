@@ -72,12 +72,12 @@ public final class Flushes implements Maintenance.Work {
 
   @Override
   public Maintenance.@Nullable Job next() {
-    return tree.frozen().isEmpty() || pause.isOn() ? null : this::flush;
+    return tree.frozen().isEmpty() || pause.isActive() ? null : this::flush;
   }
 
   /** Returns whether a flush has failed, and the next attempt is not due yet. */
   public boolean isPaused() {
-    return pause.isOn();
+    return pause.isActive();
   }
 
   /**
@@ -86,7 +86,7 @@ public final class Flushes implements Maintenance.Work {
    * @param freeze freezes the active memtable if it can. If it fails, so does this flush
    */
   public Maintenance.@Nullable Job early(Runnable freeze) {
-    if (pause.isOn()) {
+    if (pause.isActive()) {
       return null;
     }
     return cancelled -> {
@@ -110,7 +110,7 @@ public final class Flushes implements Maintenance.Work {
 
   /**
    * Makes a thread that waits for a flush give up if the last flush failed, because the wait could
-   * then take indefinitely.
+   * then last indefinitely.
    *
    * @param done the condition that the thread waits for
    * @return the same condition, which throws an exception if it is false and the last flush failed
@@ -137,7 +137,7 @@ public final class Flushes implements Maintenance.Work {
     long beginNanos = workLog.now();
     pause.end();
     prepareLog();
-    ReadState state = tree.enter(); // So that the memtables stay if the store is closed.
+    ReadState state = tree.enter(); // Retains the memtables even if the store is closed.
     try {
       List<FrozenMemTable> frozen = state.frozen;
       FrozenMemTable newest = frozen.get(0);
@@ -167,25 +167,23 @@ public final class Flushes implements Maintenance.Work {
   }
 
   /**
-   * Opens the next log segment in advance. The last one has just been begun, and the next one
-   * should be ready when a writer needs it.
+   * Opens the next log segment in advance, so that it is ready when a writer needs it. Freezing the
+   * memtable has just used up the previously prepared segment.
    */
   private void prepareLog() {
     try {
       log.prepare();
     } catch (StorageException e) {
-      LOG.debug("no segment of the log could be opened ahead", e); // The writer tries again.
+      LOG.debug("cannot open the next log segment in advance", e); // The writer tries again.
     }
   }
 
-  /**
-   * Releases the segments of the log that are in tables now. If that fails, they only take space.
-   */
+  /** Releases the log segments whose writes are now in tables. A failure only wastes disk space. */
   private void releaseLog(long below) {
     try {
       log.release(below);
     } catch (StorageException e) {
-      LOG.warn("old segments of the log could not be released", e);
+      LOG.warn("cannot release old log segments", e);
     }
   }
 }

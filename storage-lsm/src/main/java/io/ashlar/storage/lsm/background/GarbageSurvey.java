@@ -52,7 +52,7 @@ final class GarbageSurvey {
   /** The number of tables between two checks for cancellation. */
   private static final int TABLES_PER_CHECK = 256;
 
-  /** So many take about as much memory as an open table itself. */
+  /** This many range tombstones take about as much memory as an open table itself. */
   private static final int FEW_RANGE_TOMBSTONES = 16;
 
   /** A sorted run, with its range tombstones as of each snapshot that has been needed so far. */
@@ -68,7 +68,7 @@ final class GarbageSurvey {
   private final long[] snapshots;
   private final long nowMillis;
 
-  /** From newest to oldest. */
+  /** The sorted runs, from newest to oldest. */
   private final List<Run> runs = new ArrayList<>();
 
   /**
@@ -134,7 +134,7 @@ final class GarbageSurvey {
     return new Garbage(obsolete, partlyDead, clutteredTables());
   }
 
-  /** Only finds out which sampled entries are hidden, for {@link DeadBytes}. */
+  /** Records which sampled entries are hidden, for {@link DeadBytes}, without a full survey. */
   void lookUpSamples() {
     for (int i = 0; i < runs.size(); i++) {
       for (OpenTable table : runs.get(i).tables) {
@@ -168,10 +168,14 @@ final class GarbageSurvey {
     return false;
   }
 
-  /** Returns whether a table has no value left, and hides no older one that would reappear. */
+  /**
+   * Returns whether all values of a table have expired, and dropping the table would not make an
+   * older value reappear.
+   */
   private boolean hasExpired(OpenTable table, List<Run> older) {
     FileMetadata file = table.file;
-    // A conditional write looks for the deletions after its snapshot.
+    // Tombstones that are newer than a snapshot must stay, because a conditional write needs them
+    // to detect a change since that snapshot.
     boolean hasDeletions = file.tombstones() + file.rangeTombstones() > 0;
     return table.reader.properties().lastExpiryMillis() <= nowMillis
         && (!hasDeletions || isSeenByAll(file.largestSequence()))
@@ -182,7 +186,8 @@ final class GarbageSurvey {
   private void lookUpSample(OpenTable table, List<Run> ownAndNewer) {
     List<SampledEntry> sample = table.reader.sample();
     long surveyed = table.surveyedSequence;
-    // The oldest run comes first, because fewer snapshots precede an older write.
+    // Search the oldest run first: the older the hiding write, the fewer snapshots can still see
+    // the entry.
     for (int age = ownAndNewer.size() - 1; age >= 0; age--) {
       Run run = ownAndNewer.get(age);
       if (run.largestSequence <= surveyed) {
@@ -200,7 +205,7 @@ final class GarbageSurvey {
   }
 
   /** Returns the sequence number of a write in a run that hides an entry of a table, or 0. */
-  private long findHidingWrite(SampledEntry entry, OpenTable home, Run run) {
+  private long findHidingWrite(SampledEntry entry, OpenTable entryTable, Run run) {
     byte[] key = entry.key();
     long deletedAt = run.deletions.newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE);
     if (deletedAt > entry.sequence()) {
@@ -214,9 +219,9 @@ final class GarbageSurvey {
     }
     OpenTable table = run.tables[index];
     boolean mayHaveNewer =
-        table.equals(home)
+        table.equals(entryTable)
             ? table.reader.properties().keys() < table.file.entries()
-            : table.file.largestSequence() > home.surveyedSequence
+            : table.file.largestSequence() > entryTable.surveyedSequence
                 && table.reader.mayContain(key, head, KeyHash.of(key, 0, key.length));
     return mayHaveNewer ? findNewerEntry(entry, table) : 0;
   }
@@ -266,8 +271,8 @@ final class GarbageSurvey {
   }
 
   /**
-   * Returns null for an entry that a merge would keep, or else that merge would be repeated
-   * forever.
+   * Returns why an entry is dead, or null if a compaction would keep it. Reporting such an entry as
+   * dead would trigger the same compaction indefinitely.
    */
   private DeadData.@Nullable Cause causeOfDeath(SampledEntry entry, long hiddenAt) {
     if (!entry.isTombstone() && entry.expiryMillis() <= nowMillis) {

@@ -142,7 +142,7 @@ public final class Maintenance {
       lane.executor.execute(() -> work(lane));
     } catch (RuntimeException | OutOfMemoryError e) {
       if (e instanceof RuntimeException && !stopped) {
-        health.fail("the executor takes no work", e);
+        health.fail("the executor rejected a background task", e);
       }
       end(lane); // After a shortage of memory, the next call of wake submits a task again.
     }
@@ -152,7 +152,7 @@ public final class Maintenance {
     while (true) {
       int kind;
       Job job = null;
-      boolean isRoomForAnother;
+      boolean canRunAnother;
       lock.lock();
       try {
         for (kind = lane.first; kind <= lane.last; kind++) {
@@ -166,17 +166,17 @@ public final class Maintenance {
           return;
         }
         running[kind]++;
-        isRoomForAnother = running[kind] < kinds[kind].maxConcurrentJobs();
+        canRunAnother = running[kind] < kinds[kind].maxConcurrentJobs();
       } catch (RuntimeException | OutOfMemoryError e) {
         end(lane);
         if (e instanceof RuntimeException) {
-          health.fail("no work could be chosen", e);
+          health.fail("cannot schedule the next flush or compaction", e);
         }
         return; // After a shortage of memory, the next call of wake looks for work again.
       } finally {
         lock.unlock();
       }
-      if (isRoomForAnother) {
+      if (canRunAnother) {
         wake(lane);
       }
       run(kind, job);
@@ -256,7 +256,7 @@ public final class Maintenance {
     }
   }
 
-  /** Pauses a job, at most until all jobs are told to stop. */
+  /** Pauses the calling job for the given time, or until the scheduler is stopped. */
   public void pause(long nanos) {
     long left = nanos;
     lock.lock();

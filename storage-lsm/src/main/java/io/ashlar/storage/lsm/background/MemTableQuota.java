@@ -27,8 +27,8 @@ import java.util.function.Supplier;
  *   <li>No more flushes are requested at a time than there are threads for them. The next memtable
  *       is chosen only when one of them ends, so a slow disk does not cause many tiny flushes.
  *   <li>At the limit, the writers of all stores wait.
- *   <li>A store that holds half of the limit waits alone, and never counts for more than that. A
- *       single store therefore cannot stop the others.
+ *   <li>If one store holds half of the limit, only its own writers wait, and it is never charged
+ *       more than that half. A single store therefore cannot stop the others.
  * </ol>
  *
  * <p>A store that is alone in its budget is exempt, because its own limit on the number of
@@ -50,7 +50,7 @@ public final class MemTableQuota {
     public static final Usage NONE = new Usage(0, 0, false);
   }
 
-  /** The interval at which a waiting writer checks its store, and wakes those that are stuck. */
+  /** How often a waiting writer checks its own store, and wakes stores whose flush is stuck. */
   private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final double FLUSH_THRESHOLD = 0.75;
@@ -60,7 +60,7 @@ public final class MemTableQuota {
 
   private final long limitBytes;
 
-  /** Also guards the writes of the volatile fields, here and in all accounts. */
+  /** Guards the totals, and writes to the volatile fields of the quota and of all accounts. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Condition memoryFreed = lock.newCondition();
@@ -118,7 +118,7 @@ public final class MemTableQuota {
     return chosen;
   }
 
-  /** The part of one store. It counts from {@link #open} until {@link #close}. */
+  /** One store's share of the quota. It counts from {@link #open} until {@link #close}. */
   public final class Account implements AutoCloseable {
     private final Supplier<Usage> usage;
     private final Runnable wake;
@@ -212,11 +212,11 @@ public final class MemTableQuota {
      * Waits until the store may accept a write. The caller must not hold a lock.
      *
      * @param requireUsable throws an exception if the store should stop waiting
-     * @return false if the time has passed
+     * @return false on timeout
      * @throws StorageException if the thread was interrupted. The interrupt status is preserved
      */
-    public boolean awaitRoom(Runnable requireUsable, long longestWaitNanos) {
-      for (long left = longestWaitNanos; ; left -= RECHECK_NANOS) {
+    public boolean awaitRoom(Runnable requireUsable, long maxWaitNanos) {
+      for (long left = maxWaitNanos; ; left -= RECHECK_NANOS) {
         if (awaitRoom(Math.min(left, RECHECK_NANOS))) {
           return true;
         }

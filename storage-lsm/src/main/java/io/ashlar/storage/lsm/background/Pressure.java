@@ -11,13 +11,13 @@ import java.util.function.Supplier;
  */
 public final class Pressure {
   /**
-   * The number of files in level 0 that is normal, and the number that makes reads slow. RocksDB
-   * begins to throttle writers at a similar number. Throttling earlier would cost additional work:
-   * the less data is merged into a large level at a time, the more often the whole level is
-   * rewritten.
+   * The number of level 0 files above which the pressure rises. RocksDB begins to throttle writers
+   * at a similar number. Throttling earlier would cost additional work: the less data is merged
+   * into a large level at a time, the more often the whole level is rewritten.
    */
   private static final int USUAL_FILES = 20;
 
+  /** The number of level 0 files at which reads are slow, and the pressure reaches 1. */
   private static final int MAX_FILES = 40;
 
   private final Supplier<CompactionStrategy> strategies;

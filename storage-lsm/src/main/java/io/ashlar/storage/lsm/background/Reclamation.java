@@ -26,17 +26,20 @@ import org.jspecify.annotations.Nullable;
  * about the same number of bytes for each.
  */
 public final class Reclamation {
-  /** An idle store tolerates one part in this many of the dead data that a busy one does. */
-  private static final int IDLE_PART = 3;
-
-  /** The active memtable may hide one part in this many of the tables. */
-  private static final int UNFLUSHED_PART = 10;
+  /** An idle store tolerates only a third of the dead data that a busy one does. */
+  private static final int IDLE_TOLERANCE_DIVISOR = 3;
 
   /**
-   * A busy store also tolerates one part in this many of the base level's size. That is about three
-   * flushes, so a small store is not rewritten after each one.
+   * The active memtable is flushed early once it hides more than a tenth of the data on disk, plus
+   * the size of a full memtable.
    */
-  private static final int SLACK_PART = 3;
+  private static final int EARLY_FLUSH_DIVISOR = 10;
+
+  /**
+   * A busy store tolerates additional dead data of a third of the base level's size. That is about
+   * three flushes, so a small store is not rewritten after each one.
+   */
+  private static final int SLACK_DIVISOR = 3;
 
   private final Tree tree;
   private final SnapshotList snapshots;
@@ -45,7 +48,10 @@ public final class Reclamation {
   /** Held during a survey. */
   private final ReentrantLock surveying = new ReentrantLock();
 
-  /** The version that needs no further survey, or null. Opening a store does not cause one. */
+  /**
+   * The version that was surveyed last, or null if a survey is requested. It starts as the current
+   * version, so opening a store does not trigger a survey.
+   */
   private volatile @Nullable Version surveyed;
 
   /** Written by the survey in progress, and when the store closes. */
@@ -54,7 +60,10 @@ public final class Reclamation {
   /** Whether the samples have been looked up since the store was opened, or need not be. */
   private volatile boolean hasLookedUpSamples;
 
-  /** The bytes that are left of reclamation's turn. Guarded by the lock of {@link Maintenance}. */
+  /**
+   * The bytes that reclamation may still compact before the strategy gets its turn. Guarded by the
+   * lock of {@link Maintenance}.
+   */
   private long turnBytes;
 
   public Reclamation(Tree tree, SnapshotList snapshots, LongSupplier clockMillis) {
@@ -65,7 +74,7 @@ public final class Reclamation {
     hasLookedUpSamples = tree.version().files().isEmpty();
   }
 
-  /** Requests a survey, because values expire and snapshots end although no table changes. */
+  /** Requests a survey, because values expire and snapshots close even if no table changes. */
   public void requestSurvey() {
     surveyed = null;
   }
@@ -108,8 +117,8 @@ public final class Reclamation {
 
   /**
    * Estimates the dead bytes of a state that the caller has entered. If no survey has run since the
-   * store was opened, this reads some blocks first. It never waits for a survey, which may hang
-   * with its disk.
+   * store was opened, this reads some blocks first. It never waits for a survey, which could be
+   * blocked on a hanging disk.
    */
   public long deadBytes(ReadState state, long nowMillis) {
     if (!hasLookedUpSamples && surveying.tryLock()) {
@@ -145,7 +154,7 @@ public final class Reclamation {
 
   private @Nullable CompactionPlan reclaim(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
-    long slackBytes = strategy.shape().baseBytes() / SLACK_PART;
+    long slackBytes = strategy.shape().baseBytes() / SLACK_DIVISOR;
     return garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction(), slackBytes);
   }
 
@@ -153,7 +162,8 @@ public final class Reclamation {
   @Nullable CompactionPlan pickIdle(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
     CompactionPlan freeing =
-        garbage.reclaim(version, strategy, busy, strategy.maxDeadFraction() / IDLE_PART, 0);
+        garbage.reclaim(
+            version, strategy, busy, strategy.maxDeadFraction() / IDLE_TOLERANCE_DIVISOR, 0);
     return freeing != null ? freeing : strategy.pickIdle(version, busy);
   }
 
@@ -167,7 +177,7 @@ public final class Reclamation {
 
   /**
    * Returns whether the active memtable hides so much that it should be flushed early. Surveys see
-   * only tables, and a few small writes may take days to fill it.
+   * only tables, and a few small writes may take days to fill the memtable.
    */
   public boolean needsFlush(long memTableBytes) {
     ReadState state = tree.enter();
@@ -180,7 +190,7 @@ public final class Reclamation {
           }
         }
       }
-      long tolerated = memTableBytes + state.tables.version.bytes() / UNFLUSHED_PART;
+      long tolerated = memTableBytes + state.tables.version.bytes() / EARLY_FLUSH_DIVISOR;
       return state.frozen.isEmpty() && hiddenBytes > tolerated;
     } finally {
       state.leave();

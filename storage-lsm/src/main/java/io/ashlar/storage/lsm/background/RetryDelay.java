@@ -31,7 +31,7 @@ final class RetryDelay {
    *
    * @param work the name of the work for messages
    * @param nanos the length of the pause
-   * @param reserve freed if the disk is full. There is no pause then
+   * @param reserve released if the disk is full, in which case the work is retried immediately
    */
   RetryDelay(String work, long nanos, LongSupplier nanoTime, DiskReserve reserve) {
     this.work = work;
@@ -45,7 +45,7 @@ final class RetryDelay {
    *
    * @param failure the exception or error that ended the work
    * @return a description of the error
-   * @throws StorageException {@code failure} itself, if repeating the work would not help
+   * @throws StorageException {@code failure} itself, if retrying the work would not help
    */
   StorageException begin(Throwable failure) {
     StorageException error =
@@ -56,14 +56,14 @@ final class RetryDelay {
     if (!(cause instanceof IOException || cause instanceof OutOfMemoryError)) {
       throw error;
     }
-    LOG.warn("{} {}, and is retried later: {}", work, error.getMessage(), cause.getMessage());
+    LOG.warn("{} {}, and will be retried: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
     last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
     return error;
   }
 
   /** Returns whether the work must wait. */
-  boolean isOn() {
+  boolean isActive() {
     FailedAttempt attempt = last;
     return attempt != null && nanoTime.getAsLong() - attempt.atNanos < nanos;
   }

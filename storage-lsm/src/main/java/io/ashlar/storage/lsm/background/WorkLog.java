@@ -28,7 +28,7 @@ public final class WorkLog {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns the time to pass to the other methods when the work that begins now has ended. */
+  /** Returns the current time, to pass as {@code beginNanos} when the work has ended. */
   long now() {
     return nanoTime.getAsLong();
   }
@@ -76,7 +76,7 @@ public final class WorkLog {
     levels.computeIfAbsent(level, absent -> new ArrayList<>()).add(file);
   }
 
-  /** Returns a text such as "L0 (4 tables, 3.9 MB) + L6 (1 table, 950 B)". */
+  /** Returns a string such as "L0 (4 tables, 3.9 MB) + L6 (1 table, 950 B)". */
   private static String describe(Map<Integer, List<FileMetadata>> levels) {
     StringJoiner text = new StringJoiner(" + ").setEmptyValue("no table");
     levels.forEach((level, files) -> {

@@ -19,9 +19,9 @@ public final class BlockCache {
   private static final long MIN_SHARD_BYTES = 4 << 20;
 
   /**
-   * Obsolete rows may take one part in this many of the cache, because a sweep visits all of it.
+   * Obsolete rows may take an eighth of the used memory, because a sweep visits the whole cache.
    */
-  private static final int OBSOLETE_PART = 8;
+  private static final int MAX_OBSOLETE_DIVISOR = 8;
 
   final ObjectPool<SpareBlock> spares = new ObjectPool<>();
 
@@ -101,7 +101,7 @@ public final class BlockCache {
 
   /** Notes that rows of at most this size have become obsolete. */
   void addObsolete(long bytes) {
-    if (obsoleteBytes.addAndGet(bytes) > usedBytes() / OBSOLETE_PART) {
+    if (obsoleteBytes.addAndGet(bytes) > usedBytes() / MAX_OBSOLETE_DIVISOR) {
       removeObsolete();
     }
   }

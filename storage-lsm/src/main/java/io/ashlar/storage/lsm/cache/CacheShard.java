@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * block, which only costs a read.
  */
 final class CacheShard {
-  /** The fraction of the capacity for the small queue is one part in this many. */
-  private static final int SMALL_QUEUE_PART = 10;
+  /** The small queue gets a tenth of the capacity. */
+  private static final int SMALL_QUEUE_DIVISOR = 10;
 
   private static final int INITIAL_BUCKETS = 64;
 
   private static final VarHandle BUCKET = MethodHandles.arrayElementVarHandle(CacheEntry[].class);
 
-  /** So many of the lowest bits of an id select the shard, and are the same for all its blocks. */
+  /**
+   * This many of the lowest bits of an id select the shard, and are the same for all its blocks.
+   */
   private final int shardBits;
 
   /** A power of two, and at least twice as many as there are blocks. Written under the lock. */
@@ -174,7 +176,8 @@ final class CacheShard {
   @GuardedBy("this")
   private void makeRoom(int bytes) {
     while (usedBytes() + bytes > capacityBytes) {
-      boolean isFromSmall = small.bytes() > capacityBytes / SMALL_QUEUE_PART || main.bytes() == 0;
+      boolean isFromSmall =
+          small.bytes() > capacityBytes / SMALL_QUEUE_DIVISOR || main.bytes() == 0;
       CacheEntry block = (isFromSmall ? small : main).oldest();
       if (block.takeUse()) {
         block.queue().remove(block);

@@ -100,7 +100,7 @@ public final class CompactionJob {
    * @param version the version for which the plan was made
    * @param plan the plan
    * @param cancelled polled regularly to find out whether to stop
-   * @return the edit that replaces the old files by the new ones
+   * @return the edit that replaces the old files with the new ones
    * @throws CancellationException if the compaction was cancelled
    */
   public VersionEdit.Builder compact(

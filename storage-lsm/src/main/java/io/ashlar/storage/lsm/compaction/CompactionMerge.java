@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * tombstone in a newer stripe does not hide the entry, because a snapshot between the two still
  * sees it.
  *
- * <p><b>Expired values</b> are replaced by tombstones. If they were simply dropped, an older value
- * of the key, possibly one that never expires, would reappear. The tombstone also ensures that
- * nothing older reappears if the clock is set back.
+ * <p><b>Expired values</b> are replaced with tombstones. If they were simply dropped, an older
+ * value of the key, possibly one that never expires, would reappear. The tombstone also ensures
+ * that nothing older reappears if the clock is set back.
  *
  * <p><b>Operands</b> of one stripe are folded into one by an {@link OperandStack}. They are also
  * folded into the value below them if it is in the same stripe, or turned into a value if the key
@@ -272,14 +272,14 @@ final class CompactionMerge {
     if (operands.isEmpty() && tombstone == NONE) {
       return;
     }
-    byte[] name = copyOfKey();
-    boolean mayBeOlder = rules.older().mayLieIn(KeyRange.closed(name, name));
-    if (mayBeOlder) {
+    byte[] currentKey = copyOfKey();
+    boolean mayHaveOlderEntries = rules.older().mayLieIn(KeyRange.closed(currentKey, currentKey));
+    if (mayHaveOlderEntries) {
       passOperands();
     } else if (!operands.isEmpty()) {
       passFolded(null);
     }
-    if (tombstone != NONE && mayBeOlder) {
+    if (tombstone != NONE && mayHaveOlderEntries) {
       passTombstone();
     }
   }

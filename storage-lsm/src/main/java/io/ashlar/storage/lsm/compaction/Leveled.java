@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * data would soon have to move on. It is therefore merged into the next level immediately, together
  * with everything it overlaps on the way. The exception is a next level so large that rewriting it
  * in parts is cheaper. The merge also stays small if the keys are skewed. A time series, for
- * example, deletes its oldest keys and writes its newest, and the files between them need no copy.
+ * example, deletes its oldest keys and writes its newest, and the files between them need not be
+ * rewritten.
  *
  * <p><b>Compaction in parts.</b> A level that is too large passes one file down, which is merged
  * with the files that it overlaps. The strategy picks the file that moves the most data for the
@@ -67,10 +68,16 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   /** The maximum size of a merge of one level into the next, in files of minimum size. */
   private static final int MAX_MERGE_FILES = 25;
 
-  /** The same in files that have grown, if that is more. Level 0 may have to wait for the merge. */
+  /**
+   * An alternative maximum, in files of the output level's target size. The larger maximum applies.
+   * Merges are limited because level 0 may have to wait for them.
+   */
   private static final int MAX_MERGE_GROWN_FILES = 12;
 
-  /** The base size counts only up to this fraction of the size of the level below. */
+  /**
+   * When a level's target size is raised toward the base size, it is capped at this fraction of the
+   * level below.
+   */
   private static final double MAX_LEVEL_FRACTION = 1 / 3.0;
 
   /** A level is worthwhile if its target size is at least this fraction of the base size. */
@@ -79,7 +86,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   /** The fraction of a busy store's bytes that may be dead. */
   private static final double MAX_DEAD_FRACTION = 1 / 3.0;
 
-  /** The base size of a level, in usual flushes. */
+  /** The base size of a level, as a multiple of the usual flush size. */
   private static final int BASE_FLUSHES = 10;
 
   @Override
@@ -155,7 +162,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     return null;
   }
 
-  /** Merges adjacent files that are far too small for a level with many files into one. */
+  /** If a level has many files, merges adjacent ones that are far below its target file size. */
   private @Nullable CompactionPlan concatenate(
       Version version, int level, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(level);
@@ -165,7 +172,8 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     long fullBytes = shape.fileBytesFor(version.bytes(level));
     Predicate<FileMetadata> isSmall =
         file -> file.sizeBytes() <= fullBytes / shape.runs() && !busy.test(file);
-    // Exceeds the full size, because a few files left between large ones would stay there.
+    // Allow the output to exceed the target size. Otherwise a few small files could be left between
+    // large ones, and would never be merged.
     long maxBytes = fullBytes + fullBytes / 2;
     int from = 0;
     while (from < files.size()) {
@@ -185,7 +193,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
 
   /**
    * Returns the ratio of each level's size to its limit, except for the bottommost level. A level
-   * needs compaction from 1 on.
+   * needs compaction if its score is at least 1.
    */
   private double[] scores(Version version, Predicate<FileMetadata> busy) {
     int bottommost = version.bottommostLevel();
@@ -363,13 +371,13 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   private @Nullable CompactionPlan compactLevel(
       CompactionReason reason, Version version, int level, Predicate<FileMetadata> busy) {
     FileMetadata best = null;
-    double leastCost = Double.MAX_VALUE;
+    double minCost = Double.MAX_VALUE;
     for (FileMetadata file : version.level(level)) {
       List<FileMetadata> below = version.overlapping(level + 1, file.keys());
       double cost = overlapRatio(file, below);
-      if (cost < leastCost && !busy.test(file) && below.stream().noneMatch(busy)) {
+      if (cost < minCost && !busy.test(file) && below.stream().noneMatch(busy)) {
         best = file;
-        leastCost = cost;
+        minCost = cost;
       }
     }
     return best == null ? null : compactFile(reason, version, level, best, busy);
@@ -449,9 +457,9 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   }
 
   /**
-   * Moves the write that hides the dead entry one level down. If the entry needs no newer table,
-   * its own is merged instead. Each step moves data down or drops the entry, so the steps come to
-   * an end.
+   * Plans one step toward dropping a dead entry. If a write in a higher level hides the entry,
+   * moves that write one level down. Otherwise compacts the entry's own table. Each step moves data
+   * down or drops the entry, so the process terminates.
    */
   @Override
   public @Nullable CompactionPlan reclaim(
@@ -501,7 +509,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     return plan.files().stream().anyMatch(busy) ? null : plan;
   }
 
-  /** Merges downwards until the upper levels have at most a T-th of the size of the last one. */
+  /** Merges downward until the upper levels together have at most 1/T of the last level's size. */
   @Override
   public @Nullable CompactionPlan pickIdle(Version version, Predicate<FileMetadata> busy) {
     int bottommost = version.bottommostLevel();

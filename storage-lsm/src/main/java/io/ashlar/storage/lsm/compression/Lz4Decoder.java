@@ -31,7 +31,11 @@ final class Lz4Decoder {
       unpack(source, offset, offset + length, target, targetOffset, targetOffset + targetLength);
     } catch (IndexOutOfBoundsException e) {
       throw new CorruptionException(
-          "LZ4 block of " + length + " bytes points outside of its " + targetLength, e);
+          "LZ4 block of "
+              + length
+              + " bytes points outside of its input or its output of length "
+              + targetLength,
+          e);
     }
   }
 
@@ -102,7 +106,11 @@ final class Lz4Decoder {
       out = matchEnd;
     }
     throw new CorruptionException(
-        "LZ4 block of " + (end - from) + " bytes is not one of " + (limit - to) + " unpacked");
+        "LZ4 block of "
+            + (end - from)
+            + " bytes does not decompress to "
+            + (limit - to)
+            + " bytes");
   }
 
   /**

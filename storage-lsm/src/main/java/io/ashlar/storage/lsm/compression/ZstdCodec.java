@@ -48,11 +48,12 @@ final class ZstdCodec implements CompressionCodec {
           Zstd.decompressByteArray(target, targetOffset, targetLength, source, offset, length);
     } catch (ZstdException e) {
       throw new CorruptionException(
-          "Zstd block of " + length + " bytes is not one of " + targetLength + " unpacked", e);
+          "Zstd block of " + length + " bytes does not decompress to " + targetLength + " bytes",
+          e);
     }
     if (unpacked != targetLength) {
       throw new CorruptionException(
-          "Zstd block has " + unpacked + " bytes unpacked, expected " + targetLength);
+          "Zstd block decompresses to " + unpacked + " bytes, expected " + targetLength);
     }
   }
 

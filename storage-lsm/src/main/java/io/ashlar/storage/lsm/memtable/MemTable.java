@@ -26,7 +26,7 @@ public final class MemTable implements MemoryRun {
   private final ReaderCount readers;
 
   /** Null until the first entry, so that an idle store holds no filter. Set under the lock. */
-  private volatile @Nullable MemTableFilter keys;
+  private volatile @Nullable MemTableFilter keyFilter;
 
   /**
    * Creates an empty memtable.
@@ -42,28 +42,31 @@ public final class MemTable implements MemoryRun {
 
   private void recycle() {
     allocator.expectSize(entries.sum(), list.bytes());
-    MemTableFilter filter = keys;
+    MemTableFilter filter = keyFilter;
     if (filter != null) {
       filter.recycle();
     }
     list.recycle();
   }
 
-  /** Allocates the filter now, while a lack of memory can still fail a write without harm. */
+  /**
+   * Allocates the filter in advance, so that running out of memory fails a write before it reaches
+   * the log.
+   */
   public void prepare() {
     filter();
   }
 
   private MemTableFilter filter() {
-    MemTableFilter filter = keys;
+    MemTableFilter filter = keyFilter;
     return filter != null ? filter : createFilter();
   }
 
   private synchronized MemTableFilter createFilter() {
-    MemTableFilter filter = keys;
+    MemTableFilter filter = keyFilter;
     if (filter == null) {
       filter = new MemTableFilter(allocator, allocator.expectedKeys());
-      keys = filter;
+      keyFilter = filter;
     }
     return filter;
   }
@@ -82,7 +85,7 @@ public final class MemTable implements MemoryRun {
    */
   public void add(
       long trailer, byte[] source, int keyOffset, int keyLength, int valueOffset, int valueLength) {
-    requireOwner();
+    requireNotRetired();
     filter().add(KeyHash.of(source, keyOffset, keyLength));
     list.add(trailer, source, keyOffset, keyLength, valueOffset, valueLength);
     entries.increment();
@@ -90,7 +93,7 @@ public final class MemTable implements MemoryRun {
 
   /** Adds the hash of a prefix to the filter. Must precede the entry whose key has the prefix. */
   public void addPrefix(long prefixHash) {
-    requireOwner();
+    requireNotRetired();
     filter().add(prefixHash);
   }
 
@@ -101,27 +104,27 @@ public final class MemTable implements MemoryRun {
    * @throws IllegalStateException if the memtable was retired
    */
   public void deleteRange(RangeTombstone tombstone) {
-    requireOwner();
+    requireNotRetired();
     deletions.add(tombstone);
   }
 
   @Override
   public boolean mayContain(long keyHash) {
-    requireMemory();
-    MemTableFilter filter = keys;
+    requireNotRecycled();
+    MemTableFilter filter = keyFilter;
     return filter != null && filter.mayContain(keyHash);
   }
 
   @Override
   public boolean get(
       byte[] key, int offset, int length, long head, long seekTrailer, FoundEntry found) {
-    requireMemory();
+    requireNotRecycled();
     return list.get(key, offset, length, seekTrailer, found);
   }
 
   @Override
   public Cursor cursor() {
-    requireMemory();
+    requireNotRecycled();
     return new SkipListCursor(list);
   }
 
@@ -141,7 +144,7 @@ public final class MemTable implements MemoryRun {
   }
 
   private long filterBytes() {
-    MemTableFilter filter = keys;
+    MemTableFilter filter = keyFilter;
     return filter == null ? 0 : filter.bytes();
   }
 
@@ -152,7 +155,7 @@ public final class MemTable implements MemoryRun {
 
   @Override
   public long estimateEntries(byte[] from, byte @Nullable [] to) {
-    requireMemory();
+    requireNotRecycled();
     return Math.min(list.estimateEntries(from, to), entries());
   }
 
@@ -181,13 +184,13 @@ public final class MemTable implements MemoryRun {
     readers.retire();
   }
 
-  private void requireOwner() {
+  private void requireNotRetired() {
     if (readers.isRetired()) {
       throw new IllegalStateException("the memtable was retired; it accepts no more writes");
     }
   }
 
-  private void requireMemory() {
+  private void requireNotRecycled() {
     if (readers.isUnused()) {
       throw new IllegalStateException("the memtable was retired and its last reader has left");
     }

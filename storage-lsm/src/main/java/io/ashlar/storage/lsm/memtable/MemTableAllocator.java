@@ -72,7 +72,7 @@ public final class MemTableAllocator {
     return Math.max(Long.BYTES, Math.min(likelyBytes / FILTER_PART, LARGEST_FILTER_BYTES));
   }
 
-  /** Returns the size of the next chunk, for a part of a memtable that has so many bytes. */
+  /** Returns the size of the next chunk, for a part of a memtable that has the given size. */
   int nextChunkBytes(long allocatedBytes) {
     long part = Long.highestOneBit(Math.max(allocatedBytes, expectedBytes) / CHUNK_PART);
     return (int) Math.max(SMALLEST_CHUNK_BYTES, Math.min(part, ChunkPool.CHUNK_BYTES));

@@ -11,7 +11,7 @@ import java.util.Arrays;
  *
  * <p>It is a Bloom filter whose blocks are single words: each key sets three bits of one word
  * (Putze, Sanders and Singler 2007, section 3). At two bytes per key, the false positive rate is
- * below 1 %.
+ * below 1%.
  *
  * <p>The number of keys is not known in advance. The filter is therefore sized for twice as many
  * keys as the last memtable had, within its {@linkplain MemTableAllocator#mostFilterBytes share} of

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * step down costs almost nothing: the link below is adjacent to the one above, and contains
  * {@linkplain PartialKeys part of the key} to which it leads. Therefore half of the towers reach
  * the next level. A quarter is common in lists where a step down requires reading another key, but
- * would take 50 % more steps to the right.
+ * would take 50% more steps to the right.
  *
  * <p><b>Concurrency.</b> Entries are never removed, which keeps the algorithm simple. A tower is
  * first linked on level 0, by one compare-and-set. At that moment the entry is in the list. The
@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Ascending keys.</b> The list keeps the path to the last linked entry: the last tower before
  * it on each level, and the entry itself. If the next key belongs directly after it, the path is
- * already known and no search is needed. Each thread takes the path of its {@linkplain Stripes
- * stripe} and puts it back.
+ * already known and no search is needed. To add an entry, a thread borrows the path of its
+ * {@linkplain Stripes stripe} and returns it afterwards.
  */
 final class SkipList {
   /** Sufficient for a million entries. With more entries, searches slowly become longer. */
@@ -53,9 +53,9 @@ final class SkipList {
    * The minimum number of entries from which a common prefix is derived. The entries at either end
    * may be outliers.
    */
-  private static final int SAMPLE = 16;
+  private static final int MIN_PREFIX_SAMPLE = 16;
 
-  /** The number of towers that gives an estimate a standard error of about 4 %. */
+  /** The number of towers that gives an estimate a standard error of about 4%. */
   private static final int ESTIMATE_SAMPLE = 512;
 
   private final KeyComparator order;
@@ -256,11 +256,11 @@ final class SkipList {
    */
   void recycle() {
     int[] sample = {};
-    for (int level = levels.get() - 1; level >= 0 && sample.length < SAMPLE; level--) {
+    for (int level = levels.get() - 1; level >= 0 && sample.length < MIN_PREFIX_SAMPLE; level--) {
       sample = towersOn(level);
     }
-    if (sample.length >= SAMPLE) {
-      int outliers = sample.length / SAMPLE;
+    if (sample.length >= MIN_PREFIX_SAMPLE) {
+      int outliers = sample.length / MIN_PREFIX_SAMPLE;
       byte[] from = key(sample[outliers]);
       byte[] to = key(sample[sample.length - 1 - outliers]);
       allocator.expectPrefix(PartialKeys.expectedPrefix(from, to));

@@ -66,7 +66,7 @@ public final class Backup {
     return Arrays.stream(FileKind.values()).anyMatch(kind -> !directory.numbers(kind).isEmpty());
   }
 
-  /** Replaces a closed store by a backup. */
+  /** Replaces a closed store with a backup. */
   public static void restore(Path backup, Path directory) {
     StoreRestore.run(
         backup, directory, StoreKind.LSM, () -> verify(backup), Backup::hasValidHeader);

@@ -98,7 +98,7 @@ public final class DeadRun {
     return far;
   }
 
-  /** Returns the recorded range that contains a key, if it has no live keys at present. */
+  /** Returns the recorded range that contains a key, if it currently has no live keys. */
   private DeadRanges.@Nullable Range known(byte[] key, int keyLength) {
     DeadRanges.Range range = tree.deadRanges.around(key, 0, keyLength, snapshot);
     if (range == null || clock.isOver(range.expiryMillis)) {

@@ -46,7 +46,7 @@ public final class Health {
     Throwable cause = failure;
     if (cause != null) {
       throw new StorageException(
-          name + " is read-only since an earlier error: " + describe(cause), cause);
+          name + " is read-only because of an earlier error: " + describe(cause), cause);
     }
   }
 

@@ -16,22 +16,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up one key: in the memtables, then in the tables of level 0 from newest to oldest, then in
- * at batchSize one table of each level below. The first entry found decides the result, unless it
- * is a merge operand, which must be merged into older entries. A newer range tombstone that covers
- * the key hides the entry. The range tombstones of a table therefore count even if its filter
- * excludes the key.
+ * at most one table of each level below. The first entry found decides the result, unless it is a
+ * merge operand, which must be merged into older entries. A newer range tombstone that covers the
+ * key hides the entry. The range tombstones of a table therefore count even if its filter excludes
+ * the key.
  *
  * <p>The value is not copied. Used by one thread at a time: see {@link IdleLookups}.
  */
 public final class Lookup {
   private static final byte[] NOTHING = {};
+  private static final long NOT_DELETED = -1;
 
   /** The minimum number of keys for which a {@link BatchSearch} is worth its memory. */
   private static final int MIN_BATCH_KEYS = 4;
 
   /**
-   * After so many hits in a row, lookups skip the filters of the oldest sorted run until one
-   * misses. For existing keys, those filters only cost time and reads.
+   * After this many consecutive hits, lookups skip the filters of the oldest sorted run until a
+   * lookup misses. For existing keys, those filters only cost time and reads.
    */
   private static final int HITS_TO_SKIP_FILTERS = 64;
 
@@ -49,7 +50,10 @@ public final class Lookup {
   private long hash;
   private long snapshot;
 
-  /** The newest range tombstone that covers the key in the sources searched so far, or -1. */
+  /**
+   * The sequence number of the newest range tombstone that covers the key in the sources searched
+   * so far, or {@link #NOT_DELETED}.
+   */
   private long deletedAt;
 
   /** The operands found, newest first. Usually empty, and always empty between two searches. */
@@ -102,7 +106,7 @@ public final class Lookup {
     this.snapshot = snapshot;
     head = order.head(key, 0, key.length);
     hash = KeyHash.of(key, 0, key.length);
-    deletedAt = -1;
+    deletedAt = NOT_DELETED;
     expiryMillis = Long.MAX_VALUE;
     value = null;
     if (!search() && !operands.isEmpty()) {
@@ -144,10 +148,10 @@ public final class Lookup {
   }
 
   /**
-   * Searches for some of the keys usesBatch.
+   * Searches for a slice of the keys in one batch.
    *
    * @param excluded receives for each key the number of tables that the filters have excluded. It
-   *     counts only if the key is found, because {@link #find} counts by itself
+   *     counts only if the key is found, because {@link #find} counts the other keys itself
    */
   private void search(
       BatchSearch batch, byte[][] keys, int from, int to, long snapshot, long[] excluded) {
@@ -197,7 +201,10 @@ public final class Lookup {
     return null;
   }
 
-  /** Returns whether the result is known, which may be that the key has no value. */
+  /**
+   * Searches the sources from newest to oldest. Returns whether an entry has determined the result,
+   * which may be that the key has no value.
+   */
   private boolean search() {
     if (search(state.active)) {
       return true;
@@ -242,7 +249,7 @@ public final class Lookup {
     }
     long seek = Trailer.seek(snapshot);
     while (source.entries.get(key, 0, key.length, head, seek, found)) {
-      if (decides()) {
+      if (tryResolve()) {
         return true;
       }
       seek = found.trailer() - 1;
@@ -269,7 +276,7 @@ public final class Lookup {
     long newest = Trailer.seek(snapshot);
     long seek = newest;
     while (table.reader.get(key, 0, key.length, head, seek, found)) {
-      if (decides()) {
+      if (tryResolve()) {
         return true;
       }
       seek = found.trailer() - 1;
@@ -286,56 +293,61 @@ public final class Lookup {
     }
   }
 
-  /** Evaluates the entry found. Returns false if older entries are needed as well. */
-  private boolean decides() {
+  /**
+   * Sets the result from the entry just found. If that entry is a merge operand, collects it
+   * instead and returns false, because older entries are needed as well.
+   */
+  private boolean tryResolve() {
     long trailer = found.trailer();
     if (Trailer.sequence(trailer) < deletedAt) {
-      return hasNoValue();
+      resolveToDeletion();
+      return true;
     }
-    return switch (Trailer.kind(trailer)) {
-      case Trailer.PUT -> hasValue(0);
-      case Trailer.PUT_UNTIL -> hasValueUntil(BatchFormat.longAt(found.value(), found.offset()));
+    switch (Trailer.kind(trailer)) {
+      case Trailer.PUT -> resolveToValue(0);
+      case Trailer.PUT_UNTIL ->
+          resolveToExpiringValue(BatchFormat.longAt(found.value(), found.offset()));
       case Trailer.MERGE -> {
         if (operands.isEmpty()) {
           operands = new ArrayList<>();
         }
         operands.add(copy(0));
-        yield false;
+        return false;
       }
-      default -> hasNoValue();
-    };
+      default -> resolveToDeletion();
+    }
+    return true;
   }
 
-  private boolean hasValueUntil(long untilMillis) {
+  private void resolveToExpiringValue(long untilMillis) {
     if (clock.isOver(untilMillis)) {
-      return hasNoValue();
+      resolveToDeletion();
+      return;
     }
     if (operands.isEmpty()) { // Otherwise the key outlives this value.
       expiryMillis = untilMillis;
     }
-    return hasValue(Long.BYTES);
+    resolveToValue(Long.BYTES);
   }
 
-  private boolean hasValue(int skip) {
+  private void resolveToValue(int headerBytes) {
     if (!operands.isEmpty()) {
-      merge(copy(skip));
+      merge(copy(headerBytes));
     } else {
       value = found.value();
-      valueOffset = found.offset() + skip;
-      valueLength = found.length() - skip;
+      valueOffset = found.offset() + headerBytes;
+      valueLength = found.length() - headerBytes;
     }
-    return true;
   }
 
-  private boolean hasNoValue() {
+  private void resolveToDeletion() {
     if (!operands.isEmpty()) {
       merge(null);
     }
-    return true;
   }
 
-  private byte[] copy(int skip) {
-    int from = found.offset() + skip;
+  private byte[] copy(int headerBytes) {
+    int from = found.offset() + headerBytes;
     return Arrays.copyOfRange(found.value(), from, found.offset() + found.length());
   }
 

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * After a flush there is nothing left to skip.
  */
 public final class MemorySource {
-  /** The number of skipped entries that takes about as long as a small flush. */
-  private static final long MAX_STEPS = 500_000;
+  /** Skipping this many entries takes about as long as a small flush. */
+  private static final long MAX_SKIPPED_ENTRIES = 500_000;
 
   /** The result of {@link #newestKindOf} for a key that the memtable does not change. */
   public static final int NO_WRITE = -1;
@@ -29,15 +29,19 @@ public final class MemorySource {
   public final MemoryRun entries;
 
   /**
-   * The last sequence number assigned before the first write. No older source has a greater one.
+   * The last sequence number assigned before this memtable's first write. No older memtable or
+   * table contains a greater one.
    */
   public final long since;
 
   /**
-   * Replaced by any reader that finds it outdated. Two readers may do so concurrently, with the
-   * same result.
+   * The search index of the range tombstones. A reader that finds it outdated replaces it. The race
+   * between two such readers is harmless, because each call checks the index again.
    */
-  private volatile RangeTombstones arranged;
+  private volatile RangeTombstones tombstoneIndex;
+
+  /** The number of entries that iterators have skipped because a range tombstone deletes them. */
+  private final AtomicLong skippedEntries = new AtomicLong();
 
   /**
    * Creates a source for a memtable.
@@ -47,32 +51,30 @@ public final class MemorySource {
   public MemorySource(KeyComparator order, MemoryRun entries, long since) {
     this.entries = entries;
     this.since = since;
-    arranged = RangeTombstones.of(order, entries.rangeTombstones());
+    tombstoneIndex = RangeTombstones.of(order, entries.rangeTombstones());
   }
 
-  /** The number of entries that iterators have skipped because a range tombstone deletes them. */
-  private final AtomicLong steps = new AtomicLong();
-
   /** Adds the number of entries that an iterator has skipped. */
-  public void steppedOver(long entries) {
-    if (entries > 0) {
-      steps.addAndGet(entries);
+  public void recordSkipped(long count) {
+    if (count > 0) {
+      skippedEntries.addAndGet(count);
     }
   }
 
+  /** Returns whether skipping deleted entries has cost more time than a flush would. */
   public boolean needsEarlyFlush() {
-    return steps.get() > MAX_STEPS;
+    return skippedEntries.get() > MAX_SKIPPED_ENTRIES;
   }
 
   /** Returns the range tombstones written so far. */
   public RangeTombstones rangeTombstones() {
-    List<RangeTombstone> made = entries.rangeTombstones();
-    RangeTombstones known = arranged;
-    if (made.size() > known.all().size()) {
-      known = known.grownTo(made);
-      arranged = known;
+    List<RangeTombstone> written = entries.rangeTombstones();
+    RangeTombstones index = tombstoneIndex;
+    if (written.size() > index.all().size()) {
+      index = index.grownTo(written);
+      tombstoneIndex = index;
     }
-    return known;
+    return index;
   }
 
   /** Returns whether the memtable overwrites or deletes a key. */

@@ -74,7 +74,7 @@ public final class PrefixScan {
 
   boolean needs(OpenTable table) {
     KeyRange bounds = boundsWithin(table.file, table.file);
-    return table.file.keys().overlaps(bounds, order) && passesFilter(table.reader, bounds);
+    return table.file.keys().overlaps(bounds, order) && probeFilter(table.reader, bounds);
   }
 
   /** Returns the files that the scan needs of a non-empty level below level 0. */
@@ -83,7 +83,7 @@ public final class PrefixScan {
     KeyRange bounds = boundsWithin(files.get(0), files.get(files.size() - 1));
     List<FileMetadata> needed = new ArrayList<>();
     for (FileMetadata file : tables.version.overlapping(level, bounds)) {
-      if (passesFilter(tables.open(file), bounds)) {
+      if (probeFilter(tables.open(file), bounds)) {
         needed.add(file);
       }
     }
@@ -98,7 +98,7 @@ public final class PrefixScan {
         : new KeyRange(smallest, upper, true);
   }
 
-  private boolean passesFilter(TableReader table, KeyRange bounds) {
+  private boolean probeFilter(TableReader table, KeyRange bounds) {
     if (table.mayContainPrefix(hash, bounds.smallest(), bounds.largest())) {
       return true;
     }

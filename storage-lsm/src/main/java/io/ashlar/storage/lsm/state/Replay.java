@@ -114,7 +114,7 @@ public final class Replay {
       throw new CorruptionException(e.getMessage() + ADVICE, e);
     }
     if (result.corruption() != null) {
-      LOG.warn("{}; taken from it: {} writes", result.corruption(), result.records());
+      LOG.warn("{}; recovered {} writes from the log", result.corruption(), result.records());
     }
     return result;
   }

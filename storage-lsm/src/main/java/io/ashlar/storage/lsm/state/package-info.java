@@ -4,7 +4,7 @@
  * <p>The {@link io.ashlar.storage.lsm.state.Tree} holds the current {@link
  * io.ashlar.storage.lsm.state.ReadState}: memtables and tables, from newest to oldest. A {@link
  * io.ashlar.storage.lsm.state.Lookup} searches them. Flushes and compactions, which are in the
- * package {@code background}, replace the state by a new one.
+ * package {@code background}, replace the state with a new one.
  *
  * <p>The root package connects these parts and offers them to users. This package does not depend
  * on it.

@@ -14,7 +14,10 @@ final class BlockOutput {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   static final int APPEND_BYTES = 64 << 10;
 
-  /** After so many incompressible blocks in a row, only one in so many is tried. */
+  /**
+   * After this many consecutive incompressible blocks, compression is tried only once per this many
+   * blocks.
+   */
   static final int SAMPLING = 8;
 
   private final AppendableFile file;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * A filter that identifies most keys that are not in a table, with a single memory access. It never
- * excludes a key that was added. At 10 bits per key, it fails to exclude about 1 % of the other
+ * excludes a key that was added. At 10 bits per key, it fails to exclude about 1% of the other
  * keys. Immutable and thread-safe.
  *
  * <p><b>Why it is blocked.</b> A Bloom filter (Bloom, "Space/Time Trade-offs in Hash Coding with
@@ -15,7 +15,7 @@ import java.util.Arrays;
  * that exists then costs one cache miss per bit. Here a hash first chooses a line of 64 bytes, and
  * all bits of the key are within that line (Putze, Sanders and Singler, "Cache-, Hash- and
  * Space-Efficient Bloom Filters", 2007, section 3). Lines that happen to receive more keys than
- * others reduce the accuracy slightly: the false positive rate is 0.97 % instead of 0.82 % at 10
+ * others reduce the accuracy slightly: the false positive rate is 0.97% instead of 0.82% at 10
  * bits.
  *
  * <p>The line is computed from the upper half of the key's hash, by a multiplication instead of a
@@ -30,12 +30,12 @@ import java.util.Arrays;
  * but nearly all keys, and so nearly all bits, are on the last one. Additional bits are therefore
  * cheap on the small levels above, and avoid just as many reads there (Dayan, Athanassoulis and
  * Idreos, <i>Monkey</i>, SIGMOD 2017). This store gives those levels 1.5 times as many bits: at 15
- * bits the false positive rate is 0.2 %. A table that moves down without being rewritten keeps its
+ * bits the false positive rate is 0.2%. A table that moves down without being rewritten keeps its
  * filter.
  */
 public final class BloomFilter extends CacheEntry {
   private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
-  private static final int WORDS_A_LINE = 8;
+  private static final int WORDS_PER_LINE = 8;
   private static final int LINE_BITS = 512;
 
   /**
@@ -85,7 +85,7 @@ public final class BloomFilter extends CacheEntry {
    * @return false if the key was not added
    */
   boolean mayContain(long hash, int line) {
-    int firstWord = (line & (PAGE_LINES - 1)) * WORDS_A_LINE;
+    int firstWord = (line & (PAGE_LINES - 1)) * WORDS_PER_LINE;
     // The JIT unrolls the loop if its length is constant.
     return probes == MAX_PROBES
         ? hasAll(hash, firstWord, MAX_PROBES)
@@ -95,8 +95,8 @@ public final class BloomFilter extends CacheEntry {
   private boolean hasAll(long hash, int firstWord, int probes) {
     long bits = hash * SPREAD;
     long all = 1;
-    // Without an early exit at the first zero, because that branch would be mispredicted half of
-    // the time.
+    // The loop does not exit at the first zero bit, because that branch would be mispredicted half
+    // of the time.
     for (int i = 0; i < probes; i++) {
       all &= words[firstWord + (int) (bits >>> 61)] >>> (bits >>> 55);
       bits = Long.rotateLeft(bits, 9);
@@ -157,7 +157,7 @@ public final class BloomFilter extends CacheEntry {
      */
     int finish(int bitsPerKey, ByteSink page, Runnable writePage) {
       int lines = Math.toIntExact(((long) count * bitsPerKey + LINE_BITS - 1) / LINE_BITS);
-      int length = Math.multiplyExact(lines, WORDS_A_LINE);
+      int length = Math.multiplyExact(lines, WORDS_PER_LINE);
       if (words.length < length) {
         words = new long[length];
       } else {
@@ -165,12 +165,12 @@ public final class BloomFilter extends CacheEntry {
       }
       int probes = probes(bitsPerKey);
       for (int i = 0; i < count; i++) {
-        setBits(hashes[i], line(hashes[i], lines) * WORDS_A_LINE, probes);
+        setBits(hashes[i], line(hashes[i], lines) * WORDS_PER_LINE, probes);
       }
-      for (int from = 0; from < length; from += PAGE_LINES * WORDS_A_LINE) {
+      for (int from = 0; from < length; from += PAGE_LINES * WORDS_PER_LINE) {
         page.truncate(0);
         page.putByte(probes);
-        for (int word = from; word < Math.min(length, from + PAGE_LINES * WORDS_A_LINE); word++) {
+        for (int word = from; word < Math.min(length, from + PAGE_LINES * WORDS_PER_LINE); word++) {
           page.putLong(words[word]);
         }
         writePage.run();

@@ -90,7 +90,7 @@ final class ByteSource {
   int take(int length) {
     if (length > end - position) {
       throw new CorruptionException(
-          "needs " + length + " bytes at " + position + ", ends at " + end);
+          "cannot read " + length + " bytes at " + position + ": the data ends at " + end);
     }
     int from = position;
     position += length;

@@ -15,7 +15,7 @@ final class PackedTrailer {
   static long pack(long trailer) {
     int kind = Trailer.kind(trailer);
     if (kind >= Trailer.DELETE_RANGE) {
-      throw new IllegalArgumentException("kind=" + kind + ", is not a kind of entry");
+      throw new IllegalArgumentException("kind=" + kind + " is not a valid entry kind");
     }
     return Trailer.sequence(trailer) << KIND_BITS | kind;
   }

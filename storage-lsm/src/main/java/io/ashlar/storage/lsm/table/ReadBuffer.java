@@ -25,7 +25,7 @@ public final class ReadBuffer {
     return bytes;
   }
 
-  /** Replaces the array by a longer one. The old content is lost. */
+  /** Replaces the array with a longer one. The old content is lost. */
   void grow(int length) {
     int before = bytes.length;
     bytes = new byte[length];

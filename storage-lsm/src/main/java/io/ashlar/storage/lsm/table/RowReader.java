@@ -27,7 +27,10 @@ final class RowReader {
   /** Longer blocks are cached whole, so that the spare blocks of all threads stay small. */
   private static final int MAX_BLOCK_BYTES = 16 << 10;
 
-  /** After two keys of one block, so many misses cache whole blocks before a row is tried again. */
+  /**
+   * After two keys were read from the same block, this many cache misses load whole blocks before
+   * rows are cached again.
+   */
   private static final int WHOLE_BLOCK_MISSES = 16;
 
   private final BlockFile file;

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * The index and the Bloom filter of a table, of which only a small top level stays in memory.
  * Thread-safe.
  *
- * <p>A whole index takes about 1 % of the data, and a filter up to 5 %, so they would outgrow any
+ * <p>A whole index takes about 1% of the data, and a filter up to 5%, so they would outgrow any
  * memory budget. A table is therefore divided into <i>partitions</i> of up to 128 data blocks. Each
  * has its own {@link FenceIndex} and {@link BloomFilter}, which are read on demand and compete with
  * the data blocks for the cache. The top level finds the partition of a key, and takes about 40

@@ -14,7 +14,7 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
  *     4096. With comparators other than {@link KeyComparator#bytewise()} every key is stored whole
  * @param codec compresses the blocks. A reader can use those of {@link Codecs} and this one
  * @param filterBitsPerKey the size of the Bloom filter, 0 (none) to 64. At 10 the false positive
- *     rate is 1 %
+ *     rate is 1%
  * @param prefixRule finds the prefixes that the filter holds in addition to the keys. A reader asks
  *     the filter for a prefix only if the table was written under a rule of the same name
  * @param uniqueId distinguishes the file from all others, so that a block of another file is never

@@ -26,7 +26,7 @@ public final class TableReader implements AutoCloseable {
   /** The approximate size of the objects that the store has for each open table. */
   private static final int TABLE_OBJECT_BYTES = 1024;
 
-  /** The same for a sampled entry or a range tombstone, without its keys. */
+  /** The approximate size of a sampled entry or a range tombstone, excluding its keys. */
   private static final int ENTRY_OBJECT_BYTES = 64;
 
   private final BlockFile file;
@@ -43,7 +43,7 @@ public final class TableReader implements AutoCloseable {
 
   private final TableFooter footer;
 
-  /** Whether the filter has the prefixes that the store's current rule finds. */
+  /** Whether the table's filter was built with the store's current prefix rule. */
   private final boolean hasPrefixFilter;
 
   private volatile boolean closed;
@@ -60,13 +60,17 @@ public final class TableReader implements AutoCloseable {
     properties = TableProperties.read(read(TableLayout.PROPERTIES, footer.properties(), buffer));
     if (!properties.comparatorName().equals(order.name())) {
       throw new StorageException(
-          file + " is ordered by " + properties.comparatorName() + ", the store by " + order.name(),
+          file
+              + " is ordered by "
+              + properties.comparatorName()
+              + ", but the store is ordered by "
+              + order.name(),
           null);
     }
     hasPrefixFilter = properties.prefixRuleName().equals(options.prefixRule().name());
     index = new TableIndex(read(TableLayout.TOP_LEVEL, footer.index(), buffer), file, order, cache);
     sample = EntrySampler.read(read(TableLayout.SAMPLE, footer.sample(), buffer));
-    ByteSource ranges = readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
+    ByteSource ranges = readIfPresent(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
     rangeTombstones = ranges == null ? List.of() : TombstoneBlock.read(ranges);
     cached = cache.openForData(index.blocks());
     rows =
@@ -157,12 +161,12 @@ public final class TableReader implements AutoCloseable {
     return footer;
   }
 
-  private ByteSource read(byte kind, BlockHandle place, ReadBuffer buffer) {
-    return file.read(kind, place.position(), place.length(), buffer);
+  private ByteSource read(byte kind, BlockHandle handle, ReadBuffer buffer) {
+    return file.read(kind, handle.position(), handle.length(), buffer);
   }
 
-  private @Nullable ByteSource readIfThere(byte kind, BlockHandle place, ReadBuffer buffer) {
-    return place.exists() ? read(kind, place, buffer) : null;
+  private @Nullable ByteSource readIfPresent(byte kind, BlockHandle handle, ReadBuffer buffer) {
+    return handle.exists() ? read(kind, handle, buffer) : null;
   }
 
   /**
@@ -365,7 +369,7 @@ public final class TableReader implements AutoCloseable {
     read(TableLayout.PROPERTIES, footer.properties(), buffer);
     read(TableLayout.TOP_LEVEL, footer.index(), buffer);
     read(TableLayout.SAMPLE, footer.sample(), buffer);
-    readIfThere(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
+    readIfPresent(TableLayout.TOMBSTONES, footer.tombstones(), buffer);
   }
 
   /** Returns a random sample of the entries, which is empty only if there are none. */

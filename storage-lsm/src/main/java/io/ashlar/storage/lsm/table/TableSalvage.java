@@ -117,7 +117,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
     }
     if (footer == null) {
       throw new CorruptionException(
-          file + ": neither header nor footer is intact, which have the table's id");
+          file + ": neither header nor footer is intact, so the table's id is unknown");
     }
     return footer.uniqueId();
   }

@@ -27,11 +27,11 @@ public final class TableWriter implements AutoCloseable {
   private final ByteSink unpacked;
   private final IndexWriter index;
   private final EntrySampler sampler;
-  private final TablePropertiesCollector tally;
+  private final TablePropertiesCollector collector;
   private final List<RangeTombstone> rangeTombstones = new ArrayList<>();
 
   /** The last key added, and its trailer. */
-  private byte[] last = new byte[64];
+  private byte[] lastKey = new byte[64];
 
   private int lastLength;
   private long lastTrailer;
@@ -42,7 +42,7 @@ public final class TableWriter implements AutoCloseable {
   private long dataBytes;
 
   /** The first key of the table. */
-  private byte[] tableFirst = {};
+  private byte[] firstKey = {};
 
   private boolean finished;
 
@@ -64,7 +64,7 @@ public final class TableWriter implements AutoCloseable {
     block = new BlockBuilder(options.restartShift(), buffers.keys, buffers.values);
     index = new IndexWriter(out, options, buffers);
     sampler = new EntrySampler(options.uniqueId());
-    tally = new TablePropertiesCollector(options);
+    collector = new TablePropertiesCollector(options);
   }
 
   /**
@@ -88,26 +88,26 @@ public final class TableWriter implements AutoCloseable {
       int valueOffset,
       int valueLength) {
     checkOpen();
-    int common = 0;
+    int sharedBytes = 0;
     boolean sameKey = false;
-    if (tally.hasEntries()) {
-      int mismatch = Arrays.mismatch(last, 0, lastLength, key, keyOffset, keyOffset + keyLength);
+    if (collector.hasEntries()) {
+      int mismatch = Arrays.mismatch(lastKey, 0, lastLength, key, keyOffset, keyOffset + keyLength);
       sameKey = mismatch < 0;
-      common = sameKey ? keyLength : mismatch;
-      checkOrder(common, sameKey, key, keyOffset, keyLength, trailer);
+      sharedBytes = sameKey ? keyLength : mismatch;
+      checkOrder(sharedBytes, sameKey, key, keyOffset, keyLength, trailer);
     }
     if (block.isEmpty()) {
-      beginBlock(common, sameKey, key, keyOffset, keyLength);
+      beginBlock(sharedBytes, sameKey, key, keyOffset, keyLength);
     }
     if (!sameKey) {
       index.addKey(key, keyOffset, keyLength);
     }
     long bytesBefore = block.bytes();
-    block.add(common, key, keyOffset, keyLength, trailer, value, valueOffset, valueLength);
+    block.add(sharedBytes, key, keyOffset, keyLength, trailer, value, valueOffset, valueLength);
     long expiryMillis = expiryMillis(trailer, value, valueOffset);
     sampler.offer(key, keyOffset, keyLength, trailer, expiryMillis, block.bytes() - bytesBefore);
-    tally.countEntry(!sameKey, keyLength, trailer, valueLength, expiryMillis);
-    remember(key, keyOffset, keyLength, trailer);
+    collector.countEntry(!sameKey, keyLength, trailer, valueLength, expiryMillis);
+    setLastKey(key, keyOffset, keyLength, trailer);
     if (block.bytes() >= options.blockBytes()) {
       writeBlock();
     }
@@ -122,32 +122,34 @@ public final class TableWriter implements AutoCloseable {
   }
 
   /** Chooses the {@linkplain FenceIndex fence} between the last key and a block's first key. */
-  private void beginBlock(int common, boolean sameKey, byte[] key, int keyOffset, int keyLength) {
+  private void beginBlock(
+      int sharedBytes, boolean sameKey, byte[] key, int keyOffset, int keyLength) {
     fence.truncate(0);
-    if (!tally.hasEntries()) {
-      tableFirst = Arrays.copyOfRange(key, keyOffset, keyOffset + keyLength);
+    if (!collector.hasEntries()) {
+      firstKey = Arrays.copyOfRange(key, keyOffset, keyOffset + keyLength);
     } else if (sameKey || !isBytewise) {
       fence.put(key, keyOffset, keyLength);
-    } else if (common + 1 < lastLength && last[common + 1] != (byte) 0xFF) {
-      fence.put(last, 0, common + 1);
-      fence.putByte(last[common + 1] + 1);
+    } else if (sharedBytes + 1 < lastLength && lastKey[sharedBytes + 1] != (byte) 0xFF) {
+      fence.put(lastKey, 0, sharedBytes + 1);
+      fence.putByte(lastKey[sharedBytes + 1] + 1);
     } else {
-      fence.put(key, keyOffset, common + 1);
+      fence.put(key, keyOffset, sharedBytes + 1);
     }
     index.beginBlock(sameKey, fence);
   }
 
   private void checkOrder(
-      int common, boolean sameKey, byte[] key, int keyOffset, int keyLength, long trailer) {
+      int sharedBytes, boolean sameKey, byte[] key, int keyOffset, int keyLength, long trailer) {
     boolean inOrder;
     if (sameKey) {
       inOrder = Long.compareUnsigned(trailer, lastTrailer) < 0;
     } else if (isBytewise) {
       inOrder =
-          common == lastLength
-              || (common < keyLength && (last[common] & 0xFF) < (key[keyOffset + common] & 0xFF));
+          sharedBytes == lastLength
+              || (sharedBytes < keyLength
+                  && (lastKey[sharedBytes] & 0xFF) < (key[keyOffset + sharedBytes] & 0xFF));
     } else {
-      inOrder = order.compare(last, 0, lastLength, key, keyOffset, keyLength) < 0;
+      inOrder = order.compare(lastKey, 0, lastLength, key, keyOffset, keyLength) < 0;
     }
     if (!inOrder) {
       HexFormat hex = HexFormat.of();
@@ -157,20 +159,20 @@ public final class TableWriter implements AutoCloseable {
               + "@"
               + Trailer.sequence(trailer)
               + " does not come after "
-              + hex.formatHex(last, 0, lastLength)
+              + hex.formatHex(lastKey, 0, lastLength)
               + "@"
               + Trailer.sequence(lastTrailer));
     }
   }
 
-  private void remember(byte[] key, int keyOffset, int keyLength, long trailer) {
-    last = withRoom(last, keyLength);
-    System.arraycopy(key, keyOffset, last, 0, keyLength);
+  private void setLastKey(byte[] key, int keyOffset, int keyLength, long trailer) {
+    lastKey = withCapacity(lastKey, keyLength);
+    System.arraycopy(key, keyOffset, lastKey, 0, keyLength);
     lastLength = keyLength;
     lastTrailer = trailer;
   }
 
-  private static byte[] withRoom(byte[] array, int length) {
+  private static byte[] withCapacity(byte[] array, int length) {
     return array.length >= length ? array : new byte[Math.max(length, 2 * array.length)];
   }
 
@@ -192,7 +194,7 @@ public final class TableWriter implements AutoCloseable {
               + " deletes nothing");
     }
     rangeTombstones.add(tombstone);
-    tally.countRange(tombstone);
+    collector.countRange(tombstone);
   }
 
   /** Returns the approximate size of the file if the table were finished now. */
@@ -221,7 +223,7 @@ public final class TableWriter implements AutoCloseable {
     finished = true;
     BlockHandle topLevel = index.finish();
     TableProperties properties =
-        tally.properties(tableFirst, Arrays.copyOf(last, lastLength), dataBytes);
+        collector.properties(firstKey, Arrays.copyOf(lastKey, lastLength), dataBytes);
 
     BlockHandle tombstones = BlockHandle.NONE;
     if (!rangeTombstones.isEmpty()) {
@@ -234,11 +236,11 @@ public final class TableWriter implements AutoCloseable {
     BlockHandle sample = writeUnpacked(TableLayout.SAMPLE, Codecs.none());
     unpacked.truncate(0);
     properties.write(unpacked);
-    BlockHandle propertiesPlace = writeUnpacked(TableLayout.PROPERTIES, Codecs.none());
+    BlockHandle propertiesHandle = writeUnpacked(TableLayout.PROPERTIES, Codecs.none());
 
     long checksum =
         out.finish(
-            new TableFooter(tombstones, sample, topLevel, propertiesPlace, options.uniqueId()));
+            new TableFooter(tombstones, sample, topLevel, propertiesHandle, options.uniqueId()));
     return new TableSummary(properties, out.position(), options.uniqueId(), checksum);
   }
 

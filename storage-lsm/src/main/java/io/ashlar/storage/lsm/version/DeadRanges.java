@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Purpose.</b> A deleted key remains as a tombstone until a compaction drops it. A queue that
  * is filled at one end and emptied at the other consists mostly of tombstones, and each search for
  * its head would have to skip all of them. After a hundred thousand deletions, a seek would take
- * milliseconds instead of microseconds. The first reader that has to skip so many tombstones
+ * milliseconds instead of microseconds. The first reader that has to skip that many tombstones
  * records the range here. Unlike a range tombstone, the record is not data: it is kept only in
  * memory and may be discarded at any time.
  *

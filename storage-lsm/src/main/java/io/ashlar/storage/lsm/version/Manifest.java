@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class Manifest implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
   private static final int RESERVED_NUMBERS = 100;
-  private static final long SMALLEST_LIMIT = 1 << 20;
+  private static final long MIN_ROLLOVER_BYTES = 1 << 20;
 
   private final StoreDirectory directory;
 
@@ -83,7 +83,7 @@ public final class Manifest implements AutoCloseable {
 
   /** The size at which a new file is started. */
   @GuardedBy("writing")
-  private long limit;
+  private long rolloverBytes;
 
   private Manifest(StoreDirectory directory, ManifestState state) {
     this.directory = directory;
@@ -175,10 +175,10 @@ public final class Manifest implements AutoCloseable {
       names.mergeOperatorName(mergeOperatorName);
     }
     Manifest manifest = new Manifest(directory, found.apply(names.build()));
-    manifest.nextNumber = Math.max(manifest.nextNumber, firstUnseen(directory));
+    manifest.nextNumber = Math.max(manifest.nextNumber, firstUnusedNumber(directory));
     try {
       manifest.begin(manifest.state, manifest.create());
-      manifest.deleteStrangers();
+      manifest.deleteOrphanedFiles();
     } catch (RuntimeException | Error e) {
       manifest.failure = e;
       manifest.close();
@@ -191,7 +191,7 @@ public final class Manifest implements AutoCloseable {
    * Returns a number above those of all manifests. A manifest that never took effect may have a
    * number that was never reserved.
    */
-  private static long firstUnseen(StoreDirectory directory) {
+  private static long firstUnusedNumber(StoreDirectory directory) {
     return directory.numbers(FileKind.MANIFEST).stream().mapToLong(n -> n + 1).max().orElse(1);
   }
 
@@ -252,9 +252,9 @@ public final class Manifest implements AutoCloseable {
   }
 
   private static void checkTables(StoreDirectory directory, Version version) {
-    Set<Long> there = new HashSet<>(directory.numbers(FileKind.TABLE));
+    Set<Long> existing = new HashSet<>(directory.numbers(FileKind.TABLE));
     for (FileMetadata table : version.files()) {
-      if (!there.contains(table.number())) {
+      if (!existing.contains(table.number())) {
         throw new CorruptionException(directory.table(table.number()) + " is missing");
       }
     }
@@ -384,7 +384,8 @@ public final class Manifest implements AutoCloseable {
       throw new IllegalStateException("the manifest in " + directory + " is closed or read-only");
     }
     if (failure != null) {
-      throw new StorageException("the manifest in " + directory + " has failed before", failure);
+      throw new StorageException(
+          "the manifest in " + directory + " is unusable after an earlier failure", failure);
     }
   }
 
@@ -392,7 +393,7 @@ public final class Manifest implements AutoCloseable {
   private void store(VersionEdit edit) {
     VersionEdit complete = edit.toBuilder().nextFileNumber(nextNumber + RESERVED_NUMBERS).build();
     ManifestState next = state.apply(complete);
-    NewFiles created = records != null && records.size() < limit ? null : createNext();
+    NewFiles created = records != null && records.size() < rolloverBytes ? null : createNext();
     try {
       if (!edit.added().isEmpty() || edit.logNumber().isPresent()) {
         directory.force(); // An edit must not name a file that a power loss can remove.
@@ -427,7 +428,10 @@ public final class Manifest implements AutoCloseable {
     try {
       return create();
     } catch (StorageException e) {
-      LOG.debug("the manifest grows beyond {} bytes", limit, e);
+      LOG.debug(
+          "cannot start a new manifest, so the current one grows beyond {} bytes",
+          rolloverBytes,
+          e);
       return null;
     }
   }
@@ -472,7 +476,7 @@ public final class Manifest implements AutoCloseable {
       directory.force();
       CurrentFile.write(directory, current, number);
     }
-    limit = Math.max(SMALLEST_LIMIT, 4 * records.size());
+    rolloverBytes = Math.max(MIN_ROLLOVER_BYTES, 4 * records.size());
     state = reserved;
     if (old != null) {
       directory.verifyIdentity();
@@ -484,7 +488,7 @@ public final class Manifest implements AutoCloseable {
    * Deletes files that do not belong to the store. Must be called before any new table is created.
    */
   @GuardedBy("writing")
-  private void deleteStrangers() {
+  private void deleteOrphanedFiles() {
     Set<Path> known =
         current().files().stream()
             .map(table -> directory.table(table.number()))

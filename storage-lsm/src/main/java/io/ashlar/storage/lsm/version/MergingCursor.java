@@ -261,18 +261,21 @@ public final class MergingCursor extends Cursor {
 
   private void settle() {
     if (hasTombstones) {
-      while (sources[tree[0]].isValid() && passDeleted(tree[0])) {
+      while (sources[tree[0]].isValid() && trySkipDeleted(tree[0])) {
         replay(tree[0]);
       }
     }
     show(sources[tree[0]]);
   }
 
-  /** Moves a source forward if a range tombstone deletes its entry. Returns false if none does. */
-  private boolean passDeleted(int winner) {
+  /**
+   * Advances a source in the direction of iteration if a range tombstone deletes its entry. Returns
+   * false if none does.
+   */
+  private boolean trySkipDeleted(int winner) {
     Cursor source = sources[winner];
     for (int i = 0; i < winner; i++) {
-      if (!tombstones[i].isEmpty() && passRange(source, tombstones[i])) {
+      if (!tombstones[i].isEmpty() && trySkipRange(source, tombstones[i])) {
         return true;
       }
     }
@@ -299,7 +302,7 @@ public final class MergingCursor extends Cursor {
     return steppedOver;
   }
 
-  private boolean passRange(Cursor source, RangeTombstones newer) {
+  private boolean trySkipRange(Cursor source, RangeTombstones newer) {
     byte[] edge =
         forward
             ? newer.endOfCovered(source.key(), source.keyOffset(), source.keyLength())

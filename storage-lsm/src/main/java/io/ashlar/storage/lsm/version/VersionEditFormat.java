@@ -68,7 +68,7 @@ final class VersionEditFormat {
         writeFile(out, addition.file());
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot happen in memory", e);
+      throw new UncheckedIOException("unexpected I/O error while encoding an edit in memory", e);
     }
     return bytes.toByteArray();
   }
@@ -99,7 +99,7 @@ final class VersionEditFormat {
       int version = in.get();
       if (version != VERSION) {
         throw new StorageException(
-            "a newer store wrote this manifest: edit of version " + version + ", known is 1", null);
+            "a newer store wrote this manifest: edit of version " + version + ", expected 1", null);
       }
       VersionEdit.Builder edit = VersionEdit.builder();
       while (in.hasRemaining()) {

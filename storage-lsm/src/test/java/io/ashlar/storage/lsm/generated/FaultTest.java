@@ -45,7 +45,7 @@ class FaultTest {
   private static final List<FileFault> ERRORS =
       List.of(FileFault.ioError(), FileFault.noSpace(), FileFault.outOfMemory());
 
-  /** What may happen at any time and is no error. */
+  /** Events that may happen at any time and are not errors. */
   private static final List<FileFault> NUISANCES =
       List.of(FileFault.shortTransfer(3), FileFault.interrupt());
 

@@ -56,7 +56,7 @@ class PartialKeysTest {
     return partialKeys.of(key.getBytes(US_ASCII), 0, key.length());
   }
 
-  /** Up to so many bytes, each one of two. */
+  /** Returns up to {@code maximumLength} random bytes, each either 0x7F or 0x80. */
   private static byte[] bytes(SeededRandom random, int maximumLength) {
     byte[] bytes = new byte[random.nextInt(maximumLength + 1)];
     for (int i = 0; i < bytes.length; i++) {

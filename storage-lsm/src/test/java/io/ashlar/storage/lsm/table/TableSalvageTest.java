@@ -90,7 +90,7 @@ class TableSalvageTest {
     assertThat(salvage(OPTIONS)).isEqualTo(new TableSalvage(0, 0, 200));
   }
 
-  /** A bad sector is no reason to give the rest up. */
+  /** A bad sector does not prevent the rest from being salvaged. */
   @Test
   void recoversReadableBlocksDespiteIoErrors() {
     CrashFileSystem disk = CrashFileSystem.create();

@@ -218,7 +218,8 @@ class ManifestTest {
 
     assertThat(manifest.current().files()).isEmpty();
     long forces = disk.operationCount(OperationKind.FORCE);
-    assertThatThrownBy(() -> manifest.commit(adding(file))).hasMessageContaining("failed before");
+    assertThatThrownBy(() -> manifest.commit(adding(file)))
+        .hasMessageContaining("after an earlier failure");
     manifest.close();
     assertThat(disk.operationCount(OperationKind.FORCE)).isEqualTo(forces);
   }

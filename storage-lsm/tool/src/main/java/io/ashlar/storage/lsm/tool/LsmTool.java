@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
     versionProvider = LsmTool.Version.class,
     scope = CommandLine.ScopeType.INHERIT,
     description =
-        "Looks into the files of a store. Keys and values are shown as text where they are.",
+        "Inspects the files of a store. Keys and values are shown as text if they are printable.",
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -313,7 +313,7 @@ public final class LsmTool implements Runnable {
               names = "--entries",
               paramLabel = "N",
               defaultValue = "100",
-              description = "Show as many entries at most; default: ${DEFAULT-VALUE}.")
+              description = "Show at most this many entries; default: ${DEFAULT-VALUE}.")
           int entries) {
     TableOptions options = TableOptions.of(order()).withCodec(codec());
     try (TableReader table = TableReader.openUncached(ReadableFile.open(file), options)) {
@@ -405,7 +405,8 @@ public final class LsmTool implements Runnable {
       return type.cast(Class.forName(className).getDeclaredConstructor().newInstance());
     } catch (ReflectiveOperationException | ClassCastException e) {
       throw new ParameterException(
-          spec.commandLine(), className + " is no " + type.getSimpleName() + " to be made: " + e);
+          spec.commandLine(),
+          "cannot instantiate " + className + " as a " + type.getSimpleName() + ": " + e);
     }
   }
 

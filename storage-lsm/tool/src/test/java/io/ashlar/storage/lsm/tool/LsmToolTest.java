@@ -202,7 +202,7 @@ class LsmToolTest {
   void reportsInvalidArguments() {
     assertThat(run(2)).contains("which command?");
     assertThat(run(2, "verify", directory.toString(), "--comparator", "java.lang.String"))
-        .contains("java.lang.String is no KeyComparator");
+        .contains("cannot instantiate java.lang.String as a KeyComparator");
     assertThat(run(1, "verify", temporary.resolve("none").toString())).contains("none");
     assertThat(run(1, "dump-sst", temporary.resolve("none").toString()))
         .contains("cannot open", "NoSuchFileException");
