@@ -83,7 +83,7 @@ public final class BTreeStore implements AutoCloseable {
   }
 
   /**
-   * Replaces a closed store by a {@linkplain #backup backup}, which is not changed. The backup is
+   * Replaces a closed store with a {@linkplain #backup backup}, which is not changed. The backup is
    * verified first. The copy needs as much free space as the backup takes.
    *
    * <p>A restore deletes only files with the names that a store uses, and only if a valid header
@@ -223,7 +223,7 @@ public final class BTreeStore implements AutoCloseable {
     for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS; attempt++) {
       try (Transaction tx = begin(isolation)) {
         R result = run(transaction, tx);
-        if (commitsWithoutConflict(tx)) {
+        if (tryCommit(tx)) {
           return result;
         }
       }
@@ -238,8 +238,11 @@ public final class BTreeStore implements AutoCloseable {
     }
   }
 
-  /** Only the commit's conflict causes a retry, never an exception of the function. */
-  private static boolean commitsWithoutConflict(Transaction tx) {
+  /**
+   * Commits a transaction, or returns false on a conflict. Only this conflict causes a retry: a
+   * {@link ConflictException} that the function throws reaches the caller.
+   */
+  private static boolean tryCommit(Transaction tx) {
     try {
       tx.finish();
       return true;

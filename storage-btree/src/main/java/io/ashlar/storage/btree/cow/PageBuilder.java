@@ -192,7 +192,7 @@ public final class PageBuilder {
   record Replacement(int index, List<Cell> pages) {}
 
   /**
-   * Copies an inner page, in which some children are replaced by any number of pages.
+   * Copies an inner page, in which some children are replaced with any number of pages.
    *
    * @param changes in ascending order of their indexes
    */

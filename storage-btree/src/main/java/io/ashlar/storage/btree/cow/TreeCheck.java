@@ -71,7 +71,9 @@ public final class TreeCheck {
       entries += level > 0 ? cell.page().entries() : 1;
     }
     require(
-        entries == page.entries(), page, "has another number of entries than its parent states");
+        entries == page.entries(),
+        page,
+        "has a different number of entries than its parent states");
   }
 
   private void require(boolean invariant, Page page, String violation) {

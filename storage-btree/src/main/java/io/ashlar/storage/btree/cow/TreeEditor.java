@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies a commit to a tree by path copying. The changes are sorted, so one descent distributes
  * them to their leaves, and each affected page is rebuilt once. On the way back up, each page is
- * replaced by zero, one or several new pages, so the same code handles deletion, copying and
+ * replaced with zero, one or several new pages, so the same code handles deletion, copying and
  * splitting.
  */
 public final class TreeEditor {
@@ -130,9 +130,13 @@ public final class TreeEditor {
         index == branch.children().length - 1 ? parent.to() : branch.separator(index + 1));
   }
 
-  /** Most edits leave one leaf with the same prefix, and then its cells need not be decoded. */
+  /**
+   * Applies edits to a leaf. Usually the result fits into one page and keeps its prefix, so the
+   * edits are spliced in without decoding the other cells.
+   */
   private List<Cell> writeLeaf(Page page, byte[] leaf, KeyRange bounds, List<Cell> edits) {
-    byte[] spliced = PageLayout.splice(leaf, edits, pager.file().pageBytes(), this::forget);
+    byte[] spliced =
+        PageLayout.splice(leaf, edits, pager.file().pageBytes(), this::markChunksObsolete);
     if (spliced != null) {
       return List.of(Cell.ofChild(bounds.from(), builder.replaceLeaf(page, spliced)));
     }
@@ -147,7 +151,7 @@ public final class TreeEditor {
         cells.add(old.get(next++));
       }
       if (next < old.size() && Arrays.equals(old.get(next).key(), edit.key())) {
-        forget(old.get(next++));
+        markChunksObsolete(old.get(next++));
       }
       if (!edit.isDeletion()) {
         cells.add(edit);
@@ -169,17 +173,20 @@ public final class TreeEditor {
    * Packs a leaf that has grown at the end of a named tree. An even split would leave each leaf of
    * an ascending load half empty. Entries of the following trees get a leaf of their own.
    */
-  private List<Cell> append(byte[] lowerBound, List<Cell> cells, int own) {
-    if (own == cells.size() || Packing.DENSE.split(cells, pager.file().pageBytes()).size() == 1) {
+  private List<Cell> append(byte[] lowerBound, List<Cell> cells, int ownTreeCells) {
+    if (ownTreeCells == cells.size()
+        || Packing.DENSE.split(cells, pager.file().pageBytes()).size() == 1) {
       return builder.pack(0, lowerBound, cells, Packing.DENSE);
     }
-    List<Cell> pages = builder.pack(0, lowerBound, cells.subList(0, own), Packing.DENSE);
-    byte[] boundary = PageBuilder.separator(cells.get(own - 1).key(), cells.get(own).key());
-    pages.addAll(builder.pack(0, boundary, cells.subList(own, cells.size()), Packing.EVEN));
+    List<Cell> pages = builder.pack(0, lowerBound, cells.subList(0, ownTreeCells), Packing.DENSE);
+    byte[] boundary =
+        PageBuilder.separator(cells.get(ownTreeCells - 1).key(), cells.get(ownTreeCells).key());
+    pages.addAll(
+        builder.pack(0, boundary, cells.subList(ownTreeCells, cells.size()), Packing.EVEN));
     return pages;
   }
 
-  private void forget(Cell entry) {
+  private void markChunksObsolete(Cell entry) {
     if (entry.overflow()) {
       obsoleteChunks.add(Overflow.chunksOf(entry));
     }
@@ -197,7 +204,7 @@ public final class TreeEditor {
     }
     if (!(pager.content(page) instanceof Branch branch)) {
       List<Cell> cells = builder.take(page, bounds.from());
-      cells.stream().filter(cell -> range.contains(cell.key())).forEach(this::forget);
+      cells.stream().filter(cell -> range.contains(cell.key())).forEach(this::markChunksObsolete);
       cells.removeIf(cell -> range.contains(cell.key()));
       return builder.packShrunk(0, bounds.from(), cells);
     }

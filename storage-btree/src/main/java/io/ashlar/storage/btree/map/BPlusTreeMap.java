@@ -413,7 +413,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
       int wrong = order.firstOutOfOrder(last, leaf);
       if (wrong < leaf.size) {
         throw new IllegalArgumentException(
-            "key is not above the one before it: " + leaf.key(wrong));
+            "key is not greater than the previous key: " + leaf.key(wrong));
       }
       leaves.add(leaf);
       last = leaf;

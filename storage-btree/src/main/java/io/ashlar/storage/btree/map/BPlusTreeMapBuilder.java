@@ -74,8 +74,8 @@ public final class BPlusTreeMapBuilder {
 
   /**
    * Makes a full node first pass items to a neighbor, and splits two full neighbors into three
-   * nodes (a B*-tree). With keys in random order, nodes are then about 81 % full instead of 69 %,
-   * but insertions are somewhat slower.
+   * nodes (a B*-tree). With keys in random order, nodes are then about 81% full instead of 69%, but
+   * insertions are somewhat slower.
    *
    * @return this builder
    */

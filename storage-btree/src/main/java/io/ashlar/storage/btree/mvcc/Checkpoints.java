@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Checkpoints {
   /**
-   * An fsync of the log waits behind all writes that the disk has been given. While there are
-   * durable commits, the data file is therefore fsynced in portions of this size.
+   * While durable commits are running, the data file is fsynced whenever this many bytes have been
+   * written. Otherwise an fsync of the log could queue behind all writes of the checkpoint.
    */
-  private static final int PORTION_BYTES = 512 << 10;
+  private static final int FSYNC_INTERVAL_BYTES = 512 << 10;
 
   private final Pager pager;
   private final Versions versions;
   private final long spillBytes;
 
-  /** A thread that needs the commit lock too takes that one first. */
+  /** Serializes checkpoints and spills. A thread that also needs the commit lock takes it first. */
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -67,13 +67,14 @@ final class Checkpoints {
     this.map = map;
     durable = versions.retainLatest();
     pager = durable.tree.pager();
-    writer = new PageWriter(pager, this::written);
+    writer = new PageWriter(pager, this::onWritten);
     spillBytes = memoryBytes / 4 * 3;
   }
 
   /**
-   * Writes a new page of a commit if memory is short. This first waits for a checkpoint in
-   * progress, which is the write stall. No meta page reaches the page, so a crash needs no undo.
+   * Writes a commit's new page to the file early if dirty pages take too much memory. It first
+   * waits for a checkpoint in progress, which stalls the commit. The page is not reachable from a
+   * meta page, so there is nothing to undo after a crash.
    */
   void spill(Page page) {
     if (pager.cache().dirtyBytes() <= spillBytes) {
@@ -94,10 +95,10 @@ final class Checkpoints {
   }
 
   @SuppressWarnings("GuardedBy") // The writer calls it, and is only used under the lock.
-  private void written(int bytes) {
+  private void onWritten(int bytes) {
     unsyncedBytes += bytes;
     long syncPosition = versions.latest().syncPosition;
-    if (unsyncedBytes >= PORTION_BYTES && syncPosition != lastSyncPosition) {
+    if (unsyncedBytes >= FSYNC_INTERVAL_BYTES && syncPosition != lastSyncPosition) {
       unsyncedBytes = 0;
       lastSyncPosition = syncPosition;
       try {
@@ -191,7 +192,7 @@ final class Checkpoints {
     }
   }
 
-  /** Verifies the last checkpoint as the file has it. Commits and checkpoints can continue. */
+  /** Verifies the last checkpoint as it is stored on disk. Commits and checkpoints can continue. */
   VerificationReport verify() {
     Version retained;
     MetaPage stored;
@@ -227,8 +228,8 @@ final class Checkpoints {
   }
 
   /**
-   * Waits until no checkpoint is running, but at most for some time. An interrupt ends the wait,
-   * and stays set.
+   * Waits up to {@code maxNanos} until no checkpoint is running. An interrupt ends the wait, and
+   * the interrupt status is preserved.
    */
   void awaitIdle(long maxNanos) {
     try {

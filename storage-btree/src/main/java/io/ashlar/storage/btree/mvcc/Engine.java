@@ -53,10 +53,13 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
-  /** Moving pages copies their parents, which can land above the limit again. */
+  /**
+   * The number of compaction passes that move pages to the front of the file. One is not enough,
+   * because moving a page copies its parents, and the copies can land near the end again.
+   */
   private static final int MOVING_PASSES = 3;
 
-  /** With less free disk space, opening releases the reserve to begin a log segment. */
+  /** If less disk space than this is free, opening releases the reserve to begin a log segment. */
   private static final int MIN_BYTES_TO_OPEN = 64 << 10;
 
   /** A commit that cannot be written is retried once, after a checkpoint has freed space. */
@@ -211,7 +214,10 @@ public final class Engine implements AutoCloseable {
     return version.number;
   }
 
-  /** A commit that changes nothing confirms what it has found, so that must be just as durable. */
+  /**
+   * Fsyncs earlier buffered commits on behalf of a durable commit that changes nothing. Its caller
+   * relies on the state that it has seen, so that state must be durable too.
+   */
   void syncEarlierCommits(Durability durability) {
     if (durability == Durability.SYNC && bufferedPosition != 0) {
       log.sync(bufferedPosition);
@@ -410,7 +416,10 @@ public final class Engine implements AutoCloseable {
     });
   }
 
-  /** Each step is a commit without writes, so that the log has a record for each version. */
+  /**
+   * Runs a compaction pass. Each step is a commit without writes, so that the log has a record for
+   * each version.
+   */
   private void run(CompactionPass pass) {
     while (!pass.isDone()) {
       checkpointIfDue();
@@ -481,7 +490,7 @@ public final class Engine implements AutoCloseable {
     return options;
   }
 
-  /** Three separators of this length fit into an inner page. */
+  /** Returns the maximum key length, which lets three separators fit into an inner page. */
   int maxKeyBytes() {
     return pager.file().pageBytes() / 4;
   }
@@ -508,7 +517,10 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /** An open file accepts writes and fsyncs even after it was deleted. */
+  /**
+   * Throws an exception if the data file was deleted or moved. Writes would not reveal that,
+   * because an open file still accepts writes and fsyncs.
+   */
   private void requireFiles() {
     try {
       pager.file().verifyIdentity();

@@ -33,7 +33,10 @@ final class ReadSet {
     this.maxBytes = maxBytes;
   }
 
-  /** Adds a range of the snapshot. Too many ranges become one, which can only add conflicts. */
+  /**
+   * Records that a range was read. Above the memory limit, all ranges are merged into one, which
+   * may cause false conflicts but never hides a real one.
+   */
   void add(KeyRange range) {
     ranges.add(range);
     if (ranges.bytes() > maxBytes) {
@@ -42,8 +45,8 @@ final class ReadSet {
   }
 
   /**
-   * Adds a count. Without memory for it, the whole range is validated, which can only add
-   * conflicts.
+   * Records that the entries of a range were counted. Above the memory limit, records a read of the
+   * whole range instead, which may cause false conflicts but never hides a real one.
    */
   void addCount(KeyRange range, long count) {
     if (countBytes > maxBytes) {
@@ -53,7 +56,7 @@ final class ReadSet {
     }
   }
 
-  /** Returns a key whose read has another result in the latest tree, or null. */
+  /** Returns the key at which a read has a different result in the latest tree, or null. */
   byte @Nullable [] firstConflict(PageTree snapshot, PageTree latest) {
     if (snapshot.equals(latest)) {
       return null;

@@ -77,7 +77,7 @@ final class Versions {
     return version;
   }
 
-  /** Retains all versions that are still retained, and returns the latest first. */
+  /** Adds a reference to each version that is still in use, and returns them, newest first. */
   List<Version> retainAll() {
     lock.lock();
     try {
@@ -158,7 +158,10 @@ final class Versions {
     version.newer = null;
   }
 
-  /** Returns the allocated addresses, except those that only versions before a given one reach. */
+  /**
+   * Returns the addresses of all allocated pages, except for pages that are reachable only from
+   * versions older than {@code first}.
+   */
   BitSet addressesSince(Version first) {
     lock.lock();
     try {

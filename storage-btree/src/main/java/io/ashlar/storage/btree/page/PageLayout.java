@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The prefix that all keys share is stored once. The next four bytes of each key, its
- * abbreviated key, lie together, so a search reads two or three cache lines and rarely a whole key
- * (the "poor man's normalized keys" of Graefe, Modern B-Tree Techniques, 2011). Pages are
+ * abbreviated key, are stored in one array, so a search reads two or three cache lines and rarely a
+ * whole key (the "poor man's normalized keys" of Graefe, Modern B-Tree Techniques, 2011). Pages are
  * immutable, so they have no gaps. The first cell of an inner page has no key: its lower bound is
  * in the parent.
  */
 public final class PageLayout {
-  /** An abbreviated key, an offset and a key length. */
+  /** The bytes that each cell needs for its abbreviated key, its offset and its key length. */
   public static final int CELL_OVERHEAD = 8;
 
-  /** The header, and the offset at which the last cell ends. */
+  /** The bytes of the page header, and of the offset at which the last cell ends. */
   public static final int PAGE_OVERHEAD = 8;
 
   static final int REFERENCE_BYTES = 24;
 
-  /** An abbreviated key and an offset, which lie outside their cell. */
+  /** The bytes of a cell's abbreviated key and offset, which are stored outside the cell. */
   private static final int SLOT_BYTES = 6;
 
   private static final int STRIDE = 8;
@@ -118,17 +118,19 @@ public final class PageLayout {
   }
 
   /**
-   * Counts the smaller abbreviated keys: every eighth, and then seven more. Unlike the loads of a
-   * bisection, these do not depend on each other, so their cache misses overlap.
+   * Returns the index of the first abbreviated key that is not below the given one. It compares
+   * every eighth key to find the right block, and then up to seven keys in that block. Unlike in a
+   * binary search, the loads of each pass are independent, so their cache misses overlap.
    */
-  private static int firstNotBelow(byte[] page, int array, int low, int high, int abbreviated) {
+  private static int firstNotBelow(
+      byte[] page, int keysOffset, int low, int high, int abbreviated) {
     int block = low;
     for (int i = low + STRIDE - 1; i <= high; i += STRIDE) {
-      block += STRIDE * isBelow(page, array + 4 * i, abbreviated);
+      block += STRIDE * isBelow(page, keysOffset + 4 * i, abbreviated);
     }
     int index = block;
     for (int i = block; i <= Math.min(high, block + STRIDE - 2); i++) {
-      index += isBelow(page, array + 4 * i, abbreviated);
+      index += isBelow(page, keysOffset + 4 * i, abbreviated);
     }
     return index;
   }
@@ -161,7 +163,10 @@ public final class PageLayout {
     return unsigned16(page, PREFIX_LENGTH) + suffixLength(page, cellOffset(page, index));
   }
 
-  /** Copies a key without its first bytes if it fits, and returns that length. */
+  /**
+   * Copies a key without its first {@code skipped} bytes, if it fits into the target. Returns the
+   * length of the shortened key in either case.
+   */
   public static int copyKey(byte[] page, int index, int skipped, byte[] target) {
     int prefix = unsigned16(page, PREFIX_LENGTH);
     int cell = cellOffset(page, index);
@@ -179,7 +184,7 @@ public final class PageLayout {
     return length;
   }
 
-  /** Copies a value that is not in overflow pages if it fits, and returns its length. */
+  /** Copies an inline value, if it fits into the target. Returns its length in either case. */
   public static int copyValue(byte[] page, int index, byte[] target) {
     int offset = valueOffset(page, index);
     int length = cellOffset(page, index + 1) - offset;
@@ -297,7 +302,10 @@ public final class PageLayout {
     return key.length >= prefix && Arrays.equals(key, 0, prefix, page, PREFIX, PREFIX + prefix);
   }
 
-  /** A prefix that is too short wastes space, and makes the abbreviated keys useless. */
+  /**
+   * Returns whether the keys share more bytes than the stored prefix. A prefix that is too short
+   * wastes space, and makes the abbreviated keys useless.
+   */
   private static boolean allowsLongerPrefix(byte[] page) {
     int first = cellOffset(page, level(page) == 0 ? 0 : 1);
     int last = cellOffset(page, count(page) - 1);
@@ -345,7 +353,10 @@ public final class PageLayout {
     }
   }
 
-  /** Appends a cell to a page that has {@code index} cells so far, without a part of its key. */
+  /**
+   * Appends a cell to a page that has {@code index} cells so far. The first {@code skipped} bytes
+   * of its key are omitted.
+   */
   private static void putCell(byte[] page, int index, Cell cell, int skipped) {
     int at = cellOffset(page, index);
     int suffix = cell.key().length - skipped;

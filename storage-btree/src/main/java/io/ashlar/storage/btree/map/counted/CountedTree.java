@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       half empty after an ascending load.
  *   <li>Optionally, a full node first passes items to a neighbor, and only if that is full as well
  *       are the two split into three (Knuth's B*-tree, The Art of Computer Programming 3, 6.2.4).
- *       Nodes are then 81 % full instead of 69 %.
+ *       Nodes are then 81% full instead of 69%.
  *   <li>A range is removed by dropping whole subtrees and then rebalancing both edges of the gap.
  * </ul>
  *
@@ -61,7 +61,7 @@ public final class CountedTree {
     return ++ids;
   }
 
-  /** Replaces all nodes by one empty leaf. */
+  /** Replaces all nodes with one empty leaf. */
   public void reset(Leaf only) {
     root = only;
     last = only;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Opens and closes gaps in arrays of which only the front is used.
  *
  * <p>An array is never much longer than its content. With keys in random order, the nodes of a
- * B+tree are 69 % full on average (ln 2; Yao 1978), so arrays of the maximum length would waste the
- * other 31 %. Growing by a sixteenth instead costs a short copy every few insertions.
+ * B+tree are 69% full on average (ln 2; Yao 1978), so arrays of the maximum length would waste the
+ * other 31%. Growing by a sixteenth instead costs a short copy every few insertions.
  */
 final class Slots {
   private Slots() {}
