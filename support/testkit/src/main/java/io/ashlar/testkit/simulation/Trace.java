@@ -30,13 +30,18 @@ public final class Trace {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
-  private static final int SMALLEST = 512;
-  private static final int KEPT_LANDMARKS = 256;
+  private static final int MIN_CAPACITY = 512;
+  private static final int MAX_LANDMARKS = 256;
+  private static final int NO_NODE = -1;
 
   private final Simulation simulation;
   private final int capacity;
   private final long until;
+
+  /** The most recent notes, faults, and node starts and crashes. */
   private final Deque<Line> landmarks = new ArrayDeque<>();
+
+  // A ring buffer of the most recent events, with one array for each field of an event.
   private TraceKind[] kinds;
   private int[] sources;
   private int[] targets;
@@ -45,12 +50,12 @@ public final class Trace {
   private long[] sizes;
   private @Nullable String[] texts;
   private byte @Nullable [][] payloads;
-  private @Nullable Function<byte[], String> description;
+  private @Nullable Function<byte[], String> describer;
   private long count;
-  private long kept;
+  private long recorded;
   private long hash = MULTIPLIER;
 
-  /** One event as text, which is made when a report shows it, with its time to sort by. */
+  /** An event's time, for sorting, and its text, which is formatted only when a report needs it. */
   private record Line(long time, Supplier<String> text) {}
 
   /**
@@ -60,15 +65,15 @@ public final class Trace {
    */
   Trace(Simulation simulation, int capacity, long until) {
     this.simulation = simulation;
-    this.capacity = Math.max(SMALLEST, Integer.highestOneBit(capacity));
+    this.capacity = Math.max(MIN_CAPACITY, Integer.highestOneBit(capacity));
     this.until = until;
-    this.kinds = new TraceKind[SMALLEST];
-    this.sources = new int[SMALLEST];
-    this.targets = new int[SMALLEST];
-    this.times = new long[SMALLEST];
-    this.numbers = new long[SMALLEST];
-    this.sizes = new long[SMALLEST];
-    this.texts = new String[SMALLEST];
+    this.kinds = new TraceKind[MIN_CAPACITY];
+    this.sources = new int[MIN_CAPACITY];
+    this.targets = new int[MIN_CAPACITY];
+    this.times = new long[MIN_CAPACITY];
+    this.numbers = new long[MIN_CAPACITY];
+    this.sizes = new long[MIN_CAPACITY];
+    this.texts = new String[MIN_CAPACITY];
   }
 
   /**
@@ -97,7 +102,7 @@ public final class Trace {
    */
   public void note(String text) {
     simulation.requireOwner();
-    add(TraceKind.NOTE, -1, -1, 0, 0, text);
+    add(TraceKind.NOTE, NO_NODE, NO_NODE, 0, 0, text);
   }
 
   /**
@@ -112,7 +117,7 @@ public final class Trace {
   }
 
   /**
-   * {@return the most recent messages and events of connections, oldest first, one line each}
+   * {@return the most recent messages and connection events, oldest first, one line each}
    *
    * @param limit the maximum number of lines. By default, the trace retains only the last 512
    *     events
@@ -122,10 +127,10 @@ public final class Trace {
   }
 
   /**
-   * {@return the most recent notes, faults, and starts and crashes of nodes, oldest first, one line
-   * each} However many messages there were since, the last 256 of these are kept.
+   * {@return the most recent notes, faults, and node starts and crashes, oldest first, one line
+   * each} The trace retains the last 256 of these, regardless of the number of messages.
    *
-   * @param limit how many lines at most
+   * @param limit the maximum number of lines
    */
   public List<String> notes(int limit) {
     List<Line> lines = List.copyOf(landmarks);
@@ -134,8 +139,8 @@ public final class Trace {
 
   private List<String> last(int limit, Predicate<TraceKind> shown) {
     List<Line> lines = new ArrayList<>();
-    long oldest = Math.max(0, kept - times.length);
-    for (long i = kept - 1; i >= oldest && lines.size() < limit; i--) {
+    long oldest = Math.max(0, recorded - times.length);
+    for (long i = recorded - 1; i >= oldest && lines.size() < limit; i--) {
       if (shown.test(kinds[slot(i)])) {
         String text = line(i);
         lines.add(0, new Line(times[slot(i)], () -> text));
@@ -144,7 +149,10 @@ public final class Trace {
     return sorted(lines);
   }
 
-  /** An event that waits for a disk runs ahead of the others, so its lines may come too early. */
+  /**
+   * Sorts lines by time. A task that waits for a disk runs ahead of the simulation's clock, so
+   * events are not always recorded in time order.
+   */
   private static List<String> sorted(Collection<Line> lines) {
     return lines.stream()
         .sorted(Comparator.comparingLong(Line::time))
@@ -152,21 +160,23 @@ public final class Trace {
         .toList();
   }
 
-  /** The number of the first event that both traces still hold and that differs; -1 if none. */
+  /**
+   * Returns the index of the first differing event that both traces retain, or -1 if none differs.
+   */
   long firstDifference(Trace other) {
-    long from = Math.max(0, Math.max(kept - times.length, other.kept - other.times.length));
-    long to = Math.min(kept, other.kept);
+    long from = Math.max(0, Math.max(recorded - times.length, other.recorded - other.times.length));
+    long to = Math.min(recorded, other.recorded);
     for (long i = from; i < to; i++) {
       if (!line(i).equals(other.line(i))) {
         return i;
       }
     }
-    return kept == other.kept ? -1 : to;
+    return recorded == other.recorded ? -1 : to;
   }
 
-  /** The text of an event, which must still be held if it has happened at all. */
+  /** Formats the event with an index. If the event has occurred, it must still be retained. */
   String line(long index) {
-    if (index >= kept) {
+    if (index >= recorded) {
       return "(the run had ended)";
     }
     int slot = slot(index);
@@ -187,7 +197,7 @@ public final class Trace {
             times[slot],
             numbers[slot],
             0,
-            described(payload));
+            describePayload(payload));
   }
 
   private String text(
@@ -210,39 +220,39 @@ public final class Trace {
     return text.toString();
   }
 
-  /** A description that fails must not hide the failure that is being reported. */
-  private String described(byte[] payload) {
+  /** Describes a message. An exception is caught so that it cannot hide the test's own failure. */
+  private String describePayload(byte[] payload) {
     try {
-      return description == null ? "" : description.apply(payload);
+      return describer == null ? "" : describer.apply(payload);
     } catch (RuntimeException e) {
       return payload.length + " B, not described: " + e;
     }
   }
 
-  void describeMessages(Function<byte[], String> newDescription) {
-    description = newDescription;
+  void describeMessages(Function<byte[], String> newDescriber) {
+    describer = newDescriber;
     payloads = new byte[times.length][];
   }
 
   void task(@Nullable SimulatedNode node) {
-    add(TraceKind.TASK, node == null ? -1 : node.index(), -1, 0, 0, null);
+    add(TraceKind.TASK, node == null ? NO_NODE : node.index(), NO_NODE, 0, 0, null);
   }
 
   void link(TraceKind kind, Link link, long number, int size) {
     add(kind, link.from().index(), link.to().index(), number, size, null);
   }
 
-  /** Adds bytes that leave a node; they are part of the hash. */
+  /** Records a message that a node sends, and adds its bytes to the hash. */
   void sent(TraceKind kind, Link link, long number, byte[] bytes) {
     hashBytes(bytes);
     arrived(kind, link, number, bytes);
   }
 
-  /** Adds bytes that arrive at a node. */
+  /** Records a message that arrives at a node. Its bytes were hashed when it was sent. */
   void arrived(TraceKind kind, Link link, long number, byte[] bytes) {
     link(kind, link, number, bytes.length);
     if (payloads != null && simulation.now() <= until) {
-      payloads[slot(kept - 1)] = bytes.clone();
+      payloads[slot(recorded - 1)] = bytes.clone();
     }
   }
 
@@ -251,19 +261,19 @@ public final class Trace {
       hashText(text);
     }
     long time = simulation.now();
-    long h = step(hash, kind.code());
-    h = step(h, time);
-    h = step(h, (long) source << 32 ^ target);
-    h = step(h, number);
-    hash = step(h, size);
+    long h = mix(hash, kind.code());
+    h = mix(h, time);
+    h = mix(h, (long) source << 32 ^ target);
+    h = mix(h, number);
+    hash = mix(h, size);
     count++;
     if (time > until) {
       return;
     }
-    int slot = slot(kept);
-    if (slot == 0 && kept > 0 && times.length < capacity) {
+    int slot = slot(recorded);
+    if (slot == 0 && recorded > 0 && times.length < capacity) {
       grow();
-      slot = slot(kept);
+      slot = slot(recorded);
     }
     kinds[slot] = kind;
     sources[slot] = source;
@@ -275,22 +285,22 @@ public final class Trace {
     if (payloads != null) {
       payloads[slot] = null;
     }
-    kept++;
+    recorded++;
     if (kind.isLandmark()) {
-      keep(new Line(time, () -> text(kind, source, target, time, number, size, text)));
+      addLandmark(new Line(time, () -> text(kind, source, target, time, number, size, text)));
     }
   }
 
-  /** Adds a line to the landmarks that is no event: its text may differ between two runs. */
+  /** Adds a line to the {@link #notes} without hashing it, so its text may differ between runs. */
   void remark(String text) {
     if (simulation.now() <= until) {
       long time = simulation.now();
-      keep(new Line(time, () -> Durations.format(time) + "  " + text));
+      addLandmark(new Line(time, () -> Durations.format(time) + "  " + text));
     }
   }
 
-  private void keep(Line landmark) {
-    if (landmarks.size() == KEPT_LANDMARKS) {
+  private void addLandmark(Line landmark) {
+    if (landmarks.size() == MAX_LANDMARKS) {
       landmarks.removeFirst();
     }
     landmarks.addLast(landmark);
@@ -316,10 +326,10 @@ public final class Trace {
     long h = hash;
     int i = 0;
     for (; i <= bytes.length - Long.BYTES; i += Long.BYTES) {
-      h = step(h, (long) LONGS.get(bytes, i));
+      h = mix(h, (long) LONGS.get(bytes, i));
     }
     for (; i < bytes.length; i++) {
-      h = step(h, bytes[i]);
+      h = mix(h, bytes[i]);
     }
     hash = h;
   }
@@ -327,12 +337,12 @@ public final class Trace {
   private void hashText(String text) {
     long h = hash;
     for (int i = 0; i < text.length(); i++) {
-      h = step(h, text.charAt(i));
+      h = mix(h, text.charAt(i));
     }
     hash = h;
   }
 
-  private static long step(long hash, long value) {
+  private static long mix(long hash, long value) {
     long h = (hash ^ value) * MULTIPLIER;
     return h ^ (h >>> 32);
   }

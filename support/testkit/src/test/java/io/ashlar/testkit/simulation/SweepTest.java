@@ -100,7 +100,7 @@ class SweepTest {
     assertThatIllegalArgumentException().isThrownBy(() -> new SweepPlan(1, 1, 0));
   }
 
-  /** The same bug shows with few faults and with many: the former is easier to understand. */
+  /** When several seeds expose a bug, the run with the fewest faults is the easiest to debug. */
   @Test
   void reportsTheFailingSeedWithTheFewestFaults() {
     SimulationCheck check =
@@ -127,7 +127,9 @@ class SweepTest {
     assertThatIllegalArgumentException().isThrownBy(() -> check.sweep(1, 0));
   }
 
-  /** A budget that allows no suspension of a clock made such a test green and empty. */
+  /**
+   * If the fault budget allows no clock suspension, the sweep must not pass without testing one.
+   */
   @Test
   void failsIfAKindOfFaultNeverHappens() {
     SimulationCheck check =
@@ -139,7 +141,7 @@ class SweepTest {
         .hasMessageContaining("times and never happened");
   }
 
-  /** A partition needs two nodes: with one, none was sampled, and the test was green and empty. */
+  /** A partition needs two nodes. A sweep with a single node would test nothing. */
   @Test
   void failsIfThereAreTooFewNodesForAKindOfFault() {
     SimulationCheck check =
@@ -156,7 +158,7 @@ class SweepTest {
     assertThatThrownBy(() -> check.sweep(1, 3)).hasMessageStartingWith("PARTITION was planned");
   }
 
-  /** A history in which every operation has an unknown outcome can always be explained. */
+  /** A history in which every operation has an unknown outcome is trivially linearizable. */
   @Test
   void failsIfNoClientEverGotAResponse() {
     SimulationCheck check =
@@ -181,7 +183,7 @@ class SweepTest {
         .hasMessageStartingWith("no client ever got a response in 3 seeds from 1");
   }
 
-  /** Nodes that never used their simulated disks passed a test of power losses. */
+  /** A power loss test proves nothing if the nodes never use their simulated disks. */
   @Test
   void faultWhoseDiskOperationNeverComesFailsTheTest() {
     FaultKind kind = FaultKind.POWER_LOSS_AT_OPERATION;
@@ -203,7 +205,7 @@ class SweepTest {
         .withOptions(options -> options.disk(node -> CrashFileSystem.create()));
   }
 
-  /** Only a {@link RecordingClient} used to make a sweep notice that all responses were missing. */
+  /** A sweep also detects missing responses in histories that no {@link RecordingClient} wrote. */
   @Test
   void failsOnlyIfNoCheckedHistoryHasAResponse() {
     SimulationCheck check =
