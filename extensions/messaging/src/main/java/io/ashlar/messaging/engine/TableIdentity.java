@@ -16,13 +16,14 @@ public final class TableIdentity {
 
   private final Database database;
   private final String query;
-  private volatile String id;
+  private volatile String expectedId;
 
   /**
-   * A statement that has no effect and returns false unless {@link #query} has the given result.
+   * A statement that compares the result of {@link #query} with the expected table ID. If they
+   * differ, it has no effect and returns false.
    */
   public interface Guarded {
-    boolean run(String id) throws SQLException;
+    boolean run(String expectedId) throws SQLException;
   }
 
   public TableIdentity(Database database, String part, String table) {
@@ -33,15 +34,21 @@ public final class TableIdentity {
             + "'::regclass::oid FROM ashlar_schema WHERE part = '"
             + part
             + "')";
-    id = lookUp(database, query);
+    expectedId = lookUp(database, query);
   }
 
-  /** Returns a subquery whose result survives a failover, but differs in a copy from a template. */
+  /**
+   * Returns an SQL subquery that yields the table's ID. The ID stays the same after a failover, but
+   * differs in a database that was created with this one as its template.
+   */
   public String query() {
     return query;
   }
 
-  /** Uses a thread without thread-locals, so that a routing data source chooses its default. */
+  /**
+   * Reads the ID of the table that the background threads use. The query runs on a new thread, so
+   * that a routing data source cannot see the caller's thread-locals and picks its default target.
+   */
   private static String lookUp(Database database, String query) {
     String action = "identify the database";
     FutureTask<String> lookup =
@@ -50,13 +57,16 @@ public final class TableIdentity {
     return Futures.await(lookup, Waits.within(LOOKUP_TIMEOUT), action);
   }
 
-  /** Runs a statement, and throws if it has met another table. */
+  /**
+   * Runs a guarded statement and returns true, or throws {@link IllegalStateException} if the
+   * statement's connection leads to a different table.
+   */
   public boolean require(Guarded statement) throws SQLException {
-    if (statement.run(id)) {
+    if (statement.run(expectedId)) {
       return true;
     }
-    id = lookUp(database, query); // The database may have been restored from a dump.
-    if (statement.run(id)) {
+    expectedId = lookUp(database, query); // The database may have been restored from a dump.
+    if (statement.run(expectedId)) {
       return true;
     }
     throw new IllegalStateException(
