@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * The requests that a cache got, as keys in their order: a stream that can be read again and again,
- * each time the same.
+ * The sequence of keys that were requested from a cache. A trace can be replayed any number of
+ * times, and always yields the same keys.
  *
  * <pre>{@code
  * PolicySimulator lru = new PolicySimulator(PolicyFactory.LRU, 1_000);
@@ -35,49 +35,50 @@ public interface Trace {
   }
 
   /**
-   * Shows every request, in order.
+   * Passes the key of each request to a consumer, in order.
    *
-   * @param request told each key
-   * @throws MalformedTraceException if a file does not keep to its format
+   * @param request receives each key
+   * @throws MalformedTraceException if a file does not conform to its format
    * @throws java.io.UncheckedIOException if a file cannot be read; the message names it
    */
   void forEach(LongConsumer request);
 
   /**
-   * All requests at once, eight bytes each.
+   * Reads all requests into an array, which takes eight bytes per request.
    *
-   * @param longest requests it may have
+   * @param maxRequests the maximum number of requests
    * @return the keys, in order
-   * @throws TraceTooLongException if it has more
-   * @throws MalformedTraceException if a file does not keep to its format
+   * @throws TraceTooLongException if the trace has more requests
+   * @throws MalformedTraceException if a file does not conform to its format
    * @throws java.io.UncheckedIOException if a file cannot be read; the message names it
    */
-  default long[] toArray(int longest) {
-    var kept =
+  default long[] toArray(int maxRequests) {
+    var collector =
         new LongConsumer() {
           private long[] keys = new long[1 << 12];
           private int count;
 
           @Override
           public void accept(long key) {
-            if (count == longest) {
-              throw new TraceTooLongException(label(), longest);
+            if (count == maxRequests) {
+              throw new TraceTooLongException(label(), maxRequests);
             }
             if (count == keys.length) {
-              keys = Arrays.copyOf(keys, (int) Math.min(longest, 2L * count));
+              keys = Arrays.copyOf(keys, (int) Math.min(maxRequests, 2L * count));
             }
             keys[count++] = key;
           }
         };
-    forEach(kept);
-    return Arrays.copyOf(kept.keys, kept.count);
+    forEach(collector);
+    return Arrays.copyOf(collector.keys, collector.count);
   }
 
   /**
-   * A trace in a file, whose format is told by the first bytes. It is unpacked while it is read:
-   * {@code .gz} by gzip, {@code .xz} by xz (with {@code org.tukaani:xz} on the class path).
+   * Returns the trace in a file, whose format is detected from its first bytes. Files that end in
+   * {@code .gz} or {@code .xz} are decompressed as they are read. The latter need {@code
+   * org.tukaani:xz} on the class path.
    *
-   * @param file where it is; not opened yet
+   * @param file the trace file, which this method does not open
    * @return the trace
    */
   static Trace of(Path file) {
@@ -85,10 +86,11 @@ public interface Trace {
   }
 
   /**
-   * A trace in a file of a known format, unpacked as by {@link #of(Path)}.
+   * Returns the trace in a file of a known format. The file is decompressed as in {@link
+   * #of(Path)}.
    *
-   * @param file where it is; not opened yet
-   * @param format how the requests are written
+   * @param file the trace file, which this method does not open
+   * @param format the file's format
    * @return the trace
    */
   static Trace of(Path file, TraceFormat format) {
