@@ -39,7 +39,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
   private final WriteCoordinator<K, V> writes;
   private final RequestCounts requests = new RequestCounts();
 
-  /** Null if the cache was built without one. */
+  /** The default loader, or null if the cache was built without one. */
   private final @Nullable CacheLoader<? super K, V> loader;
 
   BoundedCache(CacheBuilder<K, V> options, @Nullable CacheLoader<? super K, V> loader) {
@@ -99,13 +99,13 @@ final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K,
     return entry == null ? null : peek(key, entry);
   }
 
-  /** Does the same for a key that had the given entry a moment ago. */
+  /** Returns the value as {@link #peek(Object)} does, given the entry that the key just had. */
   @Nullable V peek(K key, Entry<K, V> entry) {
     V value = reader.peek(entry, reader.now());
     return value != null ? value : writes.readUnderLock(key, entry.hash(), reader::peek);
   }
 
-  /** Collects some entries and their keys for an iteration over all. */
+  /** Collects the next batch of entries and their keys for an iterator. */
   long fetch(long position, Collection<Entry<K, V>> entries, Collection<K> keys) {
     return store.collect(position, entries, keys);
   }

@@ -383,7 +383,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
       @Nullable CacheLoader<? super K1, V1> loader) {
     if (maximumSize == UNSET && maximumWeight == UNSET) {
       throw new IllegalStateException(
-          "no bound: set maximumSize or maximumWeight (Long.MAX_VALUE if you mean it)");
+          "no bound: set maximumSize or maximumWeight (Long.MAX_VALUE for an unbounded cache)");
     }
     if (maximumSize != UNSET && maximumWeight != UNSET) {
       throw new IllegalStateException(

@@ -5,7 +5,7 @@ public enum RemovalCause {
   /** A caller invalidated the entry. */
   EXPLICIT(false),
 
-  /** The value was replaced by another one. */
+  /** The value was replaced with another one. */
   REPLACED(false),
 
   /**

@@ -171,7 +171,7 @@ class AsyncCacheTest {
 
     assertThat(noMap).isCompletedExceptionally();
     assertThat(rejecting).isCompletedExceptionally();
-    assertThatThrownBy(noMap::join).hasRootCauseMessage("what the loader returned");
+    assertThatThrownBy(noMap::join).hasRootCauseMessage("the loader returned null");
     assertThatThrownBy(rejecting::join).hasRootCauseMessage("another type of key");
     assertThat(cache.get("a", key -> "v")).isEqualTo("v");
   }
@@ -219,7 +219,7 @@ class AsyncCacheTest {
           .hasCauseInstanceOf(CacheLoadException.class)
           .hasRootCauseInstanceOf(IOException.class);
     }
-    assertThatThrownBy(nothing::join).hasRootCauseMessage("what the loader returned");
+    assertThatThrownBy(nothing::join).hasRootCauseMessage("the loader returned null");
     assertThat(cache.stats().loadFailures()).isEqualTo(3);
     assertThat(cache.size()).isZero();
   }

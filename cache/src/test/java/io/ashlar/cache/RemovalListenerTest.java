@@ -308,7 +308,10 @@ class RemovalListenerTest {
     assertThat(cache.pendingRemovals()).isZero();
   }
 
-  /** A cache for one entry whose listener causes further removals until it was called so often. */
+  /**
+   * A cache for one entry whose listener causes further removals until it has been called this many
+   * times.
+   */
   private BoundedCache<Integer, String> cacheWithRemovals(int most, Executor executor) {
     AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =

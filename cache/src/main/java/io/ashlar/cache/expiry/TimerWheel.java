@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * number of a tick is read as digits of base 64, and there is one level of 64 slots for each digit
  * (hierarchical wheels: Varghese and Lauck 1987, "Hashed and hierarchical timing wheels", SOSP,
  * section 6.2). An entry is placed at the level of the first digit in which its tick differs from
- * the present one, in the slot of that digit:
+ * the current one, in the slot of that digit:
  *
  * <pre>
  *   now          1 . 07 . 30
@@ -53,10 +53,10 @@ public final class TimerWheel<E extends Timed> {
   /** The number of digits in the largest possible tick. */
   private static final int LEVELS = 8;
 
-  private static final int GONE_TOLERATED = 64;
+  private static final int CLEANUP_THRESHOLD = 64;
 
-  private static final int SMALLEST_CHUNK = 4;
-  private static final int LARGEST_CHUNK = 128;
+  private static final int MIN_CHUNK_SIZE = 4;
+  private static final int MAX_CHUNK_SIZE = 128;
 
   /** A part of a slot's entries. All chunks but the newest are full. */
   private static final class Chunk {
@@ -64,8 +64,8 @@ public final class TimerWheel<E extends Timed> {
     final @Nullable Chunk older;
     int count;
 
-    Chunk(int room, @Nullable Chunk older) {
-      entries = new Object[room];
+    Chunk(int capacity, @Nullable Chunk older) {
+      entries = new Object[capacity];
       this.older = older;
     }
   }
@@ -99,12 +99,12 @@ public final class TimerWheel<E extends Timed> {
    * @param entry the entry, which must not be in the wheel
    */
   public void add(E entry) {
-    layOut(entry);
+    place(entry);
     count++;
   }
 
   /**
-   * Removes and returns an entry that expired before the present tick began.
+   * Removes and returns an entry that expired before the current tick began.
    *
    * @param now nanoseconds since the wheel's creation, at least 0; if it is earlier than in a
    *     previous call, nothing has expired
@@ -117,7 +117,7 @@ public final class TimerWheel<E extends Timed> {
 
   /**
    * Removes and returns an entry that has expired, to the nanosecond. Each call may have to examine
-   * all entries of the present tick.
+   * all entries of the current tick.
    *
    * @param now nanoseconds since the wheel's creation, at least 0
    * @return an entry, or null if there is none
@@ -144,7 +144,7 @@ public final class TimerWheel<E extends Timed> {
 
   private @Nullable E poll(long now, long lastTick, int scanLimit) {
     long tick = now >>> TICK_BITS;
-    int looks = scanLimit;
+    int stepsLeft = scanLimit;
     int level = 0;
     while (level < LEVELS) {
       Level slots = levels[level];
@@ -152,15 +152,15 @@ public final class TimerWheel<E extends Timed> {
         level++;
         continue;
       }
-      if (--looks < 0) {
+      if (--stepsLeft < 0) {
         return null;
       }
       nowTick = Math.max(nowTick, start(level, slots));
       int slot = Long.numberOfTrailingZeros(slots.occupied);
-      boolean present = level == 0 && start(level, slots) == tick;
-      E entry = present ? takeOver(slots, slot, now) : takeNewest(slots, slot);
+      boolean isCurrentTick = level == 0 && start(level, slots) == tick;
+      E entry = isCurrentTick ? takeFromCurrentTick(slots, slot, now) : takeNewest(slots, slot);
       if (entry == null) {
-        level++; // the other entries of the present tick have yet to expire
+        level++; // the other entries of the current tick have yet to expire
         continue;
       }
       if (entry.isGone()) {
@@ -170,7 +170,7 @@ public final class TimerWheel<E extends Timed> {
         count--;
         return entry;
       } else {
-        layOut(entry);
+        place(entry);
       }
       level = 0;
     }
@@ -182,7 +182,7 @@ public final class TimerWheel<E extends Timed> {
   /** Records that an entry was removed. Its {@link Timed#isGone} already returns true. */
   public void removed() {
     gone++;
-    if (gone > GONE_TOLERATED + count / 4) {
+    if (gone > CLEANUP_THRESHOLD + count / 4) {
       clean();
     }
   }
@@ -205,7 +205,7 @@ public final class TimerWheel<E extends Timed> {
     return count;
   }
 
-  private void layOut(E entry) {
+  private void place(E entry) {
     long due = Math.max(nowTick, entry.expiresAt() >>> TICK_BITS);
     int level = (63 - Long.numberOfLeadingZeros((due ^ nowTick) | 1)) / DIGIT_BITS;
     Level slots = levels[level];
@@ -219,11 +219,11 @@ public final class TimerWheel<E extends Timed> {
   private void put(Level slots, int slot, E entry) {
     Chunk chunk = slots.newest[slot];
     if (chunk == null) {
-      chunk = new Chunk(SMALLEST_CHUNK, null);
+      chunk = new Chunk(MIN_CHUNK_SIZE, null);
       slots.newest[slot] = chunk;
       slots.occupied |= 1L << slot;
     } else if (chunk.count == chunk.entries.length) {
-      chunk = new Chunk(Math.min(2 * chunk.count, LARGEST_CHUNK), chunk);
+      chunk = new Chunk(Math.min(2 * chunk.count, MAX_CHUNK_SIZE), chunk);
       slots.newest[slot] = chunk;
     }
     chunk.entries[chunk.count++] = entry;
@@ -235,10 +235,10 @@ public final class TimerWheel<E extends Timed> {
   }
 
   /**
-   * Takes an entry that need not stay in the present tick's slot, because it was removed, has
+   * Takes an entry that need not stay in the current tick's slot, because it was removed, has
    * expired or was postponed. Returns null if all have to stay.
    */
-  private @Nullable E takeOver(Level slots, int slot, long now) {
+  private @Nullable E takeFromCurrentTick(Level slots, int slot, long now) {
     for (Chunk chunk = slots.newest[slot]; chunk != null; chunk = chunk.older) {
       for (int at = chunk.count - 1; at >= 0; at--) {
         E entry = entry(chunk, at);
@@ -281,10 +281,10 @@ public final class TimerWheel<E extends Timed> {
 
   /** Examines some chunks and drops the entries that were removed. Called only if there are any. */
   private void clean() {
-    int looks = 0;
-    while (looks < LARGEST_CHUNK && gone > 0) {
+    int examined = 0;
+    while (examined < MAX_CHUNK_SIZE && gone > 0) {
       Chunk chunk = nextToClean();
-      looks += 1 + chunk.count;
+      examined += 1 + chunk.count;
       for (int at = chunk.count - 1; at >= 0; at--) {
         if (entry(chunk, at).isGone()) {
           // An entry that was examined before takes its place.
@@ -296,7 +296,10 @@ public final class TimerWheel<E extends Timed> {
     }
   }
 
-  /** Returns the next chunk in a round through all slots, and through each from the newest on. */
+  /**
+   * Returns the next chunk to clean. Cleaning cycles through all slots, and visits the chunks of
+   * each slot from newest to oldest.
+   */
   private Chunk nextToClean() {
     Chunk next = cleaned == null ? null : cleaned.older;
     while (next == null) {

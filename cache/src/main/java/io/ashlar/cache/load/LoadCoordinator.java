@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * for. The loader then runs without the lock. {@link #complete} stores the result if the load is
  * still registered, which it is unless the key was written or invalidated meanwhile. A result that
  * is not stored goes to the removal listener. Blocking, bulk, asynchronous and background loads
- * differ only in who runs the loader.
+ * differ only in how the loader is run.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -81,7 +81,7 @@ public final class LoadCoordinator<K, V> {
     this.executor = executor;
   }
 
-  /** Returns the value of a key, claims the key, or finds the claim that is in the way. */
+  /** Returns the value of a key, claims the key, or finds another claim to wait for. */
   Ticket<K, V> claim(K key, int hash) {
     long start = ticker.getAsLong();
     long now = store.lockAt(store.timeOf(start));
@@ -172,7 +172,10 @@ public final class LoadCoordinator<K, V> {
     load.end();
   }
 
-  /** Throws nothing. */
+  /**
+   * Stores the result of a load that is still registered. An exception fails the load instead of
+   * being thrown.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // the stage only stores
   @GuardedBy("store.lock")
   private void storeIfRegistered(Claim<K, V> load, long now) {
@@ -187,8 +190,8 @@ public final class LoadCoordinator<K, V> {
         owner.futureFor(new CompletableFuture<>()).thenRun(() -> storeLater(load, now));
       } else if (!claims.remove(load)) {
         reportDiscarded(load);
-      } else if (!revivesOldValue(load, now)) {
-        store.write(load.key, load.hash, load.result(), now);
+      } else {
+        storeUnlessRevived(load, now);
       }
     } catch (RuntimeException | Error e) { // thrown by a key's equals, or for lack of memory
       claims.remove(load);
@@ -196,7 +199,10 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
-  /** An object that has been in the cache is left out, because it is reported when it leaves. */
+  /**
+   * Reports a loaded value that is not stored. Skips an object that has been in the cache, because
+   * its own removal reports it.
+   */
   @GuardedBy("store.lock")
   private void reportDiscarded(Claim<K, V> load) {
     if (load.hasLoadedNewValue()) {
@@ -204,10 +210,15 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
-  /** A value that was evicted or has expired must not return: a listener may have closed it. */
+  /**
+   * Stores the result, unless the loader returned the old value and that value has since been
+   * evicted or has expired. A listener may already have closed such a value.
+   */
   @GuardedBy("store.lock")
-  private boolean revivesOldValue(Claim<K, V> load, long now) {
-    return load.hasKeptOldValue() && store.findLive(load.key, load.hash, now) == null;
+  private void storeUnlessRevived(Claim<K, V> load, long now) {
+    if (!load.hasKeptOldValue() || store.findLive(load.key, load.hash, now) != null) {
+      store.write(load.key, load.hash, load.result(), now);
+    }
   }
 
   /** Runs in the thread of the function that owned the key, which then notifies the listeners. */
@@ -223,7 +234,7 @@ public final class LoadCoordinator<K, V> {
   /** The callers of a refresh have the old value, so only the log can show its failure. */
   private void logFailedRefreshes(Stream<Claim<K, V>> batch, Throwable failure) {
     if (batch.anyMatch(load -> load.kind == Kind.REFRESH)) {
-      LOG.warn("cache={}, a refresh failed, the old value stays", name, failure);
+      LOG.warn("cache={}, a refresh failed; keeping the old value", name, failure);
     }
   }
 
@@ -248,7 +259,7 @@ public final class LoadCoordinator<K, V> {
     return load.outcome();
   }
 
-  /** Waits for another thread's claim, and returns whether its outcome is for this caller too. */
+  /** Waits for another thread's claim, and returns whether this caller may share its outcome. */
   private boolean await(Claim<K, V> other) {
     try {
       other.await();
@@ -284,7 +295,10 @@ public final class LoadCoordinator<K, V> {
     return inOrder;
   }
 
-  /** Does what the tickets say, and returns the keys that have to be claimed again. */
+  /**
+   * Runs this caller's loads, waits for the other claims, and returns the keys that have to be
+   * claimed again.
+   */
   private List<K> serve(
       Map<K, Ticket<K, V>> tickets, BulkLoader<? super K, ? extends V> loader, Map<K, V> found) {
     List<Claim<K, V>> own = ownClaims(tickets.values());
@@ -293,7 +307,7 @@ public final class LoadCoordinator<K, V> {
     if (!refreshes.isEmpty()) {
       submit(refreshes, () -> runAll(refreshes, loader));
     }
-    // Its own loads come before any wait, because the threads that it waits for may need them.
+    // Run our own loads before waiting, because the threads that we wait for may need them.
     if (!loads.isEmpty()) {
       runAll(loads, loader);
       loads.get(0).throwIfFailed(keysOf(loads));
@@ -383,7 +397,8 @@ public final class LoadCoordinator<K, V> {
   }
 
   /**
-   * Returns a caller's own future of a request, which gets that future for {@link Claim#futureFor}.
+   * Starts a request, and returns a separate future of its result that the caller may cancel. The
+   * request receives that future, to pass it to {@link Claim#futureFor}.
    */
   @SuppressWarnings("FutureReturnValueIgnored") // the stage only passes the outcome on
   static <T extends @Nullable Object> CompletableFuture<T> abandonable(
@@ -448,14 +463,14 @@ public final class LoadCoordinator<K, V> {
     return ticket;
   }
 
-  /** Records the result of a loader. Runs the weigher and the rules of expiration. */
+  /** Records the result of a loader. Runs the weigher and the expiration rules. */
   void succeed(Claim<K, V> load, @Nullable V value) {
     load.loaded = value;
     load.succeed(value == null ? null : store.prepare(load.key, value));
   }
 
   void succeedAll(List<Claim<K, V>> batch, @Nullable Map<?, ? extends V> values) {
-    Objects.requireNonNull(values, "what the loader returned");
+    Objects.requireNonNull(values, "the loader returned null");
     // All values are recorded first, so that they are reported even if the weigher rejects one.
     batch.forEach(load -> load.loaded = values.get(load.key));
     batch.forEach(load -> succeed(load, load.loaded));

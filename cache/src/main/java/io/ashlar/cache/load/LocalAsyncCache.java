@@ -132,7 +132,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
       List<Claim<K, V>> batch, Callable<CompletionStage<? extends T>> loader, Consumer<T> record) {
     CompletionStage<? extends T> stage;
     try {
-      stage = Objects.requireNonNull(loader.call(), "what the loader returned");
+      stage = Objects.requireNonNull(loader.call(), "the loader returned null");
     } catch (Throwable e) {
       stage = CompletableFuture.failedFuture(e);
     }

@@ -125,7 +125,10 @@ public final class WriteCoordinator<K, V> {
     return update(key, Claims::blockerOf, function);
   }
 
-  /** Does the same, but returns null if the key is absent, and so need not wait for its load. */
+  /**
+   * Runs a function while it owns a key that has a value. Returns null if the key is absent,
+   * without waiting for an in-flight load.
+   */
   public @Nullable V updateIfPresent(K key, BiFunction<OwnedEntry<K, V>, V, @Nullable V> function) {
     return update(
         key,
@@ -143,7 +146,7 @@ public final class WriteCoordinator<K, V> {
     long now = lockWhenFree(key, hash, blocker);
     try {
       if (claims.blockerOf(key, hash) != null) {
-        return null; // updateIfPresent has met a load, so the key is absent
+        return null; // updateIfPresent found a load in flight, so the key is absent
       }
       entry = store.findLive(key, hash, now);
       owned = new OwnedEntry<>(store, key, entry == null ? null : entry.value());
@@ -158,7 +161,7 @@ public final class WriteCoordinator<K, V> {
       try {
         return function.apply(owned);
       } finally {
-        now = reader.now(); // a lifetime begins when the value is there
+        now = reader.now(); // a lifetime begins when the function returns
       }
     } finally {
       release(claim, entry, owned, now);
@@ -219,7 +222,7 @@ public final class WriteCoordinator<K, V> {
     owners.forEach(Claim::awaitUninterruptibly);
   }
 
-  /** Acquires the lock at a moment when no claim is in the way, and returns the time. */
+  /** Acquires the lock at a moment when no claim blocks the key, and returns the time. */
   private long lockWhenFree(K key, int hash, ClaimLookup<K, V> blocker) {
     while (true) {
       Claim<K, V> other;

@@ -37,7 +37,7 @@ final class Arc implements EvictionPolicy {
   private final GhostQueue b2 = new GhostQueue();
   private double target;
 
-  /** The state of the new entry's key in the ghost lists. */
+  /** Whether the new entry's key was found in one of the ghost lists. */
   private boolean seenBefore;
 
   private boolean inB2;

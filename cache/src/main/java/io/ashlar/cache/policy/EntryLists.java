@@ -61,7 +61,7 @@ final class EntryLists {
     listOf[id] = NOWHERE;
   }
 
-  /** Makes an entry the newest of a list, which may be its present one. */
+  /** Makes an entry the newest of a list, which may be its current one. */
   void moveToNewest(int list, int id) {
     remove(id);
     link(list, id);

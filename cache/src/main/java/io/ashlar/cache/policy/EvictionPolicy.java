@@ -16,7 +16,7 @@ package io.ashlar.cache.policy;
  *   miss:  prepare(fingerprint)               announces a new entry
  *          while there is no room: evict()    chooses the victim
  *          add(id, fingerprint, weight)       adds the new entry
- *   removed, expired or replaced by an entry of another weight:
+ *   removed, expired or replaced with an entry of another weight:
  *          remove(id)
  * </pre>
  *
@@ -73,7 +73,7 @@ public interface EvictionPolicy {
   void remove(int id);
 
   /**
-   * Changes the capacity. If the present entries exceed it, the owner calls {@link #evict} until
+   * Changes the capacity. If the current entries exceed it, the owner calls {@link #evict} until
    * they fit, before any other call. If it evicts an entry that a remapping function owns, it adds
    * that entry again, even beyond the capacity, and evicts it when the function has returned.
    *

@@ -127,7 +127,7 @@ final class Lfu implements EvictionPolicy {
   private Bucket bucket(int id) {
     Bucket bucket = bucketOf[id];
     if (bucket == null) {
-      throw new IllegalStateException("id=" + id + ", not here");
+      throw new IllegalStateException("id=" + id + ", is not tracked by this policy");
     }
     return bucket;
   }

@@ -9,7 +9,7 @@ package io.ashlar.cache.policy;
  * list update and paging rules", section 4) show that with k entries LRU misses at most k times as
  * often as the optimal policy, and that no policy without knowledge of the future has a better
  * worst case. Its weakness is the scan: n entries used once evict n that are used daily. In a loop
- * over one entry more than fit, it never gets a hit.
+ * over just one more key than the cache can hold, it never gets a hit.
  *
  * <h2>Why every operation is O(1)</h2>
  *
@@ -18,7 +18,7 @@ package io.ashlar.cache.policy;
  * <pre>
  *   hash table   [0] -> A -> D      which entry has this key?  (the owner's)
  *                [1]
- *                [2] -> C           line: newest - C - A - D - oldest  (this class)
+ *                [2] -> C           list: newest - C - A - D - oldest  (this class)
  * </pre>
  *
  * <ul>
@@ -34,7 +34,7 @@ package io.ashlar.cache.policy;
  * <p>The exact order has its price: each hit modifies the list, so it needs the lock.
  */
 final class Lru implements EvictionPolicy {
-  private static final int LINE = 0;
+  private static final int LIST = 0;
 
   private final EntryLists lists = new EntryLists(1);
 
@@ -52,7 +52,7 @@ final class Lru implements EvictionPolicy {
 
   @Override
   public void use(int id) {
-    lists.moveToNewest(LINE, id);
+    lists.moveToNewest(LIST, id);
   }
 
   @Override
@@ -60,14 +60,14 @@ final class Lru implements EvictionPolicy {
 
   @Override
   public int evict() {
-    int victim = lists.oldest(LINE);
+    int victim = lists.oldest(LIST);
     lists.remove(victim);
     return victim;
   }
 
   @Override
   public void add(int id, long fingerprint, int weight) {
-    lists.add(LINE, id, fingerprint, weight);
+    lists.add(LIST, id, fingerprint, weight);
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.lang.invoke.VarHandle;
  * This one is <em>blocked</em> (Putze, Sanders and Singler 2009): the hash selects one block of 64
  * bytes, which is a cache line, and all bits are set within it, one in each of its eight words. So
  * a lookup costs one cache miss and no dependent reads. Some blocks get more keys than others, so
- * it needs slightly more memory for the same error rate: 10.1 bits per key for 1 %, where a plain
+ * it needs slightly more memory for the same error rate: 10.1 bits per key for 1%, where a plain
  * filter needs 9.6. See {@link BloomSizing}.
  *
  * <p>Keys are given as 64-bit hashes, all of whose bits must be well distributed. Keys can be added

@@ -69,7 +69,7 @@ public final class BloomGuard<K> implements Predicate<K> {
   /**
    * Creates an empty guard, which rejects every key.
    *
-   * @param expectedKeys the expected number of keys, 0 or more; up to about six billion at 1 %
+   * @param expectedKeys the expected number of keys, 0 or more; up to about six billion at 1%
    * @param falsePositives the fraction of nonexistent keys that pass when the guard contains the
    *     expected number of keys, from 0.000001 to 0.5
    * @param <K> type of the keys

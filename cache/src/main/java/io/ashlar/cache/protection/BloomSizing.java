@@ -7,7 +7,7 @@ package io.ashlar.cache.protection;
  * 1970; formulas as in Broder and Mitzenmacher, "Network Applications of Bloom Filters: A Survey",
  * Internet Mathematics 1(4), 2004, section 2): for n keys and a false-positive rate p, the optimum
  * is {@code m = -n ln p / (ln 2)^2} bits and {@code k = m/n ln 2} hashes. For n = 1,000,000 and p =
- * 1 % that is 9,585,059 bits and 7 hashes.
+ * 1% that is 9,585,059 bits and 7 hashes.
  *
  * <p><b>Blocked</b>: keys are assigned to blocks at random. With blocks of B bits and b bits per
  * key, the number of keys in a block is Poisson distributed with mean B/b. A crowded block adds

@@ -288,7 +288,7 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
     // While a store is down, every key fails. A stack trace for each would flood the log.
     long due = nextWarningAt.get();
     if (now - due >= 0 && nextWarningAt.compareAndSet(due, now + WARNING_INTERVAL_NANOS)) {
-      LOG.warn("cache={}, a load failed, the old value stays", name(), failure);
+      LOG.warn("cache={}, a load failed; keeping the old value", name(), failure);
     }
   }
 

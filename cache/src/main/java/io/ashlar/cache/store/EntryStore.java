@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * bound, {@code size} and {@code invalidateAll} would no longer hold at one instant. One shard
  * could be full while another has space. And each shard would learn from its own requests only:
  * with sixteen shards, the mean hit ratio over sixteen published traces and sizes falls from 61.6
- * to 58.2 %. (Small caches lose; from 25,000 entries on, shards do as well as the whole.) If your
+ * to 58.2%. (Small caches lose; from 25,000 entries on, shards do as well as the whole.) If your
  * write rate exceeds one lock, shard in your own code: keep several caches and pick one by the
  * key's hash.
  *
@@ -89,7 +89,10 @@ public final class EntryStore<K, V> {
   /** Null if no scheduler removes expired entries. */
   private final @Nullable ExpiryTimer timer;
 
-  /** The pinned entries, each with whether the timer wheel has given it up as expired. */
+  /**
+   * The pinned entries. The value is true if the entry expired while it was pinned, and has
+   * therefore left the timer wheel.
+   */
   @GuardedBy("lock")
   private final IdentityHashMap<Entry<K, V>, Boolean> pinned = new IdentityHashMap<>(1);
 
@@ -123,10 +126,10 @@ public final class EntryStore<K, V> {
     collected = options.weakKeys() ? new ReferenceQueue<>() : null;
     table = new HashTable<>(lock, weigher == null ? maximum : 1);
     PolicyFactory policy = options.policy();
-    ExpiryLayout ends = lifetimes == null ? ExpiryLayout.NONE : lifetimes.ends();
+    ExpiryLayout layout = lifetimes == null ? ExpiryLayout.NONE : lifetimes.ends();
     order =
         policy == null
-            ? new ClockOrder<>(maximum, weigher != null, ends, random.nextLong())
+            ? new ClockOrder<>(maximum, weigher != null, layout, random.nextLong())
             : new PolicyOrder<>(policy.create(maximum));
     reader = new EntryReader<>(lock, hashing, table, order, lifetimes);
   }
@@ -159,7 +162,8 @@ public final class EntryStore<K, V> {
    * one holder to the next, however long a thread has waited. Otherwise a thread could still see a
    * value that has expired for the thread before it.
    *
-   * @param now the time, which the caller has read before because the ticker is the user's code
+   * @param now the current time. The caller reads it first, because the ticker is user code and
+   *     must not run under the lock
    */
   @SuppressWarnings(
       "GuardedBy") // the checker recognizes only a lock that is released in the same method
@@ -207,7 +211,9 @@ public final class EntryStore<K, V> {
     report();
   }
 
-  /** Returns a number that the lock guards, as of an instant at which no expired entry is left. */
+  /**
+   * Removes all expired entries, and reads a number, such as the size, before it releases the lock.
+   */
   public long withoutExpired(LongSupplier number) {
     long begun = reader.now();
     long result = 0;
@@ -229,17 +235,17 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Collects some entries for an iteration over all; see {@link HashTable#collect}.
+   * Collects the next batch of entries for an iterator; see {@link HashTable#collect}.
    *
-   * @param keys receives the key of each entry. A removed entry has none, but the key may have got
-   *     another entry
+   * @param keys receives the key of each entry. An entry drops its key when it is removed, and the
+   *     iterator needs the key to find a replacement entry
    */
   public long collect(long position, Collection<Entry<K, V>> entries, Collection<K> keys) {
-    List<Entry<K, V>> some = new ArrayList<>();
+    List<Entry<K, V>> batch = new ArrayList<>();
     lock.lock();
     try {
-      long next = table.collect(position, some);
-      for (Entry<K, V> entry : some) {
+      long next = table.collect(position, batch);
+      for (Entry<K, V> entry : batch) {
         K key = entry.reachableKey();
         if (key != null) {
           entries.add(entry);
@@ -265,10 +271,10 @@ public final class EntryStore<K, V> {
 
   /** Removes expired entries in batches. Called by the timer. */
   void wake(long at) {
-    ExpiryTimer alarm = Objects.requireNonNull(timer);
+    ExpiryTimer expiryTimer = Objects.requireNonNull(timer);
     lock.lock();
     try {
-      alarm.woken(at);
+      expiryTimer.woken(at);
     } finally {
       lock.unlock();
     }
@@ -278,7 +284,7 @@ public final class EntryStore<K, V> {
       try {
         removed = expire(now, EXPIRED_IN_BATCH);
         if (removed < EXPIRED_IN_BATCH) {
-          alarm.expect(Objects.requireNonNull(lifetimes).firstDue());
+          expiryTimer.expect(Objects.requireNonNull(lifetimes).firstDue());
         }
       } finally {
         lock.unlock();
@@ -345,7 +351,7 @@ public final class EntryStore<K, V> {
     puts++;
     if (old == null) {
       insert(newEntry(key, hash, value, now), now);
-    } else if (mayStay(old, value, now)) {
+    } else if (canUpdateInPlace(old, value, now)) {
       removalRecorder.replace(old, value.value());
       old.setValue(value.value());
       order.use(old);
@@ -474,7 +480,7 @@ public final class EntryStore<K, V> {
 
   /** Returns whether the new value can be stored in the existing entry. */
   @GuardedBy("lock")
-  private boolean mayStay(Entry<K, V> entry, PreparedValue<V> value, long now) {
+  private boolean canUpdateInPlace(Entry<K, V> entry, PreparedValue<V> value, long now) {
     return entry.weight() == value.weight()
         && !reader.hasExpired(entry, now)
         && (lifetimes == null || !lifetimes.wouldEndSooner(entry, now, value.lifetime()));
@@ -499,7 +505,7 @@ public final class EntryStore<K, V> {
   private void insert(Entry<K, V> entry, long now) {
     int entryWeight = entry.weight();
     if (entryWeight > 0) {
-      if (entryWeight > maximum - pinnedWeight || !admits(entry, now)) {
+      if (entryWeight > maximum - pinnedWeight || !tryAdmit(entry, now)) {
         removalRecorder.evict(entry, RemovalCause.SIZE);
         return;
       }
@@ -525,11 +531,12 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Prepares the policy for a new entry, and returns whether the entry is worth those that have to
-   * make room for it. Only one heavier than 1 can replace several others and has to prove that.
+   * Records the request for a new entry with the policy, and returns whether the entry is admitted.
+   * An entry of weight 1 is always admitted. A heavier one may displace several others, so expired
+   * entries are removed first, and if it still does not fit, the policy decides.
    */
   @GuardedBy("lock")
-  private boolean admits(Entry<K, V> entry, long now) {
+  private boolean tryAdmit(Entry<K, V> entry, long now) {
     order.prepare(entry.hash());
     if (entry.weight() == 1) {
       return true;
@@ -580,19 +587,21 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Removes at most {@code most} expired entries.
+   * Removes at most {@code maxEntries} expired entries.
    *
    * @return the number of entries removed
    */
   @GuardedBy("lock")
-  private int expire(long now, int most) {
+  private int expire(long now, int maxEntries) {
     if (lifetimes == null) {
       return 0;
     }
     int removed = 0;
-    while (removed < most) {
+    while (removed < maxEntries) {
       Entry<K, V> entry =
-          most == ALL_EXPIRED ? lifetimes.pollExactly(now) : lifetimes.poll(now, EXPIRY_SCAN_LIMIT);
+          maxEntries == ALL_EXPIRED
+              ? lifetimes.pollExactly(now)
+              : lifetimes.poll(now, EXPIRY_SCAN_LIMIT);
       if (entry == null) {
         break;
       }
@@ -613,17 +622,17 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Removes at most {@code most} entries whose keys were garbage-collected.
+   * Removes at most {@code maxEntries} entries whose keys were garbage-collected.
    *
    * @return the number of such keys
    */
   @SuppressWarnings("unchecked") // the table holds it in place of a key
   @GuardedBy("lock")
-  private int removeCollected(int most) {
+  private int removeCollected(int maxEntries) {
     if (collected == null) {
       return 0;
     }
-    for (int removed = 0; removed < most; removed++) {
+    for (int removed = 0; removed < maxEntries; removed++) {
       Object gone = collected.poll();
       if (gone == null) {
         return removed;
@@ -634,7 +643,7 @@ public final class EntryStore<K, V> {
         delete(entry);
       }
     }
-    return most;
+    return maxEntries;
   }
 
   @GuardedBy("lock")

@@ -86,21 +86,21 @@ public final class HashTable<K, V> {
   /** The position after the last entry. */
   public static final long END = 1L << 24;
 
-  private static final int BUCKETS_AT_ONCE = 32;
+  private static final int BUCKETS_PER_BATCH = 32;
   private static final int KEPT_BITS = 24;
 
   /** The number of lower bits of a hash that an entry does not store. */
   static final int UNUSED_BITS = 32 - KEPT_BITS;
 
-  private static final int MAXIMUM_BUCKETS = 1 << KEPT_BITS;
+  private static final int MAX_BUCKETS = 1 << KEPT_BITS;
 
   /**
    * Two, because with one bucket the hash would be shifted by 32 bits, which Java treats as a shift
-   * by none.
+   * by zero.
    */
-  private static final int SMALLEST = 2;
+  private static final int MIN_BUCKETS = 2;
 
-  private static final int LARGEST_INITIAL = 16;
+  private static final int MAX_INITIAL_BUCKETS = 16;
 
   private static final VarHandle BUCKET = MethodHandles.arrayElementVarHandle(Entry[].class);
 
@@ -129,8 +129,8 @@ public final class HashTable<K, V> {
    */
   public HashTable(ReentrantLock lock, long expected) {
     this.lock = lock;
-    int length = SMALLEST;
-    while (length < LARGEST_INITIAL && length < expected) {
+    int length = MIN_BUCKETS;
+    while (length < MAX_INITIAL_BUCKETS && length < expected) {
       length *= 2;
     }
     initialBuckets = (byte) length;
@@ -149,8 +149,8 @@ public final class HashTable<K, V> {
     Entry<K, V> entry = first;
     while (entry != null) {
       if (entry.hasHash(hash)) {
-        K held = entry.key; // null if the entry was removed after the scan had reached it
-        if (held == key || (held != null && held.equals(key))) {
+        K storedKey = entry.key; // null if the entry was removed after the scan had reached it
+        if (storedKey == key || (storedKey != null && storedKey.equals(key))) {
           return entry;
         }
       }
@@ -165,11 +165,11 @@ public final class HashTable<K, V> {
       }
     }
     return doubling || buckets != table || first(table, bucket(hash, table.length)) != first
-        ? findForSure(key, hash)
+        ? lockAndFind(key, hash)
         : null;
   }
 
-  private @Nullable Entry<K, V> findForSure(K key, int hash) {
+  private @Nullable Entry<K, V> lockAndFind(K key, int hash) {
     lock.lock();
     try {
       return findUnderLock(key, hash);
@@ -181,9 +181,9 @@ public final class HashTable<K, V> {
   /**
    * Returns the entry of a key, or null. Called with the lock held.
    *
-   * <p>This loop is separate from that in {@link #find} because the JIT compiler optimizes a loop
-   * for the cases it has seen. Writers mostly look for absent keys, which would make the readers'
-   * call of {@code equals} look rare.
+   * <p>This loop is separate from the loop in {@link #find} because the JIT compiler optimizes a
+   * loop for the cases it has seen. Writers mostly look for absent keys, which would make the
+   * readers' call of {@code equals} look rare.
    */
   @SuppressWarnings("ReferenceEquality") // as above
   public @Nullable Entry<K, V> findUnderLock(K key, int hash) {
@@ -192,15 +192,17 @@ public final class HashTable<K, V> {
     int others = 0;
     while (entry != null) {
       if (entry.hasHash(hash)) {
-        K held = entry.key;
-        if (held == key || (held != null && held.equals(key))) {
+        K storedKey = entry.key;
+        if (storedKey == key || (storedKey != null && storedKey.equals(key))) {
           return entry;
         }
         others++;
       }
       entry = entry.next;
     }
-    return others < MAX_IN_CHAIN && collisions == null ? null : findElsewhere(key, hash, others);
+    return others < MAX_IN_CHAIN && collisions == null
+        ? null
+        : findInCollisionIndex(key, hash, others);
   }
 
   /**
@@ -208,14 +210,14 @@ public final class HashTable<K, V> {
    *
    * @param others the number of other keys with this hash in the chain
    */
-  private @Nullable Entry<K, V> findElsewhere(K key, int hash, int others) {
-    CollisionIndex<K, V> present = collisions;
+  private @Nullable Entry<K, V> findInCollisionIndex(K key, int hash, int others) {
+    CollisionIndex<K, V> index = collisions;
     if (others >= MAX_IN_CHAIN && CollisionIndex.ranks(key)) {
-      if (present == null) {
-        present = new CollisionIndex<>();
-        collisions = present;
+      if (index == null) {
+        index = new CollisionIndex<>();
+        collisions = index;
       }
-      present.gather(hash);
+      index.gather(hash);
     }
     if (others >= SLOW_CHAIN && !warned) {
       warned = true;
@@ -225,12 +227,12 @@ public final class HashTable<K, V> {
           others,
           key.getClass());
     }
-    return present == null ? null : present.find(key, hash);
+    return index == null ? null : index.find(key, hash);
   }
 
   /** Adds an entry. Its key must be absent, or its predecessor about to be removed. */
   public void add(Entry<K, V> entry) {
-    if (size >= buckets.length && buckets.length < MAXIMUM_BUCKETS) {
+    if (size >= buckets.length && buckets.length < MAX_BUCKETS) {
       grow();
     }
     size++;
@@ -254,12 +256,12 @@ public final class HashTable<K, V> {
     @Nullable Entry<K, V>[] table = buckets;
     int bucket = bucket(entry.hash(), table.length);
     Entry<K, V> before = null;
-    Entry<K, V> walker = table[bucket];
-    while (walker != null && walker != entry) {
-      before = walker;
-      walker = walker.next;
+    Entry<K, V> current = table[bucket];
+    while (current != null && current != entry) {
+      before = current;
+      current = current.next;
     }
-    if (walker == null) {
+    if (current == null) {
       CollisionIndex<K, V> others = collisions;
       boolean removed = others != null && others.remove(entry, Objects.requireNonNull(entry.key));
       size -= removed ? 1 : 0;
@@ -306,8 +308,8 @@ public final class HashTable<K, V> {
   public long collect(long position, Collection<Entry<K, V>> into) {
     @Nullable Entry<K, V>[] table = buckets;
     int bucket = (int) ((position * table.length) >>> KEPT_BITS);
-    int looked = 0;
-    while (bucket < table.length && looked++ < BUCKETS_AT_ONCE) {
+    int scanned = 0;
+    while (bucket < table.length && scanned++ < BUCKETS_PER_BATCH) {
       for (Entry<K, V> e = table[bucket]; e != null; e = e.next) {
         if (e.hash() >>> UNUSED_BITS >= position) {
           into.add(e);
@@ -316,7 +318,7 @@ public final class HashTable<K, V> {
       bucket++;
     }
     // The first hash of the next bucket.
-    long next = ((long) bucket * MAXIMUM_BUCKETS + table.length - 1) / table.length;
+    long next = ((long) bucket * MAX_BUCKETS + table.length - 1) / table.length;
     CollisionIndex<K, V> others = collisions;
     if (others != null) {
       others.collect(position, next, into);

@@ -126,7 +126,7 @@ public final class FrequencySketch {
    * Halves the counters after fewer counts from now on, as is appropriate when the cache has become
    * smaller. The memory and the counts are kept.
    *
-   * @param part the new interval between halvings as a fraction of the present one, from 0 to 1
+   * @param part the new interval between halvings as a fraction of the current one, from 0 to 1
    */
   public void fadeFaster(double part) {
     sampleSize = Math.max(SAMPLES_PER_ENTRY, (long) (sampleSize * part));

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>The window's size</h2>
  *
- * If old keys return (loops, scans), a window of 1 % is best. If new keys are popular for a while,
- * one of 50 or 80 % is best. No fixed size is good everywhere. {@link WindowSizeTuner} determines
+ * If old keys return (loops, scans), a window of 1% is best. If new keys are popular for a while,
+ * one of 50 or 80% is best. No fixed size is good everywhere. {@link WindowSizeTuner} determines
  * which one would have had the most hits recently, and the window moves there in small steps. No
  * entries are moved at that time. If the window is too large, its candidates enter main's free
  * space without a contest. If it is too small, it grows, because main gives up victims without a
@@ -73,13 +73,13 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   private static final int SKETCH_BYTES_PER_ENTRY = 4;
   private static final int WARM = 6;
   private static final int LUCKY_ONE_IN = 128;
-  private static final int GONE_TOLERATED = 32;
+  private static final int CLEANUP_THRESHOLD = 32;
 
   /**
-   * The number of entries to search for removed ones after each removal. With four, at most about
-   * half of the places in the queues belong to removed entries.
+   * The number of queue nodes that each removal examines, to unlink those of removed entries. With
+   * four, at most about half of the nodes in the queues belong to removed entries.
    */
-  private static final int CLEANED_AT_ONCE = 4;
+  private static final int CLEANUP_BATCH = 4;
 
   /** The number of entries that one eviction may spare, move or compare. */
   static final int MAX_STEPS = 1024;
@@ -87,11 +87,12 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   private static final double INITIAL_WINDOW_SHARE = 0.02;
 
   /**
-   * The sketch starts to count when the cache is filled to one part in this many. Starting earlier
-   * would waste memory, because most caches never hold much. Starting much later would harm the
-   * first evictions, because admission depends on what the sketch has seen of the entries.
+   * The sketch starts to count when the total weight reaches the maximum divided by this number.
+   * Starting earlier would waste memory, because most caches never hold much. Starting much later
+   * would harm the first evictions, because admission depends on what the sketch has seen of the
+   * entries.
    */
-  private static final int SKETCHED_PART = 32;
+  private static final int SKETCH_START_DIVISOR = 32;
 
   private long maximum;
   private final ClockQueue<N> window = new ClockQueue<>();
@@ -115,8 +116,8 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   /** Whether the next removal cleans the window, not main. */
   private boolean cleansWindow;
 
-  /** The number of entries that the present eviction may still spare, move or compare. */
-  private int steps;
+  /** The number of entries that the current eviction may still spare, move or compare. */
+  private int stepsLeft;
 
   private long random;
 
@@ -139,7 +140,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     this.maximum = maximum;
     adapts = Double.isNaN(fixedShare);
     random = seed * 0x9E37_79B9_7F4A_7C15L | 1;
-    aimAt(adapts ? INITIAL_WINDOW_SHARE : fixedShare);
+    setWindowShare(adapts ? INITIAL_WINDOW_SHARE : fixedShare);
   }
 
   /**
@@ -156,9 +157,9 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   private void recordInWindowTuner(int hash) {
-    WindowSizeTuner trials = windowTuner;
-    if (trials != null && trials.samples(hash)) {
-      trials.request(hash);
+    WindowSizeTuner tuner = windowTuner;
+    if (tuner != null && tuner.samples(hash)) {
+      tuner.request(hash);
     }
   }
 
@@ -168,12 +169,12 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    * @param hash the hash of the key
    */
   public void prepare(int hash) {
-    if (held() >= maximum / SKETCHED_PART) {
+    if (totalWeight() >= maximum / SKETCH_START_DIVISOR) {
       // The sketch starts small and doubles until it has the size for the full cache.
       sketch.ensureCapacity(
           sketch.hasSpace()
               ? liveCount()
-              : Math.min(2 * liveCount() + 1, 1 + (maximum - 1) / (SKETCHED_PART / 2)));
+              : Math.min(2 * liveCount() + 1, 1 + (maximum - 1) / (SKETCH_START_DIVISOR / 2)));
     }
     sketch.increment(hash);
     recordInWindowTuner(hash);
@@ -187,7 +188,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   public void add(N node) {
     watchIfSampled(node);
     window.add(node);
-    if (windowTuner == null && held() > maximum >>> 1) {
+    if (windowTuner == null && totalWeight() > maximum >>> 1) {
       createWindowTuner(Math.min(maximum, 2 * liveCount()));
     }
   }
@@ -195,9 +196,9 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   /** Records that an entry was removed. Its {@link ClockNode#isGone} already returns true. */
   public void removed() {
     gone++;
-    if (gone > GONE_TOLERATED) {
+    if (gone > CLEANUP_THRESHOLD) {
       ClockQueue<N> queue = cleansWindow ? window : main;
-      gone -= queue.clean(CLEANED_AT_ONCE);
+      gone -= queue.clean(CLEANUP_BATCH);
       if (queue.isAtOldest()) {
         cleansWindow = !cleansWindow;
       }
@@ -205,7 +206,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   /**
-   * Changes the maximum. If the present entries exceed it, the owner calls {@link #evict} until
+   * Changes the maximum. If the current entries exceed it, the owner calls {@link #evict} until
    * they fit. The learned frequencies are kept. The next eviction creates new miniature caches if
    * the cache has become much larger or smaller.
    *
@@ -216,7 +217,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
       sketch.fadeFaster((double) newMaximum / maximum);
     }
     maximum = newMaximum;
-    aimAt(windowShare);
+    setWindowShare(windowShare);
   }
 
   /** Removes all entries. */
@@ -274,7 +275,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (adapts) {
       adapt();
     }
-    steps = MAX_STEPS;
+    stepsLeft = MAX_STEPS;
     // The newcomer enters the window even if it is heavier than the window's target. If main could
     // grow into that space, the candidate and then main's victim would both move without a contest.
     long mainTarget = maximum - Math.max(windowTarget, newcomer);
@@ -283,17 +284,17 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
       // too small, and main would give up entries without a contest.
       boolean windowIsFull = window.weight() > windowTarget - Math.max(1, newcomer);
       if (window.oldest() != null && (windowIsFull || main.oldest() == null)) {
-        N candidate = unused(window, true);
+        N candidate = advanceToUnused(window, true);
         if (candidate == null) {
           continue;
         }
         window.removeOldest(candidate);
-        if (main.weight() + candidate.weight() > mainTarget || --steps < 0) {
+        if (main.weight() + candidate.weight() > mainTarget || --stepsLeft < 0) {
           return contest(candidate, mainTarget);
         }
         main.add(candidate);
       } else {
-        N victim = unused(main, false);
+        N victim = advanceToUnused(main, false);
         if (victim != null) {
           main.removeOldest(victim);
           return victim;
@@ -304,14 +305,14 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   private N contest(N candidate, long mainTarget) {
-    N victim = unused(main, false);
+    N victim = advanceToUnused(main, false);
     if (victim == null) {
       return candidate;
     }
-    int wanted = sketch.frequency(candidate.hash());
+    int candidateFrequency = sketch.frequency(candidate.hash());
     boolean wins =
-        wanted > requestsOfVictims(victim, candidate, wanted, mainTarget)
-            || (wanted >= WARM && (nextRandom() >>> 32) % LUCKY_ONE_IN == 0);
+        candidateFrequency > requestsOfVictims(victim, candidate, candidateFrequency, mainTarget)
+            || (candidateFrequency >= WARM && (nextRandom() >>> 32) % LUCKY_ONE_IN == 0);
     if (!wins) {
       return candidate;
     }
@@ -321,7 +322,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   /**
-   * Returns how often the entries were requested that main has to give up for a candidate: the
+   * Returns the total frequency of the entries that main must evict to admit a candidate: the
    * victim, and the next ones if the candidate is heavier. Stops counting at {@code enough}.
    */
   private int requestsOfVictims(N victim, N candidate, int enough, long mainTarget) {
@@ -329,7 +330,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     long room = Math.max(0, mainTarget - main.weight());
     long missing = (long) candidate.weight() - victim.weight() - room;
     N next = victim.link;
-    while (next != null && missing > 0 && requests < enough && --steps > 0) {
+    while (next != null && missing > 0 && requests < enough && --stepsLeft > 0) {
       if (!next.isGone()) {
         missing -= next.weight();
         requests += sketch.frequency(next.hash()) + next.uses();
@@ -344,7 +345,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    * oldest entry is neither. Returns null if none is left. When the eviction has taken all its
    * steps, returns the entry at the hand, although it was used.
    */
-  private @Nullable N unused(ClockQueue<N> queue, boolean takesAllOff) {
+  private @Nullable N advanceToUnused(ClockQueue<N> queue, boolean clearsUses) {
     N node = queue.oldest();
     while (node != null) {
       if (node.isGone()) {
@@ -352,10 +353,10 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
         gone--;
       } else {
         int uses = node.uses();
-        if (uses == 0 || --steps < 0) {
+        if (uses == 0 || --stepsLeft < 0) {
           return node;
         }
-        int taken = takesAllOff ? uses : 1;
+        int taken = clearsUses ? uses : 1;
         node.setUses(uses - taken);
         for (int i = 0; i < taken; i++) {
           sketch.increment(node.hash());
@@ -368,9 +369,9 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   private void adapt() {
-    WindowSizeTuner trials = windowTuner;
-    if (trials != null && trials.fits(liveCount())) {
-      aimAt(trials.windowShare());
+    WindowSizeTuner tuner = windowTuner;
+    if (tuner != null && tuner.fits(liveCount())) {
+      setWindowShare(tuner.windowShare());
     } else {
       createWindowTuner(liveCount());
     }
@@ -389,18 +390,18 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
       window.forEach(this::watchIfSampled);
       main.forEach(this::watchIfSampled);
     } else if (windowTuner != null) {
-      // With so few entries, the findings from many do not apply.
+      // The window size was tuned for a much larger cache, so it no longer applies.
       windowTuner = null;
-      aimAt(INITIAL_WINDOW_SHARE);
+      setWindowShare(INITIAL_WINDOW_SHARE);
     }
   }
 
   private void watchIfSampled(N node) {
-    WindowSizeTuner trials = windowTuner;
-    node.watch(trials != null && trials.samples(node.hash()));
+    WindowSizeTuner tuner = windowTuner;
+    node.watch(tuner != null && tuner.samples(node.hash()));
   }
 
-  private void aimAt(double share) {
+  private void setWindowShare(double share) {
     windowShare = share;
     windowTarget = Math.max(1, (long) (maximum * share));
   }
@@ -411,7 +412,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   /** Returns the weight of all entries, including removed ones. */
-  private long held() {
+  private long totalWeight() {
     return window.weight() + main.weight();
   }
 

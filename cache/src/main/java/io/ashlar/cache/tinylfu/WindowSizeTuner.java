@@ -23,7 +23,7 @@ import java.lang.invoke.VarHandle;
  * number of sampled requests reaches {@value #PERIOD} times the number of entries in a trial. The
  * window's share then moves towards that of the best trial, by at most {@value #STEP} of the cache,
  * and all counts are halved, so that the recent past counts most. Small differences are not
- * significant: the best trial must lead the one closest to the present window by {@value #NOISE}
+ * significant: the best trial must lead the one closest to the current window by {@value #NOISE}
  * times the square root of its hits, which is about the effect of chance.
  *
  * <h2>What was tried and rejected</h2>
@@ -31,7 +31,7 @@ import java.lang.invoke.VarHandle;
  * The trials differ only in their windows, not in the admission rule. A sixth trial used the rule
  * of S3-FIFO (an entry stays if it is used twice in the first tenth, or returns), and the cache
  * switched to that rule while it was ahead. Over sixteen published traces and sizes, the mean hit
- * ratio was 61.59 % both with and without it; single results changed by -0.3 to +0.2 points.
+ * ratio was 61.59% both with and without it; single results changed by -0.3 to +0.2 points.
  * Choosing the better rule for each trace in hindsight would add 0.3 points, nearly all of them in
  * one trace.
  *
@@ -90,7 +90,7 @@ final class WindowSizeTuner {
    * Creates the trials.
    *
    * @param cacheEntries the number of entries in the cache
-   * @param share the present size of the window as a fraction of the cache
+   * @param share the current size of the window as a fraction of the cache
    * @param seed the seed for the trials' random decisions
    */
   WindowSizeTuner(long cacheEntries, double share, long seed) {

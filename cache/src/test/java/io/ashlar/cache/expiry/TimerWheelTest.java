@@ -204,7 +204,7 @@ class TimerWheelTest {
           }
         } else {
           now += delay(random) / 4;
-          // Not exactly: entries that were due before the present tick.
+          // Not exactly: entries that were due before the current tick.
           boolean exactly = random.nextBoolean();
           long begun = exactly ? now : (now & -TICK) - 1;
           Timer found = exactly ? tested.pollExactly(now) : tested.poll(now, ALL);

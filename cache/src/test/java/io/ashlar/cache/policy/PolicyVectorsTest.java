@@ -91,6 +91,6 @@ class PolicyVectorsTest {
 
     assertThatThrownBy(lfu::evict).hasMessage("nothing to evict");
     lfu.add(0, 0, 1);
-    assertThatThrownBy(() -> lfu.use(3)).hasMessage("id=3, not here");
+    assertThatThrownBy(() -> lfu.use(3)).hasMessage("id=3, is not tracked by this policy");
   }
 }

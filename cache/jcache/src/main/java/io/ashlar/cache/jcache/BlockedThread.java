@@ -37,8 +37,11 @@ final class BlockedThread {
     ALL.remove(Thread.currentThread(), this);
   }
 
-  /** Returns true for exactly one thread of a cycle, which must then stop waiting. */
-  boolean isDeadlockVictim() {
+  /**
+   * Removes this edge from the graph if it is part of a cycle. Returns true for exactly one thread
+   * of the cycle, the victim, which must then stop waiting.
+   */
+  boolean tryBreakDeadlock() {
     List<BlockedThread> cycle = findCycle();
     if (cycle.isEmpty()) {
       return false;

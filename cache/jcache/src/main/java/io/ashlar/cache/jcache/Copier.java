@@ -42,12 +42,14 @@ final class Copier implements UnaryOperator<Object> {
     try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
       out.writeObject(original);
     } catch (IOException e) {
-      throw new CacheException("cannot be copied: " + original.getClass().getName(), e);
+      throw new CacheException(
+          "a key or value cannot be copied: " + original.getClass().getName(), e);
     }
     try (ObjectInputStream in = new ClassLoaderInputStream(bytes.toByteArray())) {
       return in.readObject();
     } catch (IOException | ClassNotFoundException e) {
-      throw new CacheException("cannot be copied: " + original.getClass().getName(), e);
+      throw new CacheException(
+          "a key or value cannot be copied: " + original.getClass().getName(), e);
     }
   }
 

@@ -33,7 +33,7 @@ final class JCache<K, V> implements Cache<K, V> {
   private final JCacheManager manager;
   private final String name;
   private final Settings<K, V> settings;
-  private final LoaderWriterAdapter<K, V> source;
+  private final LoaderWriterAdapter<K, V> loaderWriter;
   private final Statistics statistics = new Statistics();
   private final Listeners<K, V> listeners = new Listeners<>();
   private final Expirations expirations;
@@ -45,7 +45,7 @@ final class JCache<K, V> implements Cache<K, V> {
     this.manager = manager;
     this.name = name;
     this.settings = settings;
-    this.source = new LoaderWriterAdapter<>(settings);
+    this.loaderWriter = new LoaderWriterAdapter<>(settings);
     settings.getCacheEntryListenerConfigurations().forEach(listeners::add);
     UnaryOperator<Object> copier =
         settings.isStoreByValue() ? new Copier(manager.getClassLoader()) : UnaryOperator.identity();
@@ -81,18 +81,18 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if there is none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null for an absent key
   public V get(K key) {
     long start = begin(key);
     V value = find(key, start);
-    return value == null && source.readsThrough() ? loadOnce(key) : value;
+    return value == null && loaderWriter.readsThrough() ? loadOnce(key) : value;
   }
 
   private @Nullable V find(K key, long start) {
     return slots.reading(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           V value = slot.value();
           slot.use();
           return value;
@@ -108,7 +108,7 @@ final class JCache<K, V> implements Cache<K, V> {
             slots.loading(
                 Set.of(missing),
                 load -> {
-                  V loaded = source.load(missing);
+                  V loaded = loaderWriter.load(missing);
                   setLoaded(load, missing, loaded, false);
                   return loaded;
                 }));
@@ -127,7 +127,7 @@ final class JCache<K, V> implements Cache<K, V> {
         found.put(key, value);
       }
     }
-    if (source.readsThrough()) {
+    if (loaderWriter.readsThrough()) {
       found.putAll(loadAll(missing, false));
     }
     return found;
@@ -143,13 +143,13 @@ final class JCache<K, V> implements Cache<K, V> {
   public void loadAll(
       Set<? extends K> keys, boolean replaceExisting, @Nullable CompletionListener listener) {
     beginAll(keys);
-    Set<K> wanted = new HashSet<>(keys);
+    Set<K> keysToLoad = new HashSet<>(keys);
     BackgroundLoads.execute(() -> {
       try {
         if (!replaceExisting) {
-          wanted.removeIf(this::containsKey);
+          keysToLoad.removeIf(this::containsKey);
         }
-        loadAll(wanted, replaceExisting);
+        loadAll(keysToLoad, replaceExisting);
       } catch (RuntimeException e) {
         if (listener != null) {
           listener.onException(e);
@@ -157,7 +157,8 @@ final class JCache<K, V> implements Cache<K, V> {
         return;
       } catch (Error e) {
         if (listener != null) {
-          listener.onException(new CacheLoaderException("the loader failed", e)); // who waits
+          // Otherwise a thread that waits for the listener would hang.
+          listener.onException(new CacheLoaderException("the loader failed", e));
         }
         throw e;
       }
@@ -175,8 +176,8 @@ final class JCache<K, V> implements Cache<K, V> {
     return slots.loading(
         keys,
         load -> {
-          Map<K, V> loaded = new HashMap<>(source.loadAll(new HashSet<>(keys)));
-          // A loader may return further keys, whose cached values can be newer.
+          Map<K, V> loaded = new HashMap<>(loaderWriter.loadAll(new HashSet<>(keys)));
+          // A loader may return keys that were not requested, whose cached values can be newer.
           loaded.keySet().retainAll(keys);
           loaded.values().removeIf(Objects::isNull);
           loaded.forEach((key, value) -> setLoaded(load, key, value, replaceExisting));
@@ -208,25 +209,27 @@ final class JCache<K, V> implements Cache<K, V> {
     }
   }
 
-  private boolean set(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
-    source.write(slot.key, value);
-    return keep(slot, value, start);
+  /** Calls the writer and then sets the value. Returns whether the value was stored. */
+  private boolean writeAndSet(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
+    loaderWriter.write(slot.key, value);
+    return setInCache(slot, value, start);
   }
 
-  private boolean keep(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
-    boolean kept = slot.set(value);
-    if (kept) {
+  private boolean setInCache(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
+    boolean stored = slot.set(value);
+    if (stored) {
       statistics.put(start);
     }
-    return kept;
+    return stored;
   }
 
-  private boolean remove(JCacheEntryStore<K, V>.Slot slot, long start) {
-    source.delete(slot.key);
-    return drop(slot, start);
+  /** Calls the writer and then removes the entry. Returns whether there was one. */
+  private boolean deleteAndRemove(JCacheEntryStore<K, V>.Slot slot, long start) {
+    loaderWriter.delete(slot.key);
+    return removeFromCache(slot, start);
   }
 
-  private boolean drop(JCacheEntryStore<K, V>.Slot slot, long start) {
+  private boolean removeFromCache(JCacheEntryStore<K, V>.Slot slot, long start) {
     boolean removed = slot.remove();
     if (removed) {
       statistics.removed(start);
@@ -237,19 +240,19 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   public void put(K key, V value) {
     long start = begin(key, value);
-    slots.with(key, slot -> set(slot, value, start));
+    slots.with(key, slot -> writeAndSet(slot, value, start));
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if there was none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndPut(K key, V value) {
     long start = begin(key, value);
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           V old = slot.value();
-          set(slot, value, start);
+          writeAndSet(slot, value, start);
           return old;
         });
   }
@@ -263,15 +266,16 @@ final class JCache<K, V> implements Cache<K, V> {
     changeAll(
         entries.keySet(),
         () -> {
-          CacheException failure = source.writeAll(entries);
-          entries.forEach((key, value) -> slots.with(key, slot -> keep(slot, value, start)));
+          CacheException failure = loaderWriter.writeAll(entries);
+          entries.forEach((key, value) -> slots.with(key, slot -> setInCache(slot, value, start)));
           return failure;
         });
   }
 
   /**
-   * With a writer, the keys stay locked, so that the cache and the store get their changes in the
-   * same order. Listeners run last, so that their failure does not skip the remaining keys.
+   * Applies a bulk change, and throws the failure that it returns, if any. With a writer, the keys
+   * stay locked, so that the cache and the store get their changes in the same order. Listeners run
+   * last, so that their failure does not skip the remaining keys.
    */
   private void changeAll(Set<K> keys, Supplier<@Nullable CacheException> change) {
     CacheException failure =
@@ -287,15 +291,15 @@ final class JCache<K, V> implements Cache<K, V> {
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
-          return !slot.isPresent() && set(slot, value, start);
+          statistics.recordGet(slot.isPresent(), start);
+          return !slot.isPresent() && writeAndSet(slot, value, start);
         });
   }
 
   @Override
   public boolean remove(K key) {
     long start = begin(key);
-    return slots.with(key, slot -> remove(slot, start));
+    return slots.with(key, slot -> deleteAndRemove(slot, start));
   }
 
   @Override
@@ -304,9 +308,9 @@ final class JCache<K, V> implements Cache<K, V> {
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           if (slot.holds(oldValue)) {
-            return remove(slot, start);
+            return deleteAndRemove(slot, start);
           }
           slot.use();
           return false;
@@ -314,15 +318,15 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if there was none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndRemove(K key) {
     long start = begin(key);
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           V old = slot.value();
-          remove(slot, start);
+          deleteAndRemove(slot, start);
           return old;
         });
   }
@@ -333,9 +337,9 @@ final class JCache<K, V> implements Cache<K, V> {
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           if (slot.holds(oldValue)) {
-            set(slot, newValue, start);
+            writeAndSet(slot, newValue, start);
             return true;
           }
           slot.use();
@@ -349,16 +353,16 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if there was none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndReplace(K key, V value) {
     long start = begin(key, value);
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), start);
           V old = slot.value();
           if (old != null) {
-            set(slot, value, start);
+            writeAndSet(slot, value, start);
           }
           return old;
         });
@@ -371,8 +375,8 @@ final class JCache<K, V> implements Cache<K, V> {
     changeAll(
         removable,
         () -> {
-          CacheException failure = source.deleteAll(removable);
-          removable.forEach(key -> slots.with(key, slot -> drop(slot, start)));
+          CacheException failure = loaderWriter.deleteAll(removable);
+          removable.forEach(key -> slots.with(key, slot -> removeFromCache(slot, start)));
           return failure;
         });
   }
@@ -391,14 +395,14 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if the processor says so
+  @SuppressWarnings("NullAway") // the processor may return null
   public <T> T invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
     long start = begin(key, processor);
     return slots.with(
         key,
         slot -> {
-          statistics.asked(slot.isPresent(), start);
-          if (slot.isPresent() || !source.readsThrough()) {
+          statistics.recordGet(slot.isPresent(), start);
+          if (slot.isPresent() || !loaderWriter.readsThrough()) {
             return process(slot, processor, arguments, start, null);
           }
           return slots.loading(
@@ -413,7 +417,7 @@ final class JCache<K, V> implements Cache<K, V> {
       Object[] arguments,
       long start,
       LoadRegistry.@Nullable Load<K> load) {
-    ProcessedEntry<K, V> entry = new ProcessedEntry<>(slot.key, slot.value(), source, slots);
+    ProcessedEntry<K, V> entry = new ProcessedEntry<>(slot.key, slot.value(), loaderWriter, slots);
     T result;
     try {
       result = processor.process(entry, arguments);
@@ -424,11 +428,11 @@ final class JCache<K, V> implements Cache<K, V> {
     }
     V value = entry.value();
     if (entry.change() == Change.REMOVED) {
-      remove(slot, start);
+      deleteAndRemove(slot, start);
     } else if (entry.change() == Change.READ) {
       slot.use();
     } else if (value != null && entry.change() == Change.SET) {
-      set(slot, value, start);
+      writeAndSet(slot, value, start);
     } else if (value != null && entry.change() == Change.LOADED) {
       slot.setLoaded(value, Objects.requireNonNull(load));
     }
@@ -482,17 +486,17 @@ final class JCache<K, V> implements Cache<K, V> {
         if (!hasNext()) {
           throw new NoSuchElementException();
         }
-        Entry<K, V> shown = Objects.requireNonNull(next);
+        Entry<K, V> current = Objects.requireNonNull(next);
         slots.with(
-            shown.getKey(),
+            current.getKey(),
             slot -> {
               slot.use();
               return null;
             });
-        statistics.asked(true, start);
-        last = shown;
+        statistics.recordGet(true, start);
+        last = current;
         next = null;
-        return shown;
+        return current;
       }
 
       @Override
@@ -525,21 +529,21 @@ final class JCache<K, V> implements Cache<K, V> {
     return Unwrapping.to(type, new Settings<>(settings));
   }
 
-  void showBeans() {
+  void registerMBeans() {
     enableManagement(settings.isManagementEnabled());
     enableStatistics(settings.isStatisticsEnabled());
   }
 
   void enableManagement(boolean enabled) {
     settings.setManagementEnabled(enabled);
-    MBeanRegistrar.show(
+    MBeanRegistrar.setRegistered(
         enabled, "CacheConfiguration", this, new MBeanRegistrar.Description(settings));
   }
 
   void enableStatistics(boolean enabled) {
     settings.setStatisticsEnabled(enabled);
     statistics.enable(enabled);
-    MBeanRegistrar.show(enabled, "CacheStatistics", this, statistics);
+    MBeanRegistrar.setRegistered(enabled, "CacheStatistics", this, statistics);
   }
 
   @Override
@@ -552,13 +556,13 @@ final class JCache<K, V> implements Cache<K, V> {
     }
   }
 
-  /** Closes a cache that was never published. */
+  /** Releases the entries and resources. This alone closes a cache that was never published. */
   void discard() {
     closed = true;
     slots.entries().invalidateAll();
     listeners.close();
     expirations.close();
-    source.close();
+    loaderWriter.close();
   }
 
   @Override

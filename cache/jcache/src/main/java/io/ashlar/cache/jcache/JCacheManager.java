@@ -46,7 +46,7 @@ final class JCacheManager implements CacheManager {
       cache.discard();
       throw new CacheException("name=" + name + ", a cache with this name already exists");
     }
-    cache.showBeans();
+    cache.registerMBeans();
     return cache;
   }
 
@@ -68,7 +68,8 @@ final class JCacheManager implements CacheManager {
   private static void requireType(String what, Class<?> configured, Class<?> asked) {
     if (!configured.equals(asked)) {
       throw new ClassCastException(
-          "%sType=%s, configured is %s".formatted(what, asked.getName(), configured.getName()));
+          "%sType=%s, but the configured type is %s"
+              .formatted(what, asked.getName(), configured.getName()));
     }
   }
 

@@ -86,7 +86,7 @@ final class KeyLocks<K> {
         } catch (InterruptedException e) {
           interrupted = true;
         }
-        if (blocked.isDeadlockVictim()) {
+        if (blocked.tryBreakDeadlock()) {
           throw new IllegalStateException(
               "Deadlock: the thread that has locked this key is waiting for this thread. Do not use other keys from an entry processor or a writer");
         }

@@ -52,7 +52,7 @@ final class MBeanRegistrar {
     }
   }
 
-  static void show(boolean shown, String type, JCache<?, ?> cache, Object bean) {
+  static void setRegistered(boolean registered, String type, JCache<?, ?> cache, Object bean) {
     try {
       ObjectName name =
           new ObjectName(
@@ -64,11 +64,13 @@ final class MBeanRegistrar {
       if (SERVER.isRegistered(name)) {
         SERVER.unregisterMBean(name);
       }
-      if (shown) {
+      if (registered) {
         SERVER.registerMBean(bean, name);
       }
     } catch (JMException e) {
-      throw new CacheException("type=" + type + ", bean of " + cache.getName() + " failed", e);
+      throw new CacheException(
+          "type=" + type + ", cannot register or unregister the MBean of cache " + cache.getName(),
+          e);
     }
   }
 

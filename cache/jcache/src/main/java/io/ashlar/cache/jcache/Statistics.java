@@ -21,7 +21,7 @@ final class Statistics implements CacheStatisticsMXBean {
     on = enabled;
   }
 
-  void asked(boolean found, long startNanos) {
+  void recordGet(boolean found, long startNanos) {
     if (on) {
       (found ? hits : misses).increment();
       getNanos.add(System.nanoTime() - startNanos);

@@ -25,7 +25,7 @@ class BlockedThreadTest {
   void aThreadThatWaitsForNobodyIsNoVictim() {
     BlockedThread blocked = BlockedThread.begin(() -> null);
     try {
-      assertThat(blocked.isDeadlockVictim()).isFalse();
+      assertThat(blocked.tryBreakDeadlock()).isFalse();
     } finally {
       blocked.end();
     }

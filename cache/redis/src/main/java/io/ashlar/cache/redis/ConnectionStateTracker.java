@@ -41,7 +41,8 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     lock.lock();
     try {
       if (subscriptions.putIfAbsent(store, new Subscription(prefix, newListener)) != null) {
-        throw new IllegalStateException("this store has a listener: each cache needs its own");
+        throw new IllegalStateException(
+            "this store already has a listener: each cache needs its own store");
       }
       if (isClosed || !down.isEmpty()) {
         newListener.lost();

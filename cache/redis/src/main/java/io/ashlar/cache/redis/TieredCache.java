@@ -94,7 +94,9 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
     this.local = options.local.timeToLive((K key, NearCacheEntry<V> copy) -> copy.ttl()).build();
     if (local.hasWeakKeys()) {
       throw new IllegalStateException(
-          "cache=" + local.name() + ", weakKeys: no change would find the copy of its key");
+          "cache="
+              + local.name()
+              + ", weakKeys is not supported: invalidations cannot find keys by identity");
     }
     this.copies = new NearCache<>(local, options.staleNanos, options.ticker);
     this.loads = new SharedLoads<>(local.name());
@@ -160,7 +162,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * loader}. A loaded value is stored in the remote level, unless the key was changed since the
    * loader was called. If the remote level fails, the loader is called and its result is not
    * stored. A remote value that the codec cannot decode, perhaps one from an older version of the
-   * program, is replaced by the loaded one.
+   * program, is replaced with the loaded one.
    *
    * <p>One thread of this process loads a key at a time and shares its result or failure. Loading
    * otherwise works as in {@link LocalCache#get(Object, CacheLoader)}.
@@ -334,17 +336,17 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
       throw new UnreadableValueException(response.bytes(), e);
     }
     long ttl = localTimeToLive(response.remainingTtl(), options.ticker.getAsLong() - askedAt);
-    if (ttl > 0 && canBeInvalidated(key)) {
+    if (ttl > 0 && checkKeyRoundTrip(key)) {
       copies.keep(key, token, value, ttl, response.bytes().length);
     }
     return value;
   }
 
   /**
-   * A notification finds a copy by decoding its key, so a key that does not survive the codec gets
-   * no copy.
+   * Returns whether encoding and decoding yields an equal key, and warns if it does not. Such a key
+   * must not be cached locally, because an invalidation finds the local copy by its decoded key.
    */
-  private boolean canBeInvalidated(K key) {
+  private boolean checkKeyRoundTrip(K key) {
     Throwable failure = null;
     try {
       if (key.equals(codec.decodeKey(codec.encodeKey(key)))) {

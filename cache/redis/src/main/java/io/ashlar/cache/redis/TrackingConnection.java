@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to Redis with tracking enabled. A lost connection is replaced by a new one.
+ * One connection to Redis with tracking enabled. A lost connection is replaced with a new one.
  *
  * <p><b>Why not Lettuce's own reconnect.</b> Lettuce resends in-flight commands as soon as it has
  * reconnected, but tracking is off on a new connection. A value read at that moment would never be
@@ -172,7 +172,7 @@ final class TrackingConnection {
     if (current.compareAndSet(connection, null)) {
       fail(new IllegalStateException("connection lost: " + uri));
       if (!closed) {
-        LOG.warn("The connection to {} is lost, and is opened again", uri);
+        LOG.warn("Lost the connection to {}; reconnecting", uri);
       }
       owner.down(this);
       if (connection.isOpen()) {

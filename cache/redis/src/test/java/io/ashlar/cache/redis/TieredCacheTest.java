@@ -400,7 +400,8 @@ class TieredCacheTest {
             new TieredCacheBuilder<>(Cache.builder().maximumSize(1).weakKeys(), remote, new Texts())
                 .build())
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("cache=cache, weakKeys: no change would find the copy of its key");
+        .hasMessage(
+            "cache=cache, weakKeys is not supported: invalidations cannot find keys by identity");
   }
 
   @Test
