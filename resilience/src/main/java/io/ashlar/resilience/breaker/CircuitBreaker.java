@@ -116,7 +116,7 @@ public final class CircuitBreaker implements Guard {
   /** Replaced by compare-and-set; immutable except for the counts of its windows and probes. */
   private volatile Phase phase;
 
-  /** How long successful probes take. Written without synchronization: an estimate. */
+  /** The estimated peak latency of successful probes. Concurrent updates may be lost. */
   private volatile long slowestProbeNanos;
 
   CircuitBreaker(CircuitBreakerBuilder.Options options) {
@@ -240,7 +240,7 @@ public final class CircuitBreaker implements Guard {
       @Override
       public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
         AtomicLong admitted = new AtomicLong(UNTIMED);
-        Call<T, X> timed = notingStart(call, admitted);
+        Call<T, X> timed = recordingStart(call, admitted);
         return CircuitBreaker.this.call(() -> inner.call(timed), admitted);
       }
 
@@ -248,13 +248,13 @@ public final class CircuitBreaker implements Guard {
       public <T extends @Nullable Object> CompletableFuture<T> callAsync(
           Call<? extends CompletionStage<T>, ?> call) {
         AtomicLong admitted = new AtomicLong(UNTIMED);
-        Call<? extends CompletionStage<T>, ?> timed = notingStart(call, admitted);
+        Call<? extends CompletionStage<T>, ?> timed = recordingStart(call, admitted);
         return CircuitBreaker.this.callAsync(() -> inner.callAsync(timed), admitted);
       }
     };
   }
 
-  private <T extends @Nullable Object, X extends Exception> Call<T, X> notingStart(
+  private <T extends @Nullable Object, X extends Exception> Call<T, X> recordingStart(
       Call<T, X> call, AtomicLong admitted) {
     Objects.requireNonNull(call, "call");
     return () -> {
@@ -270,25 +270,25 @@ public final class CircuitBreaker implements Guard {
    *     rejected
    */
   public long tryAcquire() {
-    Phase present = phase;
-    return present instanceof Phase.Passing ? present.permit : admit(ticker.getAsLong());
+    Phase current = phase;
+    return current instanceof Phase.Passing ? current.permit : admit(ticker.getAsLong());
   }
 
   private long admit(long nowNanos) {
     while (true) {
-      Phase present = phase;
-      if (present instanceof Phase.Passing) {
-        return present.permit;
+      Phase current = phase;
+      if (current instanceof Phase.Passing) {
+        return current.permit;
       }
 
-      if (present instanceof Phase.Waiting waiting) {
+      if (current instanceof Phase.Waiting waiting) {
         if (!waiting.isOver(nowNanos)) {
           return reject();
         }
         replace(waiting, newHalfOpenPhase(waiting, nowNanos), "its wait has ended");
         continue;
       }
-      HalfOpenPhase halfOpen = (HalfOpenPhase) present;
+      HalfOpenPhase halfOpen = (HalfOpenPhase) current;
       long probe = halfOpen.tryLease(nowNanos);
       if (probe != PermitEncoding.NONE) {
         if (phase == halfOpen) {
@@ -346,7 +346,9 @@ public final class CircuitBreaker implements Guard {
   public Outcome outcomeOf(@Nullable Object result, @Nullable Throwable failure) {
     if (failure == null) {
       Predicate<? super @Nullable Object> failed = options.failureIfResult();
-      return failed != null && tests(failed, result, false) ? Outcome.FAILURE : Outcome.SUCCESS;
+      return failed != null && testOrDefault(failed, result, false)
+          ? Outcome.FAILURE
+          : Outcome.SUCCESS;
     }
     Outcome byDefault = Outcome.of(failure);
     Predicate<? super Throwable> ignores = options.ignoreIf();
@@ -354,19 +356,19 @@ public final class CircuitBreaker implements Guard {
     if ((ignores == null && failed == null) || Calls.isRejectedOrCancelled(failure)) {
       return byDefault;
     }
-    if (ignores != null && tests(ignores, Calls.cause(failure), false)) {
+    if (ignores != null && testOrDefault(ignores, Calls.cause(failure), false)) {
       return Outcome.NONE;
     }
     if (failed == null) {
       return byDefault;
     }
-    if (!tests(failed, Calls.cause(failure), true)) {
+    if (!testOrDefault(failed, Calls.cause(failure), true)) {
       return Outcome.SUCCESS;
     }
     return byDefault.isFailure() ? byDefault : Outcome.FAILURE;
   }
 
-  private <S extends @Nullable Object> boolean tests(
+  private <S extends @Nullable Object> boolean testOrDefault(
       Predicate<? super S> predicate, S subject, boolean otherwise) {
     try {
       return predicate.test(subject);
@@ -389,7 +391,11 @@ public final class CircuitBreaker implements Guard {
     finish(permit, startNanos, null, outcome, null, null);
   }
 
-  /** A lease must cover the wait in an inner guard, but a call is slow only from its admission. */
+  /**
+   * Releases a permit and records the outcome. The probe latency is measured from {@code
+   * startNanos}, because a lease must also cover the wait in an inner guard. Slow calls are
+   * measured from {@code admitted}, if it is set, which excludes that wait.
+   */
   private void finish(
       long permit,
       long startNanos,
@@ -398,28 +404,28 @@ public final class CircuitBreaker implements Guard {
       @Nullable Object result,
       @Nullable Throwable failure) {
     if (outcome == Outcome.NONE) {
-      giveBack(permit);
+      releaseUncounted(permit);
       return;
     }
-    Phase present = phase;
+    Phase current = phase;
     long began = startOf(startNanos, admitted);
     // A load balancer passes the start of every call, but few phases use its duration.
-    boolean usesDuration = present.timesStarts || PermitEncoding.phase(permit) != present.permit;
-    long now = (began != UNTIMED && usesDuration) || present.datesCalls ? ticker.getAsLong() : 0;
+    boolean usesDuration = current.timesStarts || PermitEncoding.phase(permit) != current.permit;
+    long now = (began != UNTIMED && usesDuration) || current.datesCalls ? ticker.getAsLong() : 0;
     int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
-    boolean slow = present.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
+    boolean slow = current.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
     boolean isRecorded =
-        report(present, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
+        report(current, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
     if (isRecorded && outcome != Outcome.SUCCESS && !options.failureListeners().isEmpty()) {
       Throwable cause = failure == null ? null : Calls.cause(failure);
       notify(options.failureListeners(), new CircuitFailure(name, outcome, result, cause));
     }
   }
 
-  private void giveBack(long permit) {
-    Phase present = phase;
-    if (PermitEncoding.phase(permit) == present.permit
-        && (!(present instanceof HalfOpenPhase halfOpen) || halfOpen.release(permit))) {
+  private void releaseUncounted(long permit) {
+    Phase current = phase;
+    if (PermitEncoding.phase(permit) == current.permit
+        && (!(current instanceof HalfOpenPhase halfOpen) || halfOpen.release(permit))) {
       ignored.increment();
     } else {
       stale.increment();
@@ -427,21 +433,21 @@ public final class CircuitBreaker implements Guard {
   }
 
   /** Returns whether the outcome was recorded. */
-  private boolean report(Phase present, long permit, int outcome, long startNanos, long nowNanos) {
+  private boolean report(Phase current, long permit, int outcome, long startNanos, long nowNanos) {
     int failed = outcome & CallWindow.FAILED;
-    if (PermitEncoding.phase(permit) != present.permit) {
+    if (PermitEncoding.phase(permit) != current.permit) {
       learnLatency(failed, startNanos, nowNanos);
       stale.increment();
       return false;
     }
-    CallWindow window = present.window();
+    CallWindow window = current.window();
     if (window != null) {
-      if (window.add(outcome, nowNanos) && present.state == CircuitState.CLOSED) {
-        openIfThresholdsReached(present, window, nowNanos);
+      if (window.add(outcome, nowNanos) && current.state == CircuitState.CLOSED) {
+        openIfThresholdsReached(current, window, nowNanos);
       }
       return true;
     }
-    if (present instanceof HalfOpenPhase halfOpen) {
+    if (current instanceof HalfOpenPhase halfOpen) {
       learnLatency(failed, startNanos, nowNanos);
       if (halfOpen.report(permit, outcome)) {
         conclude(halfOpen);
@@ -489,21 +495,22 @@ public final class CircuitBreaker implements Guard {
 
   private Phase.Waiting waiting(CircuitState state, Phase before, int openings, long nowNanos) {
     long wait = options.waits().nanos(openings, options.random().nextDouble());
-    return new Phase.Waiting(options, state, after(before), openings, nowNanos, nowNanos + wait);
+    return new Phase.Waiting(
+        options, state, nextPhaseNumber(before), openings, nowNanos, nowNanos + wait);
   }
 
   private HalfOpenPhase newHalfOpenPhase(Phase before, long nowNanos) {
     long lease = options.leaseNanos(slowestProbeNanos);
-    return new HalfOpenPhase(options, after(before), before.openings, nowNanos, lease);
+    return new HalfOpenPhase(options, nextPhaseNumber(before), before.openings, nowNanos, lease);
   }
 
   private Phase recovered(Phase before, long nowNanos) {
     CallWindow window = options.newWindow(nowNanos);
     return new Phase.Passing(
-        options, CircuitState.CLOSED, after(before), before.openings, nowNanos, window);
+        options, CircuitState.CLOSED, nextPhaseNumber(before), before.openings, nowNanos, window);
   }
 
-  private static int after(Phase before) {
+  private static int nextPhaseNumber(Phase before) {
     return PermitEncoding.number(before.permit) + 1;
   }
 
@@ -517,14 +524,14 @@ public final class CircuitBreaker implements Guard {
     Objects.requireNonNull(state, "state");
     while (true) {
       Phase before = phase;
-      if (replace(before, begin(state, before, ticker.getAsLong()), "set by hand")) {
+      if (replace(before, begin(state, before, ticker.getAsLong()), "set manually")) {
         return;
       }
     }
   }
 
   private Phase begin(CircuitState state, Phase before, long nowNanos) {
-    int number = after(before);
+    int number = nextPhaseNumber(before);
     return switch (state) {
       case CLOSED, METRICS_ONLY ->
           new Phase.Passing(options, state, number, 0, nowNanos, options.newWindow(nowNanos));
@@ -551,7 +558,7 @@ public final class CircuitBreaker implements Guard {
     return true;
   }
 
-  /** Uses the same keys as the load balancer's log of health. */
+  /** Logs a transition, in the style of the load balancer's health log. */
   private void log(CircuitState from, CircuitState to, String reason) {
     String message = "circuit {} was {}, is {}: {}";
     if (to == CircuitState.OPEN || to == CircuitState.FORCED_OPEN) {
@@ -579,11 +586,11 @@ public final class CircuitBreaker implements Guard {
    *     until the state is set manually
    */
   public long retryAfterNanos() {
-    Phase present = phase;
-    if (present instanceof Phase.Waiting waiting) {
+    Phase current = phase;
+    if (current instanceof Phase.Waiting waiting) {
       return waiting.leftNanos(ticker.getAsLong());
     }
-    if (present instanceof HalfOpenPhase halfOpen) {
+    if (current instanceof HalfOpenPhase halfOpen) {
       return halfOpen.leftNanos(ticker.getAsLong());
     }
     return 0;
@@ -591,18 +598,18 @@ public final class CircuitBreaker implements Guard {
 
   /** {@return a snapshot of the statistics} */
   public CircuitStats stats() {
-    Phase present = phase;
-    CallWindow window = present.window();
+    Phase current = phase;
+    CallWindow window = current.window();
     CallWindow.Counts counts =
         window == null
             ? new CallWindow.Counts(0, 0, 0)
             : window.counts(options.windowNanos() > 0 ? ticker.getAsLong() : 0);
     return new CircuitStats(
-        present.state,
+        current.state,
         counts.total(),
         counts.failed(),
         counts.slow(),
-        present instanceof HalfOpenPhase halfOpen ? halfOpen.leased() : 0,
+        current instanceof HalfOpenPhase halfOpen ? halfOpen.leased() : 0,
         rejected.sum(),
         ignored.sum(),
         stale.sum(),

@@ -263,7 +263,7 @@ public final class CircuitBreakerBuilder {
 
   /**
    * Sets the maximum fraction by which the open-state wait is randomly shortened. Default: 0.2, so
-   * a wait takes between 80 and 100 % of its nominal duration.
+   * a wait takes between 80 and 100% of its nominal duration.
    *
    * @param fraction from 0 to 1
    * @return this builder

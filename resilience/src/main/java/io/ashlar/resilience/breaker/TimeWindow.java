@@ -112,7 +112,7 @@ final class TimeWindow extends CallWindow {
   private long shuffled = NEVER;
   private int shuffles;
 
-  /** Replaced as a whole by longer ones; each length a power of two. */
+  /** Grows by being replaced as a whole. The length is always a power of two. */
   private volatile Ring[] stripes;
 
   TimeWindow(long windowNanos, int slices, int minimumCalls, int mostStripes, long nowNanos) {
@@ -152,7 +152,7 @@ final class TimeWindow extends CallWindow {
       part(number);
     }
     if (outcome == GOOD) {
-      return number - troubled < slices && enough != number && hasEnough(number);
+      return number - troubled < slices && enough != number && tryMarkMinimumReached(number);
     }
     // After the total: a thread that reads the bad ones first never finds more of them than calls.
     if ((outcome & FAILED) != 0) {
@@ -171,7 +171,7 @@ final class TimeWindow extends CallWindow {
    * Returns whether the window holds the minimum number of calls, and remembers a positive result
    * for this slice.
    */
-  private boolean hasEnough(long number) {
+  private boolean tryMarkMinimumReached(long number) {
     if (sum(number).total() < minimumCalls) {
       return false;
     }

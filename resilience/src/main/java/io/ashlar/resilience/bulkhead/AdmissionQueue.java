@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Adding and taking are O(1), apart from the requests that are rejected at the same time.
  */
 final class AdmissionQueue {
-  /** How often a class is passed over at most while no critical request is late. */
+  /** The maximum number of times that a class is skipped, unless a critical request is late. */
   static final int MAX_SKIPS = 15;
 
   private static final Criticality[] CLASSES = Criticality.values();
@@ -36,7 +36,7 @@ final class AdmissionQueue {
   private final int capacity;
   private final long targetNanos;
   private final CoDelQueue[] lanes;
-  private final int[] passedOver = new int[CLASSES.length];
+  private final int[] skips = new int[CLASSES.length];
   private int size;
 
   /** Requests that must be notified of their outcome, in order. */
@@ -78,7 +78,7 @@ final class AdmissionQueue {
 
   /** Adds a request, or rejects it, or rejects another one in its favor. */
   void offer(Waiter waiter, long nowNanos) {
-    tidy(nowNanos);
+    shedOverdue(nowNanos);
     if (size >= capacity && !makeRoom(waiter.criticality, nowNanos)) {
       settle(waiter, Waiter.State.REJECTED);
       return;
@@ -88,9 +88,9 @@ final class AdmissionQueue {
   }
 
   private boolean makeRoom(Criticality newcomer, long nowNanos) {
-    int fewest = newcomer == Criticality.CRITICAL ? 1 : 2;
+    int minLaneSize = newcomer == Criticality.CRITICAL ? 1 : 2;
     for (int i = 0; i < rank(newcomer); i++) {
-      if (lanes[i].size() >= fewest) {
+      if (lanes[i].size() >= minLaneSize) {
         return evict(lanes[i].last(nowNanos));
       }
     }
@@ -106,19 +106,21 @@ final class AdmissionQueue {
     return true;
   }
 
-  /** Admits the next request that is still in time. Returns false if no request waits. */
+  /** Admits the next request whose deadline has not passed. Returns false if no request waits. */
   boolean admitNext(long nowNanos) {
-    tidy(nowNanos);
-    for (int turn = turn(nowNanos); turn >= 0; turn = turn(nowNanos)) {
-      Waiter next = Objects.requireNonNull(lanes[turn].next(nowNanos));
+    shedOverdue(nowNanos);
+    for (int laneIndex = nextLaneIndex(nowNanos);
+        laneIndex >= 0;
+        laneIndex = nextLaneIndex(nowNanos)) {
+      Waiter next = Objects.requireNonNull(lanes[laneIndex].next(nowNanos));
       if (next.isLate(nowNanos)) {
         shed(next);
         continue;
       }
-      for (int i = 0; i < turn; i++) {
-        passedOver[i] += lanes[i].size() > 0 ? 1 : 0;
+      for (int i = 0; i < laneIndex; i++) {
+        skips[i] += lanes[i].size() > 0 ? 1 : 0;
       }
-      passedOver[turn] = 0;
+      skips[laneIndex] = 0;
       unlink(next);
       settle(next, Waiter.State.ADMITTED);
       return true;
@@ -127,10 +129,10 @@ final class AdmissionQueue {
   }
 
   /** Returns the number of the class that is served next, or -1. */
-  private int turn(long nowNanos) {
+  private int nextLaneIndex(long nowNanos) {
     if (!isCriticalLate(nowNanos)) {
       for (int i = 0; i < lanes.length; i++) {
-        if (lanes[i].size() > 0 && passedOver[i] >= MAX_SKIPS) {
+        if (lanes[i].size() > 0 && skips[i] >= MAX_SKIPS) {
           return i;
         }
       }
@@ -148,8 +150,8 @@ final class AdmissionQueue {
         && (first.waited(nowNanos) > targetNanos || first.hasUsedHalfOfItsWait(nowNanos));
   }
 
-  /** Rejects the oldest requests while they must not wait any longer. */
-  private void tidy(long nowNanos) {
+  /** Rejects requests from the head of each lane that are past their deadline or overdue. */
+  private void shedOverdue(long nowNanos) {
     for (CoDelQueue lane : lanes) {
       Waiter oldest = lane.oldest();
       while (oldest != null && (oldest.isLate(nowNanos) || lane.overdue(nowNanos) != null)) {
@@ -179,7 +181,7 @@ final class AdmissionQueue {
     CoDelQueue lane = lane(waiter.criticality);
     lane.remove(waiter);
     if (lane.size() == 0) {
-      passedOver[rank(waiter.criticality)] = 0;
+      skips[rank(waiter.criticality)] = 0;
     }
     size--;
   }
@@ -191,7 +193,10 @@ final class AdmissionQueue {
     return taken;
   }
 
-  /** The order of declaration is the order of importance, and nothing is stored. */
+  /**
+   * Returns the lane index. The ordinal is safe to use, because the constants are declared in order
+   * of importance and it is never persisted.
+   */
   @SuppressWarnings("EnumOrdinal")
   private static int rank(Criticality value) {
     return value.ordinal();

@@ -278,7 +278,7 @@ public final class Bulkhead implements Guard {
       try {
         return limiter.<T, X>call(() -> {
           if (claimed.getAndSet(true)) {
-            throw new CallAbandonedException("the caller left before the call began", null);
+            throw new CallAbandonedException("the caller gave up before the call began", null);
           }
           return callAndRelease(call);
         });

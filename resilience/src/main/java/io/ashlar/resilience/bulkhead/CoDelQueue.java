@@ -13,20 +13,20 @@ final class CoDelQueue {
   private final long targetNanos;
   private final long intervalNanos;
 
-  /** Critical requests are not rejected for waiting. */
-  private final boolean patient;
+  /** Whether this is a load shedder's critical lane, whose requests are never overdue. */
+  private final boolean isCritical;
 
   private @Nullable Waiter oldest;
   private @Nullable Waiter newest;
   private int size;
 
-  /** When the current queue began; meaningless while there is none. */
-  private long emptyNanos;
+  /** When the queue was last empty. Valid only while requests are waiting. */
+  private long lastEmptyNanos;
 
-  CoDelQueue(long targetNanos, long intervalNanos, boolean patient) {
+  CoDelQueue(long targetNanos, long intervalNanos, boolean isCritical) {
     this.targetNanos = targetNanos;
     this.intervalNanos = intervalNanos;
-    this.patient = patient;
+    this.isCritical = isCritical;
   }
 
   int size() {
@@ -39,7 +39,7 @@ final class CoDelQueue {
 
   void add(Waiter waiter, long nowNanos) {
     if (size == 0) {
-      emptyNanos = nowNanos;
+      lastEmptyNanos = nowNanos;
     }
     Waiter before = newest;
     waiter.older = before;
@@ -71,9 +71,9 @@ final class CoDelQueue {
     size--;
   }
 
-  /** Returns whether the queue has not been empty for an interval. */
+  /** Returns whether the queue has been continuously non-empty for longer than the interval. */
   boolean isStanding(long nowNanos) {
-    return size > 0 && nowNanos - emptyNanos > intervalNanos;
+    return size > 0 && nowNanos - lastEmptyNanos > intervalNanos;
   }
 
   /**
@@ -82,7 +82,7 @@ final class CoDelQueue {
    */
   @Nullable Waiter overdue(long nowNanos) {
     Waiter first = oldest;
-    if (first == null || size == 1 || patient) {
+    if (first == null || size == 1 || isCritical) {
       return null;
     }
     long allowance = isStanding(nowNanos) ? targetNanos : intervalNanos;
@@ -103,12 +103,14 @@ final class CoDelQueue {
   }
 
   /**
-   * Adaptive LIFO. A critical request is overtaken only if the queue is so long that not all
-   * requests can be in time: chance lets even a class that fits wait for a while, and the order of
-   * arrival loses the fewest requests then.
+   * Returns whether the newest request is served first (adaptive LIFO). The critical lane switches
+   * to LIFO only when its oldest request has used half of its allowed wait. Random bursts cause
+   * short queues even when the load is below capacity, and FIFO then loses the fewest requests.
    */
   boolean isNewestFirst(long nowNanos) {
     Waiter first = oldest;
-    return patient ? first != null && first.hasUsedHalfOfItsWait(nowNanos) : isStanding(nowNanos);
+    return isCritical
+        ? first != null && first.hasUsedHalfOfItsWait(nowNanos)
+        : isStanding(nowNanos);
   }
 }

@@ -103,6 +103,6 @@ public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
   }
 
   private static CallAbandonedException callerLeft() {
-    return new CallAbandonedException("the caller left before the call began", null);
+    return new CallAbandonedException("the caller gave up before the call began", null);
   }
 }

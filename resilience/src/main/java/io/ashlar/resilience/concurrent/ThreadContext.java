@@ -16,7 +16,7 @@ import org.slf4j.MDC;
  * because a callback may start unrelated calls. Immutable.
  */
 public final class ThreadContext {
-  private static final boolean HAS_LIBRARY = hasLibrary();
+  private static final boolean HAS_LIBRARY = tryLoadLibrary();
 
   /** Leaves the context of the running thread as it is, and costs nothing. */
   public static final ThreadContext NONE = new ThreadContext(null, null);
@@ -90,7 +90,7 @@ public final class ThreadContext {
     }
   }
 
-  private static boolean hasLibrary() {
+  private static boolean tryLoadLibrary() {
     try {
       Class<?> factory = Class.forName("io.micrometer.context.ContextSnapshotFactory");
       // The library may be on the class path while this module is on the module path.

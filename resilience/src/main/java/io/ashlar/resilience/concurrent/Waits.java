@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Bounded waits, which obey interrupts and the current {@link Deadline}. */
 public final class Waits {
-  /** So long that a ticker can still be compared with its end: 146 years. */
+  /** A wait of 146 years, whose end can still be compared with a ticker without overflow. */
   public static final long UNLIMITED = Long.MAX_VALUE / 2;
 
   /** The wait for permits that will never be free. */

@@ -14,9 +14,9 @@ package io.ashlar.resilience.limiter;
  * the permits granted in any interval of length W have disjoint stretches inside W + allowance, and
  * there are at most (W + allowance) / spacing of them.
  *
- * @param terms the limit
- * @param atNanos the time to which the debt refers. For earlier times the debt is the same, so a
- *     clock that moves backward grants nothing twice
+ * @param terms the parameters of the limit
+ * @param atNanos the time at which the debt was computed. For earlier times the debt is the same,
+ *     so a clock that moves backward grants nothing twice
  * @param debt in the units of the emission interval
  */
 record Bucket(BucketParameters terms, long atNanos, long debt) {
@@ -30,7 +30,7 @@ record Bucket(BucketParameters terms, long atNanos, long debt) {
    * RateLimiter#NEVER}.
    */
   long waitFor(long permits, long nowNanos) {
-    if (permits > terms.most()) {
+    if (permits > terms.maxPermits()) {
       return RateLimiter.NEVER;
     }
     long cost = terms.cost(permits);

@@ -18,7 +18,7 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
   }
 
   /** Returns the maximum number of permits in one request. */
-  long most() {
+  long maxPermits() {
     return Math.max(limit.size(), 1);
   }
 

@@ -48,7 +48,11 @@ record EmissionInterval(long unitsPerNano, long units) {
     BigInteger units = rounded[1].signum() == 0 ? rounded[0] : rounded[0].add(BigInteger.ONE);
     if (units.compareTo(BigInteger.valueOf(MIN_UNITS_WHEN_ROUNDED)) < 0) {
       throw new IllegalArgumentException(
-          "rate=" + rate + " with burst=" + burst + " cannot be counted in 64 bits: lower either");
+          "rate="
+              + rate
+              + " with burst="
+              + burst
+              + " cannot be represented in 64 bits: lower the rate or the burst");
     }
     return new EmissionInterval(finest.longValueExact(), units.longValueExact());
   }

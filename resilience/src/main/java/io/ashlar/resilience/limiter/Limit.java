@@ -68,7 +68,7 @@ public final class Limit {
    * full.
    *
    * <p>A limiter rejects the limit if the burst takes longer than 36 years to refill, or if rate
-   * and burst cannot be represented in 64 bits with a precision of one part in 2<sup>20</sup>.
+   * and burst cannot be represented in 64 bits with a relative precision of 2<sup>-20</sup>.
    *
    * @param rate the refill rate
    * @param burst the number of permits that can be saved up, at least 1
@@ -115,7 +115,7 @@ public final class Limit {
    */
   public long burstFor(String user) {
     if (!isTokenBucket()) {
-      throw new IllegalArgumentException(user + " keeps only token buckets, not: " + this);
+      throw new IllegalArgumentException(user + " supports only token buckets, not: " + this);
     }
     return detail;
   }

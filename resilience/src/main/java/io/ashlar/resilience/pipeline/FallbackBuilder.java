@@ -76,7 +76,7 @@ public final class FallbackBuilder<T extends @Nullable Object> {
    */
   public Fallback<T> build() {
     if (steps.isEmpty()) {
-      throw new IllegalStateException("no step: add at least one");
+      throw new IllegalStateException("the fallback has no steps: add at least one");
     }
     return new Fallback<>(steps);
   }

@@ -160,7 +160,7 @@ public final class PipelineBuilder {
     Guard total = deadline == null ? null : new DeadlineGuard(deadline, ticker);
     List<Guard> parts = present(total, retry, hedge, breaker, rateLimiter, bulkhead, timeLimiter);
     if (parts.isEmpty()) {
-      throw new IllegalStateException("no part: add at least one");
+      throw new IllegalStateException("the pipeline has no parts: add at least one");
     }
     List<Guard> nested = present(total, retry, hedge, breaker, rateLimiter, innermost());
     return new Pipeline(nested.stream().reduce(Guard::around).orElseThrow(), parts);

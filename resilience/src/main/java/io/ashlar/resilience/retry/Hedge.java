@@ -55,7 +55,7 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * {@return a builder} By default, an extra attempt begins when a call takes longer than 95 % of
+   * {@return a builder} By default, an extra attempt begins when a call takes longer than 95% of
    * the recent ones, for at most one call in twenty.
    *
    * @param scheduler starts extra attempts; never shut down by this library

@@ -84,7 +84,7 @@ public final class HedgeBuilder {
   /**
    * Starts another attempt when a call takes longer than most recent calls. Default: longer than 95
    * % of them, computed after every 200 calls, and for the first time after 20. Before that, no
-   * attempts are added. The estimated quantile can be up to 12.5 % too high.
+   * attempts are added. The estimated quantile can be up to 12.5% too high.
    *
    * @param quantile the fraction of faster calls, above 0 and below 1
    * @param calls the number of calls between two computations, at least 10

@@ -121,7 +121,7 @@ public final class Retry implements Guard {
     CallContext before = CallContext.current().trackingEndpoints().enter();
     try {
       AttemptResult<T> first = attempt(call);
-      if (!isFinal(first.result(), first.failure(), false)) {
+      if (!tryFinish(first.result(), first.failure(), false)) {
         return repeat(call, start, first).<X>get();
       }
       return (first.failure() == null ? first : giveUp(1, first)).<X>get();
@@ -149,14 +149,14 @@ public final class Retry implements Guard {
     AttemptResult<T> executed = null;
     long delay = 0;
     for (int attempt = 1; ; attempt++) {
-      delay = waitedDelay(attempt, delay, startNanos, last);
+      delay = backOff(attempt, delay, startNanos, last);
       if (delay == GIVES_UP) {
         return giveUp(attempt, last.after(executed));
       }
       executed = last.maybeExecuted() ? last : executed;
       CallContext.current().repeated().enter(); // restored with the first one
       last = attempt(call);
-      if (isFinal(last.result(), last.failure(), true)) {
+      if (tryFinish(last.result(), last.failure(), true)) {
         return last.failure() == null ? last : giveUp(attempt + 1, last.after(executed));
       }
     }
@@ -222,10 +222,10 @@ public final class Retry implements Guard {
   }
 
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
-  private long waitedDelay(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
+  private long backOff(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
     CallContext context = CallContext.current();
     long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
-    return delay != GIVES_UP && isWaitedOut(delay) ? delay : GIVES_UP;
+    return delay != GIVES_UP && tryWait(delay) ? delay : GIVES_UP;
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */
@@ -274,10 +274,13 @@ public final class Retry implements Guard {
     }
   }
 
-  /** Returns whether an attempt's outcome is final, and records the outcome if it is. */
-  boolean isFinal(@Nullable Object result, @Nullable Throwable failure, boolean repeated) {
+  /**
+   * Returns true if an attempt ends the call, because its result is acceptable or its failure is
+   * not retryable. An acceptable result is recorded as a success, which credits the budget.
+   */
+  boolean tryFinish(@Nullable Object result, @Nullable Throwable failure, boolean repeated) {
     if (failure != null) {
-      return !isWorthRepeating(failure);
+      return !isRetryable(failure);
     }
     if (!isGood(result)) {
       return false;
@@ -307,7 +310,7 @@ public final class Retry implements Guard {
     }
   }
 
-  private boolean isWorthRepeating(Throwable failure) {
+  private boolean isRetryable(Throwable failure) {
     if (Calls.isRejectedOrCancelled(failure)) {
       return false;
     }
@@ -376,8 +379,8 @@ public final class Retry implements Guard {
     return outcome;
   }
 
-  /** Returns false if the thread is interrupted; the flag stays set. */
-  private boolean isWaitedOut(long delay) {
+  /** Waits for the delay. Returns false if the thread is interrupted; the flag stays set. */
+  private boolean tryWait(long delay) {
     long begin = delay > 0 ? options.ticker().getAsLong() : 0;
     for (long left = delay; left > 0; ) {
       if (Thread.currentThread().isInterrupted()) {

@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
  * a success costs one read while the budget is full.
  */
 public final class RetryBudget {
-  /** The price of a retry; successes pay thousandths of it. */
-  private static final long RETRY = 1_000;
+  /** The cost of one retry. The balance counts in thousandths of a retry. */
+  private static final long RETRY_COST = 1_000;
 
   private static final VarHandle BALANCE;
   private static final VarHandle NEXT_FREE;
@@ -56,8 +56,8 @@ public final class RetryBudget {
   private volatile long nextFree;
 
   RetryBudget(double share, int capacity, Duration freeInterval, LongSupplier ticker) {
-    this.deposit = Math.max(Math.round(share * RETRY), 1);
-    this.capacity = capacity * RETRY;
+    this.deposit = Math.max(Math.round(share * RETRY_COST), 1);
+    this.capacity = capacity * RETRY_COST;
     this.freeIntervalNanos = freeInterval.toNanos();
     this.ticker = ticker;
     this.balance = this.capacity;
@@ -77,11 +77,11 @@ public final class RetryBudget {
   /** Credits the budget for a successful call. */
   public void onSuccess() {
     while (true) {
-      long now = balance;
-      if (now >= capacity) {
+      long current = balance;
+      if (current >= capacity) {
         return;
       }
-      if (BALANCE.compareAndSet(this, now, Math.min(now + deposit, capacity))) {
+      if (BALANCE.compareAndSet(this, current, Math.min(current + deposit, capacity))) {
         return;
       }
     }
@@ -94,17 +94,17 @@ public final class RetryBudget {
    */
   public boolean tryWithdraw() {
     while (true) {
-      long now = balance;
-      if (now < RETRY) {
-        return isFree();
+      long current = balance;
+      if (current < RETRY_COST) {
+        return tryTakeFreeRetry();
       }
-      if (BALANCE.compareAndSet(this, now, now - RETRY)) {
+      if (BALANCE.compareAndSet(this, current, current - RETRY_COST)) {
         return true;
       }
     }
   }
 
-  private boolean isFree() {
+  private boolean tryTakeFreeRetry() {
     long due = nextFree;
     long now = ticker.getAsLong();
     return freeIntervalNanos > 0
@@ -114,11 +114,15 @@ public final class RetryBudget {
 
   /** {@return the number of retries that the budget can pay for, from 0 to the capacity} */
   public double balance() {
-    return (double) balance / RETRY;
+    return (double) balance / RETRY_COST;
   }
 
   @Override
   public String toString() {
-    return "RetryBudget[balance=" + balance() + ", capacity=" + (double) capacity / RETRY + "]";
+    return "RetryBudget[balance="
+        + balance()
+        + ", capacity="
+        + (double) capacity / RETRY_COST
+        + "]";
   }
 }

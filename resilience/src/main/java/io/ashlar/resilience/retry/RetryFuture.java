@@ -55,7 +55,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
   protected void onResult(@Nullable T result, @Nullable Throwable failure) {
     Retry.AttemptResult<T> last = new Retry.AttemptResult<>(result, failure);
     try {
-      boolean isFinal = retry.isFinal(result, failure, attempt > 1);
+      boolean isFinal = retry.tryFinish(result, failure, attempt > 1);
       if (isFinal && failure == null) {
         deliver(result, null);
         return;
@@ -110,7 +110,8 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (isWaiting.getAndSet(false)) {
       giveUp(
           new Retry.AttemptResult<>(
-              null, new CallAbandonedException("the caller left before the next attempt", null)));
+              null,
+              new CallAbandonedException("the caller gave up before the next attempt", null)));
     }
   }
 }

@@ -133,7 +133,7 @@ public final class TimeLimiter implements Guard {
     LimitedCall limited = new LimitedCall();
     long nanos = Waits.withinDeadline(limitNanos);
     return executor == null
-        ? limited.callHere(call, nanos)
+        ? limited.callInline(call, nanos)
         : limited.callInWorker(call, nanos, executor);
   }
 
@@ -153,7 +153,7 @@ public final class TimeLimiter implements Guard {
    *
    * @throws IllegalArgumentException if the inner guard is a circuit breaker or was nested from
    *     one, because a breaker counts only the timeouts inside it. A pipeline is accepted: this
-   *     limit is then that of the request, and the pipeline has one for its service
+   *     limit then applies to the whole request, and the pipeline has its own limit for its service
    */
   @Override
   public Guard around(Guard inner) {
@@ -168,18 +168,18 @@ public final class TimeLimiter implements Guard {
 
   /** One call under this limit. */
   private final class LimitedCall {
-    private final CallContext callers = CallContext.current();
+    private final CallContext callerContext = CallContext.current();
     private final Attempt attempt;
     private final CallContext context;
 
     LimitedCall() {
-      if (callers.hasExpired()) {
+      if (callerContext.hasExpired()) {
         throw new DeadlineExceededException(name);
       }
       attempt =
           Attempt.ofTimeLimiter(
-              callers, limitNanos, ticker, () -> new TimeLimitExceededException(name, limit));
-      context = callers.with(attempt);
+              callerContext, limitNanos, ticker, () -> new TimeLimitExceededException(name, limit));
+      context = callerContext.with(attempt);
     }
 
     /**
@@ -198,8 +198,9 @@ public final class TimeLimiter implements Guard {
     }
 
     /**
-     * A time limiter or a client inside treats this limit as its deadline, and may notice the
-     * expiry first. Its exception says that the caller gave up, which is not true outside.
+     * Returns whether a failure only reflects the expiry of this limit. An inner time limiter or
+     * client treats this limit as its deadline, and may notice the expiry first. It then reports
+     * that its caller gave up, but the outer guards must see the expiry instead.
      */
     private boolean isExpiry(@Nullable Throwable failure) {
       return failure != null
@@ -234,7 +235,7 @@ public final class TimeLimiter implements Guard {
             }
             return carried.call(() -> Calls.make(call));
           });
-      callers.addQueued(1);
+      callerContext.addQueued(1);
       try {
         workers.execute(() -> runAndClearInterrupt(task));
         return task.get(nanos, TimeUnit.NANOSECONDS);
@@ -256,7 +257,7 @@ public final class TimeLimiter implements Guard {
         throw Calls.<X>rethrow(
             isExpiry(failure) && expire(nanos)
                 ? reasonWith(failure)
-                : ExpiredLimits.abandonedIfCutShort(failure, callers));
+                : ExpiredLimits.abandonedIfCutShort(failure, callerContext));
       } finally {
         tryClaim(claimed);
         attempt.end();
@@ -269,7 +270,7 @@ public final class TimeLimiter implements Guard {
       if (claimed.getAndSet(true)) {
         return false;
       }
-      callers.addQueued(-1);
+      callerContext.addQueued(-1);
       return true;
     }
 
@@ -280,7 +281,7 @@ public final class TimeLimiter implements Guard {
               name, "time limit " + name + " expired before the call began, limit=" + limit, 0);
     }
 
-    <T extends @Nullable Object, X extends Exception> T callHere(Call<T, X> call, long nanos)
+    <T extends @Nullable Object, X extends Exception> T callInline(Call<T, X> call, long nanos)
         throws X {
       Thread thread = Thread.currentThread();
       boolean wasInterrupted = thread.isInterrupted();
@@ -300,14 +301,14 @@ public final class TimeLimiter implements Guard {
         if (isExpiry(failure)) {
           interrupter.run();
         }
-        // A rejection inside says more than a timeout: the call has not begun.
-        if (endHere(timer, interruptSent, wasInterrupted)
+        // Prefer an inner guard's rejection to the timeout: it shows that the call never began.
+        if (tryEndInline(timer, interruptSent, wasInterrupted)
             || failure instanceof CallRejectedException) {
-          throw Calls.<X>rethrow(ExpiredLimits.abandonedIfCutShort(failure, callers));
+          throw Calls.<X>rethrow(ExpiredLimits.abandonedIfCutShort(failure, callerContext));
         }
         throw reasonWith(failure);
       }
-      if (!endHere(timer, interruptSent, wasInterrupted)) {
+      if (!tryEndInline(timer, interruptSent, wasInterrupted)) {
         throw attempt.reason();
       }
       return result;
@@ -317,7 +318,7 @@ public final class TimeLimiter implements Guard {
      * Returns whether the call has ended in time. Otherwise it waits for the interrupt and clears
      * it, unless the caller or an enclosing time limit has interrupted the thread too.
      */
-    private boolean endHere(
+    private boolean tryEndInline(
         Future<?> timer, CompletableFuture<Boolean> interruptSent, boolean wasInterrupted) {
       timer.cancel(false);
       if (attempt.end()) {
@@ -343,7 +344,7 @@ public final class TimeLimiter implements Guard {
     }
 
     /**
-     * Completed by the call's stage or by a timer. The timer runs on when the caller leaves,
+     * Completed by the call's stage or by a timer. The timer keeps running if the caller gives up,
      * because the guards outside must still notice a service that never responds.
      */
     private final class LimitedFuture<T extends @Nullable Object> extends GuardFuture<T> {
@@ -385,7 +386,8 @@ public final class TimeLimiter implements Guard {
         } else if (attempt.end()) {
           stopTimer();
           deliver(
-              result, failure == null ? null : ExpiredLimits.abandonedIfCutShort(failure, callers));
+              result,
+              failure == null ? null : ExpiredLimits.abandonedIfCutShort(failure, callerContext));
         }
       }
 

@@ -213,7 +213,7 @@ class CircuitBreakerTest {
     assertThat(breaker.state()).isEqualTo(CircuitState.OPEN);
   }
 
-  /** 7 of 70 is 10 %, whatever 0.1 is in binary. Fails if shares are compared as floats. */
+  /** 7 of 70 is 10%, whatever 0.1 is in binary. Fails if shares are compared as floats. */
   @Test
   void comparesAtTheThresholdExactly() {
     for (int total = 1; total <= 1_000; total++) {

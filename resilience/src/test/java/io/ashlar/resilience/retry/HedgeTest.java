@@ -326,12 +326,12 @@ class HedgeTest {
   @Test
   void quantileErrorIsAtMostAnEighth() {
     for (long nanos = 0; nanos < 100_000; nanos++) {
-      long highest = LatencyQuantile.highest(LatencyQuantile.classOf(nanos));
+      long highest = LatencyQuantile.highest(LatencyQuantile.bucketOf(nanos));
       assertThat(highest).isBetween(nanos, nanos + nanos / 8);
     }
     for (int bits = 17; bits < 63; bits++) {
       long nanos = (1L << bits) + (1L << (bits - 2)) + 5;
-      long highest = LatencyQuantile.highest(LatencyQuantile.classOf(nanos));
+      long highest = LatencyQuantile.highest(LatencyQuantile.bucketOf(nanos));
       assertThat(highest).isBetween(nanos, nanos + nanos / 8);
     }
   }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p><b>Limits.</b> The limit must be a {@link Limit#tokenBucket} or a {@link Limit#slidingLog}. A
- * sliding log is counted in 64 slices of time, so it never exceeds its limit but can stay about 2 %
+ * sliding log is counted in 64 slices of time, so it never exceeds its limit but can stay about 2%
  * below it. Limiters with the same name and the same limit share their keys. A changed limit starts
  * with new counts, and processes that still have the old one keep it. During a rolling deployment,
  * a key can therefore get the sum of both limits.
