@@ -75,7 +75,7 @@ final class Cluster implements HealthEvaluator {
   @GuardedBy("lock")
   private int unpublished;
 
-  /** In panic mode: by how many calls the successes exceeded the failures at the last look. */
+  /** In panic mode, the successes minus the failures at the last evaluation or publication. */
   @GuardedBy("lock")
   private long panicBalance;
 
@@ -141,7 +141,7 @@ final class Cluster implements HealthEvaluator {
     return view;
   }
 
-  /** Returns the view after the change that is being made, if there is one. */
+  /** Waits for any change in progress, and returns the resulting view. */
   RoutingSnapshot awaitView() {
     lock.lock();
     try {
@@ -321,7 +321,7 @@ final class Cluster implements HealthEvaluator {
         changed |= tryReadmit(member) || followCircuit(member);
       }
       unpublished += changed ? 1 : 0;
-      if (unpublished > 0 || !sharesAre(view.snapshot(), now)) {
+      if (unpublished > 0 || !hasCurrentWeights(view.snapshot(), now)) {
         publish(now);
       }
     } catch (Throwable e) {
@@ -334,7 +334,8 @@ final class Cluster implements HealthEvaluator {
   }
 
   /**
-   * A large cluster waits for the next evaluation, because many members are left to share its load.
+   * Evaluates a small cluster immediately if an ejected member fails no more than its peers. A
+   * large cluster waits for the next evaluation, because many members are left to share its load.
    */
   @Override
   public void reviewEjections(long now) {
@@ -345,7 +346,7 @@ final class Cluster implements HealthEvaluator {
     }
   }
 
-  /** Ends the ejection of a member that was only the first to show a failure that all share. */
+  /** Readmits an ejected member if its peers turn out to fail just as often. */
   private boolean tryReadmit(Member member) {
     CircuitBreaker breaker = member.breaker();
     if (breaker == null || !isWronglyEjected(member)) {
@@ -366,7 +367,7 @@ final class Cluster implements HealthEvaluator {
   @GuardedBy("lock")
   private void closeCircuitsIfCallsSucceed() {
     long before = panicBalance;
-    panicBalance = balance();
+    panicBalance = successesMinusFailures();
     for (Member member : membership.members()) {
       CircuitBreaker breaker = member.breaker();
       if (panicBalance > before && breaker != null && member.has(HealthReason.EJECTED)) {
@@ -377,7 +378,7 @@ final class Cluster implements HealthEvaluator {
   }
 
   @GuardedBy("lock")
-  private long balance() {
+  private long successesMinusFailures() {
     return membership.members().stream()
         .map(Member::totals)
         .mapToLong(totals -> totals.succeeded() + totals.errorReplies() - totals.failed())
@@ -400,7 +401,7 @@ final class Cluster implements HealthEvaluator {
   }
 
   @GuardedBy("lock")
-  private boolean sharesAre(ClusterSnapshot snapshot, long now) {
+  private boolean hasCurrentWeights(ClusterSnapshot snapshot, long now) {
     for (int index = 0; index < snapshot.size(); index++) {
       if (snapshot.weight(index) != weight(snapshot.member(index), now, snapshot.isPanic())) {
         return false;
@@ -421,14 +422,16 @@ final class Cluster implements HealthEvaluator {
     publish(now, policy, policyName);
   }
 
-  /** If the policy throws, the previous view stays, and the next look at all members retries. */
+  /**
+   * If the policy throws, the previous view stays, and the next evaluation of all members retries.
+   */
   @GuardedBy("lock")
   private void publish(long now, BalancingPolicy latest, String name) {
     if (!closed) {
       unpublished = Math.max(1, unpublished);
       view = route(now, latest, name);
       clusterContext.setPeers(PeerGroup.of(view.snapshot(), options.zone));
-      panicBalance = view.snapshot().isPanic() ? balance() : 0;
+      panicBalance = view.snapshot().isPanic() ? successesMinusFailures() : 0;
       policy = latest;
       policyName = name;
       unpublished = 0;

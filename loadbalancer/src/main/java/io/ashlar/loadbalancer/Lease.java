@@ -111,8 +111,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Reports that the endpoint has responded with an error, such as an HTTP 404 or 500. An error
-   * reply is no evidence of speed, and dynamic policies avoid an endpoint that returns more of them
-   * than its peers.
+   * reply is not evidence of speed, and dynamic policies avoid an endpoint that returns more of
+   * them than its peers.
    *
    * @param outcome what the endpoint's circuit breaker counts: usually {@link Outcome#SUCCESS} for
    *     a 404 and {@link Outcome#NONE} for a 500, neither of which ejects the endpoint. With a

@@ -95,8 +95,8 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no endpoint can be picked
    */
   public Member pick() {
-    RoutingSnapshot now = cluster.view();
-    return now.snapshot().member(present(now.picker().pick(), now));
+    RoutingSnapshot view = cluster.view();
+    return view.snapshot().member(requirePicked(view.picker().pick(), view));
   }
 
   /**
@@ -107,8 +107,8 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no endpoint can be picked
    */
   public Member pick(long hash) {
-    RoutingSnapshot now = cluster.view();
-    return now.snapshot().member(present(now.picker().pick(hash), now));
+    RoutingSnapshot view = cluster.view();
+    return view.snapshot().member(requirePicked(view.picker().pick(hash), view));
   }
 
   /**
@@ -123,24 +123,24 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no accepted endpoint can be picked
    */
   public Member pick(Predicate<? super Endpoint> allowed) {
-    RoutingSnapshot now = cluster.view();
-    long anywhere = cluster.context().random().get().nextLong();
-    IntPredicate forbidden = exclusion(now, allowed);
-    int first = present(now.pick(anywhere, forbidden), now);
+    RoutingSnapshot view = cluster.view();
+    long randomHash = cluster.context().random().get().nextLong();
+    IntPredicate forbidden = exclusion(view, allowed);
+    int first = requirePicked(view.pick(randomHash, forbidden), view);
     BitSet tried = new BitSet();
     int index = first;
-    while (index != Picker.NONE && !now.snapshot().isPanic()) {
-      Member member = now.snapshot().member(index);
+    while (index != Picker.NONE && !view.snapshot().isPanic()) {
+      Member member = view.snapshot().member(index);
       if (member.wouldAdmit()) {
-        if (now.leavesAChoice(forbidden)) {
+        if (view.leavesAChoice(forbidden)) {
           member.markPicked();
         }
         return member;
       }
       tried.set(index);
-      index = now.pick(anywhere, next -> tried.get(next) || forbidden.test(next));
+      index = view.pick(randomHash, next -> tried.get(next) || forbidden.test(next));
     }
-    return now.snapshot().member(first);
+    return view.snapshot().member(first);
   }
 
   /**
@@ -162,14 +162,14 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public Lease lease() {
     long start = clusterContext.now();
-    RoutingSnapshot now = cluster.view();
-    int index = present(now.picker().pick(), now);
-    Lease lease = begin(now, index, start, CallOrigin.CHOSEN, false);
+    RoutingSnapshot view = cluster.view();
+    int index = requirePicked(view.picker().pick(), view);
+    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, false);
     if (lease != null) {
       return lease;
     }
-    long anywhere = cluster.context().random().get().nextLong();
-    return beginElsewhere(now, index, start, anywhere, any -> true);
+    long randomHash = cluster.context().random().get().nextLong();
+    return beginElsewhere(view, index, start, randomHash, any -> true);
   }
 
   /**
@@ -181,10 +181,10 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public Lease lease(long hash) {
     long start = clusterContext.now();
-    RoutingSnapshot now = cluster.view();
-    int index = present(now.picker().pick(hash), now);
-    Lease lease = begin(now, index, start, CallOrigin.CHOSEN, false);
-    return lease == null ? beginElsewhere(now, index, start, hash, any -> true) : lease;
+    RoutingSnapshot view = cluster.view();
+    int index = requirePicked(view.picker().pick(hash), view);
+    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, false);
+    return lease == null ? beginElsewhere(view, index, start, hash, any -> true) : lease;
   }
 
   /**
@@ -225,17 +225,18 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
     long start = clusterContext.now();
-    RoutingSnapshot now = cluster.view();
-    IntPredicate forbidden = exclusion(now, allowed);
-    int index = present(now.pick(hash, forbidden), now);
-    Lease lease = begin(now, index, start, originOf(now, forbidden), false);
-    return lease == null ? beginElsewhere(now, index, start, hash, allowed) : lease;
+    RoutingSnapshot view = cluster.view();
+    IntPredicate forbidden = exclusion(view, allowed);
+    int index = requirePicked(view.pick(hash, forbidden), view);
+    Lease lease = begin(view, index, start, originOf(view, forbidden), false);
+    return lease == null ? beginElsewhere(view, index, start, hash, allowed) : lease;
   }
 
   /**
-   * Begins a call to a certain endpoint, for example that of a sticky session. The policy is not
-   * asked, so the call is none of its turns. Its error reply does not turn other calls away from
-   * the endpoint, unless {@link #pick(Predicate)} has just chosen that endpoint among several.
+   * Begins a call to a specific endpoint, for example for a sticky session. The call bypasses the
+   * policy, so it does not advance a round-robin cycle. An error reply to it does not divert other
+   * calls from the endpoint, unless {@link #pick(Predicate)} has just chosen that endpoint among
+   * several.
    *
    * @param id the endpoint's id
    * @return a lease, to be closed with the outcome of the call; empty if the endpoint is unknown or
@@ -243,26 +244,26 @@ public final class LoadBalancer implements AutoCloseable {
    */
   public Optional<Lease> leaseEndpoint(String id) {
     long start = clusterContext.now();
-    RoutingSnapshot now = cluster.view();
-    Integer index = now.indices().get(Objects.requireNonNull(id, "id"));
-    return index == null || !now.snapshot().isAvailable(index)
+    RoutingSnapshot view = cluster.view();
+    Integer index = view.indices().get(Objects.requireNonNull(id, "id"));
+    return index == null || !view.snapshot().isAvailable(index)
         ? Optional.empty()
         : Optional.ofNullable(
-            begin(now, index, start, now.snapshot().member(index).takeOrigin(), false));
+            begin(view, index, start, view.snapshot().member(index).takeOrigin(), false));
   }
 
-  private static IntPredicate exclusion(RoutingSnapshot now, Predicate<? super Endpoint> allowed) {
-    return index -> !allowed.test(now.snapshot().member(index).endpoint());
+  private static IntPredicate exclusion(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {
+    return index -> !allowed.test(view.snapshot().member(index).endpoint());
   }
 
-  private static CallOrigin originOf(RoutingSnapshot now, IntPredicate forbidden) {
-    return now.leavesAChoice(forbidden) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
+  private static CallOrigin originOf(RoutingSnapshot view, IntPredicate forbidden) {
+    return view.leavesAChoice(forbidden) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
   }
 
   private static @Nullable Lease begin(
-      RoutingSnapshot now, int index, long startNanos, CallOrigin origin, boolean urgent) {
-    Member member = now.snapshot().member(index);
-    long permit = member.begin(startNanos, urgent || now.snapshot().isPanic());
+      RoutingSnapshot view, int index, long startNanos, CallOrigin origin, boolean ignoresCircuit) {
+    Member member = view.snapshot().member(index);
+    long permit = member.begin(startNanos, ignoresCircuit || view.snapshot().isPanic());
     if (permit == Member.REJECTED) {
       return null;
     }
@@ -277,46 +278,46 @@ public final class LoadBalancer implements AutoCloseable {
    * substitute. If all members reject, their circuits are ignored.
    */
   private Lease beginElsewhere(
-      RoutingSnapshot now,
+      RoutingSnapshot view,
       int rejected,
       long startNanos,
       long hash,
       Predicate<? super Endpoint> allowed) {
-    IntPredicate forbidden = exclusion(now, allowed);
-    CallOrigin origin = originOf(now, forbidden);
+    IntPredicate forbidden = exclusion(view, allowed);
+    CallOrigin origin = originOf(view, forbidden);
     BitSet tried = new BitSet();
     int index = rejected;
     while (index != Picker.NONE) {
       tried.set(index);
-      index = now.pick(hash, next -> tried.get(next) || forbidden.test(next));
-      Lease lease = index == Picker.NONE ? null : begin(now, index, startNanos, origin, false);
+      index = view.pick(hash, next -> tried.get(next) || forbidden.test(next));
+      Lease lease = index == Picker.NONE ? null : begin(view, index, startNanos, origin, false);
       if (lease != null) {
         return lease;
       }
     }
     for (index = tried.nextSetBit(0); index >= 0; index = tried.nextSetBit(index + 1)) {
-      Lease lease = begin(now, index, startNanos, origin, true);
+      Lease lease = begin(view, index, startNanos, origin, true);
       if (lease != null) {
         return lease;
       }
     }
-    if (cluster.awaitView().equals(now)) {
-      throw noEndpoint(now);
+    if (cluster.awaitView().equals(view)) {
+      throw noEndpoint(view);
     }
-    return lease(hash, allowed); // Its members were drained after this call had read the view.
+    return lease(hash, allowed); // The members were drained after this call had read the view.
   }
 
-  private int present(int index, RoutingSnapshot now) {
+  private int requirePicked(int index, RoutingSnapshot view) {
     if (index == Picker.NONE) {
-      throw noEndpoint(now);
+      throw noEndpoint(view);
     }
     return index;
   }
 
-  private NoEndpointException noEndpoint(RoutingSnapshot now) {
+  private NoEndpointException noEndpoint(RoutingSnapshot view) {
 
     return new NoEndpointException(
-        name, "no endpoint of " + name + " can be picked: " + now.snapshot());
+        name, "no endpoint of " + name + " can be picked: " + view.snapshot());
   }
 
   /**
@@ -574,8 +575,8 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws NoEndpointException if no endpoint can be picked
    */
   public PickExplanation explain(long hash) {
-    RoutingSnapshot now = cluster.view();
-    return PickExplanation.of(now, present(now.picker().pick(hash), now));
+    RoutingSnapshot view = cluster.view();
+    return PickExplanation.of(view, requirePicked(view.picker().pick(hash), view));
   }
 
   /** Returns how often an endpoint was ejected. */

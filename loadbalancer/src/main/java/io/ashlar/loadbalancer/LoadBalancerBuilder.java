@@ -158,9 +158,9 @@ public final class LoadBalancerBuilder {
 
   /**
    * Changes the circuit breaker of each endpoint, which is its passive health check. An endpoint
-   * with an open circuit is ejected. Default: the circuit opens when 80 % of the last ten calls
-   * have failed, after at least five calls. It stays open for up to 30 seconds at first and up to
-   * 60 seconds later, and then three calls probe the endpoint.
+   * with an open circuit is ejected. Default: the circuit opens when 80% of the last ten calls have
+   * failed, after at least five calls. It stays open for up to 30 seconds at first and up to 60
+   * seconds later, and then three calls probe the endpoint.
    *
    * <p>While the healthy endpoints fail at least a tenth of their calls, a breaker sees only the
    * failures of an endpoint that fails clearly more often than they do.

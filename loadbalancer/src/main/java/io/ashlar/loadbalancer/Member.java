@@ -36,14 +36,14 @@ public final class Member {
   private static final VarHandle CANCELLED;
   private static final VarHandle LATENCIES;
 
-  /** The weight of one more outcome in the share of failures. */
-  private static final float OUTCOME = 0.25f;
+  /** The weight of the latest outcome in the moving average of the failure rate. */
+  private static final float OUTCOME_WEIGHT = 0.25f;
 
-  /** Smaller shares of failures are treated as 0. */
-  private static final float NEGLIGIBLE = 0.01f;
+  /** Lower failure rates are treated as 0. */
+  private static final float MIN_FAILURE_RATE = 0.01f;
 
   /** How long a report is valid, in ticks: about a second. */
-  private static final int REPORT_LIFE = PackedEwma.tick(1_000_000_000);
+  private static final int REPORT_TTL_TICKS = PackedEwma.tick(1_000_000_000);
 
   static {
     try {
@@ -78,7 +78,7 @@ public final class Member {
   /** Whether the policy has picked this member for a call whose lease is still to be taken. */
   private final AtomicBoolean isPicked = new AtomicBoolean();
 
-  /** Replaced under the balancer's lock, never by an endpoint on another server. */
+  /** Replaced under the balancer's lock, never with an endpoint on another server. */
   private volatile Endpoint endpoint;
 
   /** Raised when a lease begins, lowered when it is closed. */
@@ -87,7 +87,7 @@ public final class Member {
   /** The peak-sensitive mean of latencies, see {@link PackedEwma}. Changed by compare-and-set. */
   private volatile long latency;
 
-  /** The share of failures, see {@link PackedEwma}. Changed by compare-and-set. */
+  /** The failure rate, see {@link PackedEwma}. Changed by compare-and-set. */
   private volatile long failing;
 
   // Totals, which only grow.
@@ -139,14 +139,14 @@ public final class Member {
    */
   public double latencyNanos() {
     long measured = latency;
-    float usual = clusterContext.usualNanos();
+    float clusterMean = clusterContext.usualNanos();
     if (measured == 0) {
-      return usual;
+      return clusterMean;
     }
     float kept =
         PackedEwma.remaining(
             PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
-    return usual + kept * (PackedEwma.value(measured) - usual);
+    return clusterMean + kept * (PackedEwma.value(measured) - clusterMean);
   }
 
   /**
@@ -200,7 +200,7 @@ public final class Member {
    */
   public int reportedInFlight() {
     TimestampedReport latest = reported;
-    return latest == null || isOld(latest)
+    return latest == null || hasExpired(latest)
         ? -1
         : Math.max(inFlight, latest.report.inFlight() + inFlight - latest.own);
   }
@@ -214,16 +214,16 @@ public final class Member {
    */
   public double reportedLatencyNanos() {
     TimestampedReport latest = reported;
-    if (latest == null || isOld(latest)) {
+    if (latest == null || hasExpired(latest)) {
       return -1;
     }
-    double now = 1.0 + Math.max(0, latest.report.inFlight() + inFlight - latest.own);
+    double load = 1.0 + Math.max(0, latest.report.inFlight() + inFlight - latest.own);
     double known = latest.report.latencyNanos();
-    return known == 0 ? latencyNanos() * now : known * now / (1.0 + latest.report.inFlight());
+    return known == 0 ? latencyNanos() * load : known * load / (1.0 + latest.report.inFlight());
   }
 
-  private boolean isOld(TimestampedReport report) {
-    return PackedEwma.age(clusterContext.tick(), report.tick) > REPORT_LIFE;
+  private boolean hasExpired(TimestampedReport report) {
+    return PackedEwma.age(clusterContext.tick(), report.tick) > REPORT_TTL_TICKS;
   }
 
   /** {@return the state that results from all reasons} */
@@ -263,12 +263,12 @@ public final class Member {
     return cancelled;
   }
 
-  /** Returns whether that changed anything. */
+  /** Sets a health reason, and returns true unless it was already set. */
   boolean raise(HealthReason reason) {
     return !reason.isIn((int) REASONS.getAndBitwiseOr(this, reason.bit()));
   }
 
-  /** Returns whether that changed anything. */
+  /** Clears a health reason, and returns whether it was set. */
   boolean clear(HealthReason reason) {
     return reason.isIn((int) REASONS.getAndBitwiseAnd(this, ~reason.bit()));
   }
@@ -293,7 +293,10 @@ public final class Member {
     isPicked.set(true);
   }
 
-  /** Returns the origin of a call that names this member, which may follow a pick. */
+  /**
+   * Returns the origin of a call that requests this member by id, and clears the mark that a
+   * preceding pick has left.
+   */
   CallOrigin takeOrigin() {
     return isPicked.getAndSet(false) ? CallOrigin.CHOSEN : CallOrigin.PINNED;
   }
@@ -323,16 +326,16 @@ public final class Member {
   /**
    * Begins a call.
    *
-   * @param urgent whether no other member can take the call; the circuit is then ignored
+   * @param ignoresCircuit whether no other member can take the call; the circuit is then ignored
    * @return the permit for {@link #recordOutcome}, or {@link #REJECTED}
    */
-  long begin(long nowNanos, boolean urgent) {
+  long begin(long nowNanos, boolean ignoresCircuit) {
     long permit = breaker == null ? UNCOUNTED : breaker.tryAcquire();
-    if (permit == REJECTED && !urgent) {
+    if (permit == REJECTED && !ignoresCircuit) {
       return REJECTED;
     }
     // Draining raises the reason first and reads the count afterwards. Here it is the other way
-    // round. So one of both sees the other, and a drained member gets no call.
+    // round. So at least one thread sees the other's write, and a drained member gets no call.
     IN_FLIGHT.getAndAdd(this, 1);
     if (!has(HealthReason.DRAINED)) {
       return permit == REJECTED ? UNCOUNTED : permit;
@@ -353,13 +356,14 @@ public final class Member {
    * Learns from the outcome of a call.
    *
    * @param isErrorReply whether the endpoint has responded with an error that is not a failure
-   * @param toldNanos the latency; negative for the time since the beginning
+   * @param reportedNanos the latency that the caller reported, or a negative number to measure it
+   *     from {@code startNanos}
    */
   void recordOutcome(
-      Lease lease, Outcome outcome, boolean isErrorReply, long startNanos, long toldNanos) {
+      Lease lease, Outcome outcome, boolean isErrorReply, long startNanos, long reportedNanos) {
     long now = clusterContext.now();
     int tick = PackedEwma.tick(now);
-    long latencyNanos = toldNanos < 0 ? Math.max(0, now - startNanos) : toldNanos;
+    long latencyNanos = reportedNanos < 0 ? Math.max(0, now - startNanos) : reportedNanos;
     if (isErrorReply) {
       ERROR_REPLIES.getAndAdd(this, 1L);
       learnLatencyOfErrorReply(latencyNanos, tick);
@@ -371,8 +375,8 @@ public final class Member {
       learnOutcome(outcome.isFailure() ? 1 : 0, tick);
     }
     boolean hasRecovered = outcome == Outcome.SUCCESS && outlierDetector.hasJustFailed();
-    // Failures end first, so the calls that outlast an ejection would make the member look
-    // flawless.
+    // Skip calls that were in flight when the member was ejected. Failures tend to end first,
+    // so the remaining calls would make the member look healthier than it is.
     if (!has(HealthReason.EJECTED) || lease.permit() == UNCOUNTED) {
       outlierDetector.record(outcome, isErrorReply, lease.origin(), tick);
     }
@@ -400,17 +404,17 @@ public final class Member {
   }
 
   /**
-   * A longer latency applies immediately. That of a failed call is only used if it exceeds the mean
-   * of all members: a member that fails fast is not fast.
+   * Updates the peak EWMA. A higher latency applies immediately. The latency of a failed call is
+   * used only if it exceeds the mean of all members, so that quick failures do not attract calls.
    */
   private void learnLatency(Outcome outcome, long latencyNanos, int now) {
-    float usual = clusterContext.usualNanos();
+    float clusterMean = clusterContext.usualNanos();
     while (true) {
       long before = latency;
       float known = PackedEwma.value(before);
       int age = PackedEwma.age(now, before);
       float next;
-      if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > usual)) {
+      if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > clusterMean)) {
         next = latencyNanos;
       } else if (outcome == Outcome.SUCCESS && age > 0) {
         float kept = PackedEwma.remaining(age, clusterContext.latencyLife);
@@ -447,8 +451,8 @@ public final class Member {
         return;
       }
       float kept = PackedEwma.remaining(PackedEwma.age(now, before), clusterContext.failureLife);
-      float next = (1 - OUTCOME) * kept * PackedEwma.value(before) + OUTCOME * failed;
-      long after = next < NEGLIGIBLE ? 0 : PackedEwma.pack(next, now);
+      float next = (1 - OUTCOME_WEIGHT) * kept * PackedEwma.value(before) + OUTCOME_WEIGHT * failed;
+      long after = next < MIN_FAILURE_RATE ? 0 : PackedEwma.pack(next, now);
       if (FAILING.weakCompareAndSet(this, before, after)) {
         return;
       }

@@ -80,7 +80,7 @@ public record PickExplanation(
   public String toString() {
     StringBuilder text = new StringBuilder();
     text.append(endpoint.id()).append(" by ").append(policy).append(": ").append(reason);
-    text.append(panic ? " (panic: health is not looked at)\n" : "\n");
+    text.append(panic ? " (panic: health is ignored)\n" : "\n");
     for (Candidate candidate : candidates) {
       text.append(
           String.format(

@@ -54,7 +54,9 @@ final class PolledSource implements EndpointSource {
       } catch (LoadBalancerException e) {
         BestEffort.run(() ->
             LOG.warn(
-                "starts without endpoints: {}: {}", e.getMessage(), String.valueOf(e.getCause())));
+                "starting without endpoints: {}: {}",
+                e.getMessage(),
+                String.valueOf(e.getCause())));
       }
       return poll(new PollTask(listener, endpoints));
     };
@@ -98,14 +100,14 @@ final class PolledSource implements EndpointSource {
       try {
         List<Endpoint> endpoints = question.call();
         if (endpoints.isEmpty()) {
-          warn("no endpoints in {}, the last {} stay", what, latest.size());
+          warn("no endpoints in {}, keeping the previous {}", what, latest.size());
         } else if (!endpoints.equals(latest)) {
           listener.accept(endpoints);
           latest = endpoints;
         }
       } catch (Throwable e) { // Even an error must not end the schedule.
         warn(
-            "cannot read endpoints from {}, the last {} stay: {}",
+            "cannot read endpoints from {}, keeping the previous {}: {}",
             what,
             latest.size(),
             e.toString());

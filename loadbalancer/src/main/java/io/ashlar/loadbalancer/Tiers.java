@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The one rule for priorities, zones and panic.
+ * Decides which members serve calls, from their priority, zone and health.
  *
  * <p>Members are ordered by priority, and within a priority the caller's zone comes first. Tiers
  * are added in that order until at least half of the included members are healthy, and the healthy
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPanic) {
   /**
-   * Applies the rule.
+   * Divides the members into serving members and standbys.
    *
    * @param zone the caller's zone; empty if zones do not matter
    */

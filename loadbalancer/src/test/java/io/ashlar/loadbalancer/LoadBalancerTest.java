@@ -278,7 +278,7 @@ class LoadBalancerTest {
     assertThatThrownBy(balancer::pick).isInstanceOf(NoEndpointException.class);
   }
 
-  /** Fails if the exception is no rejection: then breakers count it, and retries repeat it. */
+  /** Fails if the exception is not a rejection: then breakers count it, and retries repeat it. */
   @Test
   void rejectionWithoutEndpointsDoesNotCountAsAServiceFailure() {
     LoadBalancer empty =

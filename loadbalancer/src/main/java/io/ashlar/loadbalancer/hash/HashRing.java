@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Shares</h2>
  *
  * The arcs between points have random lengths. With {@code V} points for each member, shares differ
- * from the mean by about {@code 1/sqrt(V)}: 8 % for 150 points, and 21 % for the largest of a
- * hundred members. {@link RingSvg} draws the shares of your members.
+ * from the mean by about {@code 1/sqrt(V)}: 8% for 150 points, and 21% for the largest of a hundred
+ * members. {@link RingSvg} draws the shares of your members.
  *
  * <h2>Weights</h2>
  *
@@ -73,17 +73,17 @@ public final class HashRing<T> implements Placement<T> {
   private final int shift;
 
   /** Number of members with points. */
-  private final int present;
+  private final int membersWithPoints;
 
   /** The reciprocal of each member's weight; null if all weights are equal. */
   private final double @Nullable [] scales;
 
-  private final double leastScale;
+  private final double minScale;
 
   /**
    * Sorts points. If several have the same position, the first one in the arrays owns it.
    *
-   * @param members validated
+   * @param members the members, already validated
    * @param unsorted points in any order
    * @param unsortedOwners their owners
    * @param scales factors for the distances to each member's points, or null for none
@@ -113,9 +113,9 @@ public final class HashRing<T> implements Placement<T> {
     }
     points[size] = -1;
     owners[size] = owners[0];
-    this.present = (int) Arrays.stream(unsortedOwners).distinct().count();
+    this.membersWithPoints = (int) Arrays.stream(unsortedOwners).distinct().count();
     this.scales = scales;
-    this.leastScale = scales == null ? 1 : Arrays.stream(scales).min().orElseThrow();
+    this.minScale = scales == null ? 1 : Arrays.stream(scales).min().orElseThrow();
   }
 
   private static int[] starts(long[] unsorted, int shift) {
@@ -155,13 +155,15 @@ public final class HashRing<T> implements Placement<T> {
         owners[next++] = index;
       }
     }
-    boolean alike = Arrays.stream(weights).distinct().count() == 1;
+    boolean hasEqualWeights = Arrays.stream(weights).distinct().count() == 1;
     double[] scales =
-        alike ? null : checked.stream().mapToDouble(member -> 1 / member.weight()).toArray();
+        hasEqualWeights
+            ? null
+            : checked.stream().mapToDouble(member -> 1 / member.weight()).toArray();
     return new HashRing<>(checked, points, owners, scales);
   }
 
-  /** Returns the number of points if a ring can have as many. */
+  /** Returns the number of points as an int, or throws if it exceeds the maximum. */
   static int checkedTotal(long total) {
     if (total > MAX_POINTS) {
       throw new IllegalArgumentException("points=" + total + ", must be <= " + MAX_POINTS);
@@ -208,17 +210,17 @@ public final class HashRing<T> implements Placement<T> {
   private int closest(long keyHash, double[] scales, IntPredicate available) {
     int start = pointAt(keyHash);
     int best = -1;
-    double least = Double.POSITIVE_INFINITY;
+    double minDistance = Double.POSITIVE_INFINITY;
     for (int i = start; i < start + size(); i++) {
       int rank = i < size() ? i : i - size();
       double distance = unsigned(points[rank] - keyHash);
-      if (distance * leastScale >= least) {
+      if (distance * minScale >= minDistance) {
         break; // all other points are farther away
       }
       double scaled = distance * scales[owners[rank]];
-      if (scaled < least && available.test(owners[rank])) {
+      if (scaled < minDistance && available.test(owners[rank])) {
         best = owners[rank];
-        least = scaled;
+        minDistance = scaled;
       }
     }
     return best;
@@ -240,7 +242,10 @@ public final class HashRing<T> implements Placement<T> {
     return () -> new Successors(keyHash);
   }
 
-  /** Returns the rank of the first point at or after a hash; the sentinel's means the first. */
+  /**
+   * Returns the rank of the first point at or after a hash. Beyond the last point, it returns the
+   * rank of the sentinel, which stands for the first point.
+   */
   private int pointAt(long keyHash) {
     int at = starts[(int) (keyHash >>> shift)];
     while (Long.compareUnsigned(points[at], keyHash) < 0) {
@@ -262,7 +267,7 @@ public final class HashRing<T> implements Placement<T> {
   private final class Successors implements Iterator<T> {
     private final boolean[] returned = new boolean[members.size()];
     private final long keyHash;
-    private int left = present;
+    private int left = membersWithPoints;
 
     Successors(long keyHash) {
       this.keyHash = keyHash;
@@ -276,7 +281,7 @@ public final class HashRing<T> implements Placement<T> {
     @Override
     public T next() {
       if (left == 0) {
-        throw new NoSuchElementException("all " + present + " members were returned");
+        throw new NoSuchElementException("all " + membersWithPoints + " members were returned");
       }
       int owner = ownerIndex(keyHash, index -> !returned[index]);
       returned[owner] = true;

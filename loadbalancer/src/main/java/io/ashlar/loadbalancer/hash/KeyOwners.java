@@ -19,7 +19,7 @@ final class KeyOwners {
   static <T> List<KeyOwner<T>> checked(Collection<KeyOwner<T>> members) {
     if (members.stream().noneMatch(member -> member.weight() > 0)) {
       throw new IllegalArgumentException(
-          "members=" + members + ", must be at least one of a weight above 0");
+          "members=" + members + ", at least one must have a weight above 0");
     }
     Set<String> ids = new HashSet<>();
     for (KeyOwner<T> member : members) {

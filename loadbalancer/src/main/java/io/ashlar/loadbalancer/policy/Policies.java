@@ -93,7 +93,8 @@ public final class Policies {
         return factory;
       }
     }
-    throw new IllegalArgumentException("no policy named " + name + ", there are " + names());
+    throw new IllegalArgumentException(
+        "no policy named " + name + "; the available policies are " + names());
   }
 
   /**

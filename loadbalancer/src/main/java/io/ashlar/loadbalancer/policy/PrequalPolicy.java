@@ -204,7 +204,7 @@ final class PrequalPolicy implements BalancingPolicy {
           + POOL
           + " asked: the fastest with at most "
           + Math.round(bound.inFlight)
-          + " calls in flight, or else who has the fewest";
+          + " calls in flight, or else the one with the fewest";
     }
   }
 }

@@ -15,8 +15,9 @@ import java.util.random.RandomGenerator;
  * <p><b>Weights.</b> A light member is usually idle, and wins most of its comparisons. So the
  * sampling must limit its calls, whatever the costs are. A member with the share w is among two
  * independent samples with a probability of 2w - w<sup>2</sup>. If both samples are the same
- * member, another one challenges it, but a lighter one only with the square of the ratio of their
- * weights. That adds about w<sup>2</sup>, so no member gets more than about twice its share.
+ * member, it is compared with another member. If that challenger is lighter, the comparison takes
+ * place only with a probability equal to the squared ratio of their weights. That adds about
+ * w<sup>2</sup>, so no member gets more than about twice its share.
  *
  * <p><b>Errors.</b> By chance both may be members that return many errors. Then two more are
  * sampled, and only the heaviest members can gain a call that way.
@@ -32,30 +33,30 @@ final class TwoChoicesPolicy implements BalancingPolicy {
 
   @Override
   public Picker picker(ClusterSnapshot snapshot) {
-    CandidateSet choice = new CandidateSet(snapshot);
-    return new TwoChoicesPicker(choice, new AliasSampler(choice), cost, context);
+    CandidateSet candidates = new CandidateSet(snapshot);
+    return new TwoChoicesPicker(candidates, new AliasSampler(candidates), cost, context);
   }
 
   private record TwoChoicesPicker(
-      CandidateSet choice, AliasSampler sampler, CostFunction cost, PolicyContext context)
+      CandidateSet candidates, AliasSampler sampler, CostFunction cost, PolicyContext context)
       implements Picker {
-    /** How often to sample before one is taken whose calls fail. */
+    /** The maximum number of pairs to sample before an outlier is accepted. */
     private static final int MAX_PAIRS = 3;
 
     @Override
     public int pick() {
-      if (choice.size() < 2) {
-        return choice.size() == 0 ? NONE : choice.index(0);
+      if (candidates.size() < 2) {
+        return candidates.size() == 0 ? NONE : candidates.index(0);
       }
       RandomGenerator random = context.random().get();
-      int place = better(random);
-      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(place); pairs++) {
-        place = afterRedraw(place, better(random));
+      int position = pickFromPair(random);
+      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(position); pairs++) {
+        position = afterResampling(position, pickFromPair(random));
       }
-      return choice.index(place);
+      return candidates.index(position);
     }
 
-    private int better(RandomGenerator random) {
+    private int pickFromPair(RandomGenerator random) {
       long randomBits = random.nextLong();
       int first = sampler.draw(randomBits);
       if (sampler.hasEqualWeights()) {
@@ -67,32 +68,33 @@ final class TwoChoicesPolicy implements BalancingPolicy {
           : challenge(first, sampler.drawOther(first, random.nextLong(), random), random);
     }
 
-    private int betterAccepted(IntPredicate rejected, RandomGenerator random) {
-      int first = choice.drawOther(sampler, rejected, random);
+    private int pickFromAcceptedPair(IntPredicate rejected, RandomGenerator random) {
+      int first = candidates.drawOther(sampler, rejected, random);
       if (first == NONE) {
         return NONE;
       }
-      int second = choice.drawOther(sampler, rejected, random);
+      int second = candidates.drawOther(sampler, rejected, random);
       if (second != first) {
         return cheaper(first, second);
       }
       int other =
-          choice.drawOther(sampler, rejected.or(index -> index == choice.index(first)), random);
+          candidates.drawOther(
+              sampler, rejected.or(index -> index == candidates.index(first)), random);
       return other == NONE ? first : challenge(first, other, random);
     }
 
     private int challenge(int sampledTwice, int challenger, RandomGenerator random) {
-      double ratio = choice.share(challenger) / choice.share(sampledTwice);
+      double ratio = candidates.share(challenger) / candidates.share(sampledTwice);
       return random.nextDouble() < ratio * ratio ? cheaper(sampledTwice, challenger) : sampledTwice;
     }
 
-    private int afterRedraw(int place, int redrawn) {
-      return choice.isHeaviest(redrawn) ? cheaper(place, redrawn) : place;
+    private int afterResampling(int position, int resampled) {
+      return candidates.isHeaviest(resampled) ? cheaper(position, resampled) : position;
     }
 
     private int cheaper(int first, int second) {
-      double costOfFirst = cost.of(choice.member(first), choice.load(first));
-      double costOfSecond = cost.of(choice.member(second), choice.load(second));
+      double costOfFirst = cost.of(candidates.member(first), candidates.load(first));
+      double costOfSecond = cost.of(candidates.member(second), candidates.load(second));
       return costOfSecond < CostFunction.CLEARLY * costOfFirst && mayTakeOver(second, first)
           ? second
           : first;
@@ -100,8 +102,8 @@ final class TwoChoicesPolicy implements BalancingPolicy {
 
     /** A member with excess errors wins only as the first sample, which limits it to its share. */
     private boolean mayTakeOver(int second, int first) {
-      return !choice.member(second).hasExcessErrors()
-          || choice.member(first).hasExcessErrors()
+      return !candidates.member(second).hasExcessErrors()
+          || candidates.member(first).hasExcessErrors()
           || isOutlier(first);
     }
 
@@ -110,21 +112,21 @@ final class TwoChoicesPolicy implements BalancingPolicy {
       return "of two drawn at random, the one where a call costs less";
     }
 
-    private boolean isOutlier(int place) {
-      return CostFunction.isOutlier(choice.member(place));
+    private boolean isOutlier(int position) {
+      return CostFunction.isOutlier(candidates.member(position));
     }
 
     @Override
     public int pick(long hash, IntPredicate rejected) {
       RandomGenerator random = context.random().get();
-      int place = betterAccepted(rejected, random);
-      if (place == NONE) {
+      int position = pickFromAcceptedPair(rejected, random);
+      if (position == NONE) {
         return NONE;
       }
-      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(place); pairs++) {
-        place = afterRedraw(place, betterAccepted(rejected, random));
+      for (int pairs = 1; pairs < MAX_PAIRS && isOutlier(position); pairs++) {
+        position = afterResampling(position, pickFromAcceptedPair(rejected, random));
       }
-      return choice.index(place);
+      return candidates.index(position);
     }
   }
 }

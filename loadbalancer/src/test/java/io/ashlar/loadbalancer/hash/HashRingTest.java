@@ -181,7 +181,7 @@ class HashRingTest {
     assertThat(points).hasSize(2_000);
   }
 
-  /** Shares differ from their expectation by about 8 %, as those of equal members do. */
+  /** Shares differ from their expectation by about 8%, as those of equal members do. */
   @ParameterizedTest
   @ValueSource(doubles = {1, 2, 5, 100, 10_000})
   void givesSharesByWeight(double largest) {
@@ -239,7 +239,7 @@ class HashRingTest {
   void rejectsInvalidArguments() {
     assertThatThrownBy(() -> HashRing.of(List.of(), 1)).hasMessageContaining("at least one");
     assertThatThrownBy(() -> HashRing.of(List.of(member("a", 0)), 1))
-        .hasMessageContaining("at least one of a weight above 0");
+        .hasMessageContaining("at least one must have a weight above 0");
     assertThatThrownBy(() -> HashRing.of(members(1), 0)).hasMessageContaining("pointsPerMember=0");
     assertThatThrownBy(() -> HashRing.of(List.of(member("a", 1), member("a", 2)), 1))
         .hasMessageContaining("id=a is a duplicate");

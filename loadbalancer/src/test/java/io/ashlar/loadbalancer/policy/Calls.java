@@ -42,7 +42,7 @@ final class Calls {
     return this;
   }
 
-  /** So many at a time: the oldest ends before each new one. */
+  /** Keeps this many calls in flight: the oldest ends before each new one. */
   Calls together(int atATime, int number) {
     Deque<Lease> open = new ArrayDeque<>();
     for (int i = 0; i < number; i++) {

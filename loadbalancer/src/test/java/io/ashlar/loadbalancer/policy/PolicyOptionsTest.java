@@ -88,7 +88,7 @@ class PolicyOptionsTest {
 
   /**
    * Two of five endpoints are accepted. Fails if the next one in the list replaces a rejected one:
-   * then the first accepted one gets 80 % of the calls.
+   * then the first accepted one gets 80% of the calls.
    */
   @ParameterizedTest
   @ValueSource(

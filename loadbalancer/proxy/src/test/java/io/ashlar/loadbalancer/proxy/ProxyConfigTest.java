@@ -140,7 +140,7 @@ class ProxyConfigTest {
         .withMessageContaining(message);
   }
 
-  /** Each error names the option. The first text is replaced by the second. */
+  /** Each error names the option. The first text is replaced with the second. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

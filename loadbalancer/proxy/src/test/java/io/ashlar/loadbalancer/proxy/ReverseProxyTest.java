@@ -208,7 +208,7 @@ class ReverseProxyTest {
           "GET /chat HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
       assertThat(client.response()).contains("101 Switching Protocols", "Upgrade: websocket\r\n");
 
-      client.send("frame\r\n\r\n"); // which is no HTTP
+      client.send("frame\r\n\r\n"); // which is not HTTP
 
       assertThat(client.rest()).isEqualTo("echo frame\r\n\r\n");
     }

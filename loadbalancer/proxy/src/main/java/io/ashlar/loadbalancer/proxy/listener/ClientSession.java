@@ -54,7 +54,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   /** The approximate size of an idle connection. */
   private static final int BASE_BYTES = 2 << 10;
 
-  /** Relaying less is no progress, so that a trickle does not hide a stall. */
+  /** Relaying less does not count as progress, so that a trickle does not hide a stall. */
   private static final int PROGRESS_BYTES = 16 << 10;
 
   private static final int MAX_CLIENT_HELLO_BYTES = 64 * 1024;

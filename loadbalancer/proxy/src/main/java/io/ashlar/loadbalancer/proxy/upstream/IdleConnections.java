@@ -100,7 +100,7 @@ final class IdleConnections {
     if (latest == null) {
       return null;
     }
-    if (request.isRetryable() || isSafe(latest)) {
+    if (request.isRetryable() || tryProveSafe(latest)) {
       total.decrementAndGet();
       return waiting.pollLast();
     }
@@ -108,7 +108,11 @@ final class IdleConnections {
     return null;
   }
 
-  private boolean isSafe(Http1ServerConnection latest) {
+  /**
+   * Updates the idle time that the server is known to tolerate, and returns whether a connection is
+   * safely within it.
+   */
+  private boolean tryProveSafe(Http1ServerConnection latest) {
     long now = clock.getAsLong();
     long proven = Math.min(now - waiting.getFirst().idleSince, now - surpriseNanos);
     keptNanos = Math.max(keptNanos, proven);
