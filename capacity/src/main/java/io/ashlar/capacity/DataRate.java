@@ -82,8 +82,7 @@ public record DataRate(double bytesPerSecond) implements Comparable<DataRate> {
    * Returns how many transfers of a size fit into the bandwidth.
    *
    * @param transfer above zero
-   * @return transfers per second, without the overhead of protocols (5 to 6 % for TCP over
-   *     Ethernet)
+   * @return transfers per second, without the overhead of protocols (5 to 6% for TCP over Ethernet)
    */
   public Rate dividedBy(DataSize transfer) {
     return Rate.perSecond(bytesPerSecond / Checks.positive("transfer", transfer.bytes()));

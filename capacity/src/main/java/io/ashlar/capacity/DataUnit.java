@@ -1,8 +1,8 @@
 package io.ashlar.capacity;
 
 /**
- * A unit of data. Decimal units count in thousands, binary ones in 1,024s: a GiB is 7.4 % more than
- * a GB, a PiB 12.6 % more than a PB.
+ * A unit of data. Decimal units count in thousands, binary ones in 1,024s: a GiB is 7.4% more than
+ * a GB, a PiB 12.6% more than a PB.
  */
 public enum DataUnit {
   /** One byte, eight bits. */

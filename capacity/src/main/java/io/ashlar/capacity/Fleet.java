@@ -29,8 +29,8 @@ public final class Fleet {
    * becomes 700.
    *
    * @param machines a quotient, finite
-   * @return the next integer, unless the excess over an integer is below one part in a billion and
-   *     below 0.001
+   * @return the next integer, unless the excess over an integer is below a billionth of the value
+   *     and below 0.001
    */
   public static double whole(double machines) {
     double noise = Math.min(Math.abs(Checks.finite("machines", machines)) * NOISE, MAX_NOISE);
@@ -54,7 +54,7 @@ public final class Fleet {
    *
    * @param load load at the peak
    * @param limit maximum throughput of one server, above zero
-   * @param target utilization to stay below, above 0 and less than 100 %: at 100 % a queue grows
+   * @param target utilization to stay below, above 0 and less than 100%: at 100% a queue grows
    *     without bound
    * @return the number of servers
    */
@@ -79,7 +79,7 @@ public final class Fleet {
    *
    * @param data all data, including its replicas; see {@link Storage#needed}
    * @param limit usable storage of one server, above zero
-   * @param target share of each server's storage to fill, above 0 and less than 100 %
+   * @param target share of each server's storage to fill, above 0 and less than 100%
    * @return the number of servers
    */
   public static long servers(DataSize data, DataSize limit, Percent target) {
@@ -102,7 +102,7 @@ public final class Fleet {
    *
    * @param bandwidth bandwidth at the peak
    * @param limit maximum bandwidth of one server, above zero
-   * @param target utilization to stay below, above 0 and less than 100 %
+   * @param target utilization to stay below, above 0 and less than 100%
    * @return the number of servers
    */
   public static long servers(DataRate bandwidth, DataRate limit, Percent target) {
@@ -129,7 +129,7 @@ public final class Fleet {
    * Returns how many read replicas a database needs behind a cache.
    *
    * @param reads reads at the peak, before the cache
-   * @param hitRatio share of them that hit the cache, at most 100 %; 0 % without a cache
+   * @param hitRatio share of them that hit the cache, at most 100%; 0% without a cache
    * @param limit reads per second of one replica
    * @return the number of replicas
    */
@@ -153,7 +153,7 @@ public final class Fleet {
    * Returns how many cache nodes hold the working set.
    *
    * @param data all data that is read through the cache, without replicas
-   * @param hotShare fraction of the data that receives most requests, at most 100 %
+   * @param hotShare fraction of the data that receives most requests, at most 100%
    * @param node usable memory per node, above zero
    * @return the number of nodes
    */

@@ -5,9 +5,9 @@ import io.ashlar.capacity.internal.NumberFormatter;
 import java.math.BigDecimal;
 
 /**
- * A percentage. It may exceed 100 %, for example as a growth rate.
+ * A percentage. It may exceed 100%, for example as a growth rate.
  *
- * @param fraction 0.2 for 20 %, finite and not negative
+ * @param fraction 0.2 for 20%, finite and not negative
  */
 public record Percent(double fraction) implements Comparable<Percent> {
   private static final double HUNDRED = 100;
@@ -15,7 +15,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
   /**
    * Creates a percentage from a fraction.
    *
-   * @param fraction 0.2 for 20 %, finite and not negative
+   * @param fraction 0.2 for 20%, finite and not negative
    * @throws IllegalArgumentException if the value is out of range
    */
   public Percent {
@@ -25,7 +25,7 @@ public record Percent(double fraction) implements Comparable<Percent> {
   /**
    * Creates a percentage.
    *
-   * @param percent 20 for 20 %
+   * @param percent 20 for 20%
    * @return the share
    */
   public static Percent of(double percent) {
@@ -35,9 +35,9 @@ public record Percent(double fraction) implements Comparable<Percent> {
   }
 
   /**
-   * {@return 100 % minus this percentage, such as the miss ratio for a hit ratio}
+   * {@return 100% minus this percentage, such as the miss ratio for a hit ratio}
    *
-   * @throws IllegalArgumentException if this is more than 100 %
+   * @throws IllegalArgumentException if this is more than 100%
    */
   public Percent rest() {
     if (fraction > 1) {

@@ -47,7 +47,7 @@ public enum PercentileEstimator {
    *
    * @param sample at least one value, all finite and with finite differences, in any order; not
    *     changed
-   * @param percentile at most 100 %
+   * @param percentile at most 100%
    * @throws IllegalArgumentException if an argument is out of range
    */
   public double percentile(double[] sample, Percent percentile) {
@@ -69,7 +69,7 @@ public enum PercentileEstimator {
 
   abstract double at(double[] sorted, double share);
 
-  /** {@return the value at a rank from 1, between two values if the rank is no integer} */
+  /** {@return the value at a rank from 1, between two values if the rank is not an integer} */
   private static double interpolate(double[] sorted, double rank) {
     double within = Math.min(Math.max(rank, 1), sorted.length);
     int below = (int) within;

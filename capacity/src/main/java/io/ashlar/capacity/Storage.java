@@ -28,7 +28,7 @@ public final class Storage {
    * @param written new data at the rate of the first year
    * @param kept how long data is kept, counted from the start
    * @param copies the replication factor, at least 1
-   * @param growthPerYear the annual growth of the write rate; 50 % multiplies it by 1.5 each year
+   * @param growthPerYear the annual growth of the write rate; 50% multiplies it by 1.5 each year
    * @return the total size of all replicas
    */
   public static DataSize needed(

@@ -52,9 +52,9 @@ public final class NumberFormatter {
   }
 
   /**
-   * Returns a percentage without its sign. A share below 100 % is never rounded to 100.
+   * Returns a percentage without its sign. A share below 100% is never rounded to 100.
    *
-   * @param percent 20 for 20 %
+   * @param percent 20 for 20%
    * @return the text
    */
   public static String percent(double percent) {

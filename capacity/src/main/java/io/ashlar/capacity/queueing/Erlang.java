@@ -99,7 +99,8 @@ public final class Erlang {
     ArgumentChecks.servers(servers, 1);
     ArgumentChecks.probability("blocking", blocking);
     if (blocking == 1) {
-      throw new IllegalArgumentException("blocking=1.0, must be below 1: no finite load loses all");
+      throw new IllegalArgumentException(
+          "blocking=1.0, must be below 1: no finite load blocks every request");
     }
     double low = 0;
     double high = servers / (1 - blocking); // at least load - servers of each load are lost

@@ -82,7 +82,7 @@ public final class MultiServerQueue implements QueueModel {
   /**
    * Returns a percentile of the time in the queue.
    *
-   * @param percentile below 100 %
+   * @param percentile below 100%
    * @return the time; zero if at least that percentage of requests does not wait
    */
   public Duration waitPercentile(Percent percentile) {
@@ -94,7 +94,7 @@ public final class MultiServerQueue implements QueueModel {
   /**
    * {@return a percentile of the time in the queue and in service}
    *
-   * @param percentile below 100 %
+   * @param percentile below 100%
    */
   public Duration responsePercentile(Percent percentile) {
     double late = tail(percentile);

@@ -9,7 +9,7 @@ import java.util.Objects;
 /**
  * A latency objective: the given percentage of requests must stay within a time limit.
  *
- * @param share above 0 % and below 100 %; 99 % for the 99th percentile
+ * @param share above 0% and below 100%; 99% for the 99th percentile
  * @param limit the longest time, above zero
  * @param measured whether the limit applies to the wait or to the response time
  */
@@ -25,7 +25,7 @@ public record ServiceLevel(Percent share, Duration limit, Measured measured) {
   /**
    * Creates a service level.
    *
-   * @param share above 0 % and below 100 %; 99 % for the 99th percentile
+   * @param share above 0% and below 100%; 99% for the 99th percentile
    * @param limit the longest time, above zero
    * @param measured whether the limit applies to the wait or to the response time
    * @throws IllegalArgumentException if a value is out of range
@@ -41,7 +41,7 @@ public record ServiceLevel(Percent share, Duration limit, Measured measured) {
   /**
    * Creates an objective for the time in the queue.
    *
-   * @param share 99 % for the 99th percentile
+   * @param share 99% for the 99th percentile
    * @param limit the longest wait
    * @return the service level
    */
@@ -52,7 +52,7 @@ public record ServiceLevel(Percent share, Duration limit, Measured measured) {
   /**
    * Creates an objective for the response time.
    *
-   * @param share 99 % for the 99th percentile
+   * @param share 99% for the 99th percentile
    * @param limit the longest response time
    * @return the service level
    */

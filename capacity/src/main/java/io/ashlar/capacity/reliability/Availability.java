@@ -20,7 +20,7 @@ import java.util.List;
  */
 public record Availability(double unavailability) implements Comparable<Availability> {
   /**
-   * An availability of 100 %. Pass it as the shared availability of replicas that fail
+   * An availability of 100%. Pass it as the shared availability of replicas that fail
    * independently.
    */
   public static final Availability ALWAYS = new Availability(0);

@@ -5,9 +5,9 @@ import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
 /**
- * The downtime that an objective allows in a window: 43.2 minutes in 30 days at 99.9 %.
+ * The downtime that an objective allows in a window: 43.2 minutes in 30 days at 99.9%.
  *
- * @param objective the availability that was promised, below 100 %
+ * @param objective the availability that was promised, below 100%
  * @param window the time over which availability is measured
  */
 public record ErrorBudget(Availability objective, Duration window) {
@@ -15,9 +15,9 @@ public record ErrorBudget(Availability objective, Duration window) {
   /**
    * Creates a budget.
    *
-   * @param objective the availability that was promised, below 100 %
+   * @param objective the availability that was promised, below 100%
    * @param window the time over which availability is measured
-   * @throws IllegalArgumentException if the objective is 100 %, which leaves no budget, or the
+   * @throws IllegalArgumentException if the objective is 100%, which leaves no budget, or the
    *     window is not above zero
    */
   public ErrorBudget {

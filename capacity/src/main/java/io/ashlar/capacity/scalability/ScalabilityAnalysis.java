@@ -124,7 +124,7 @@ public final class ScalabilityAnalysis {
   }
 
   /**
-   * Returns the 95 % confidence interval of a quantity that is derived from the fit.
+   * Returns the 95% confidence interval of a quantity that is derived from the fit.
    *
    * @param figure for example {@code ScalabilityFit::alpha}, or {@code fit -> fit.throughput(200)}
    *     for a prediction. It also receives fits without a peak or a limit, for which it should

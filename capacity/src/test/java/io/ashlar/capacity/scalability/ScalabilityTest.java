@@ -199,7 +199,7 @@ class ScalabilityTest {
     assertThat(fit.peakLoad()).hasValue(1);
   }
 
-  /** Fails if the intervals come from resampled residuals: about 60 % with five loads. */
+  /** Fails if the intervals come from resampled residuals: about 60% with five loads. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -242,7 +242,7 @@ class ScalabilityTest {
       }
     }
 
-    // Twenty tests are too few to tell 90 % from 95 %.
+    // Twenty tests are too few to tell 90% from 95%.
     int min = tests < 100 ? tests * 8 / 10 : tests * 9 / 10;
     assertThat(Arrays.stream(covered).min().orElseThrow())
         .as("seed 1: %s of %s", Arrays.toString(covered), tests)

@@ -168,7 +168,7 @@ public final class CapacityModel {
   }
 
   /**
-   * Returns the median and the 90 % interval of an input or a result.
+   * Returns the median and the 90% interval of an input or a result.
    *
    * @param name name in the model
    * @return its range in the first month; the range of {@code cost_of_ownership} covers all months

@@ -38,7 +38,7 @@ public record LimitForecast(
   /**
    * Returns the month by which the limit has been reached with at least the given probability.
    *
-   * @param probability 50 % for the median, 5 % for a conservative planning date
+   * @param probability 50% for the median, 5% for a conservative planning date
    * @return the month, from 1; empty if the probability stays lower during the whole period
    */
   public OptionalInt month(Percent probability) {
@@ -50,7 +50,7 @@ public record LimitForecast(
   /**
    * Returns {@link #month} as a date.
    *
-   * @param probability 50 % for the median, 5 % for a conservative planning date
+   * @param probability 50% for the median, 5% for a conservative planning date
    * @return the month; empty if the probability stays lower during the whole period
    * @throws IllegalStateException if the model has no {@code start}
    */

@@ -32,7 +32,7 @@ final class ModelFiles {
       throw new IllegalArgumentException(
           "no file and no shipped model is called '"
               + name.replaceFirst("\\.yaml$", "")
-              + "'; shipped are "
+              + "'; the shipped models are "
               + String.join(", ", MODELS.keySet()));
     }
     try (found) {

@@ -404,7 +404,7 @@ class ModelLanguageTest {
     assertThat(CapacityModel.load(file).title()).isEqualTo(file.toString());
     assertThatIllegalArgumentException()
         .isThrownBy(() -> CapacityModel.named("../model/microblog"))
-        .withMessageContaining("shipped are microblog");
+        .withMessageContaining("the shipped models are microblog");
   }
 
   @Test

@@ -107,7 +107,7 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return new Dimension(measures, mine.equals(asWork(other.counts)) ? mine : new TreeMap<>());
   }
 
-  /** {@return the currency, or an empty string if this is no money} */
+  /** {@return the currency, or an empty string if this is not money} */
   public String currency() {
     return measures.keySet().stream().filter(symbol -> symbol.length() == 3).findAny().orElse("");
   }

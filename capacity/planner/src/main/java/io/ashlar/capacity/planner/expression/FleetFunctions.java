@@ -15,7 +15,7 @@ final class FleetFunctions {
     }
   }
 
-  static boolean machines(
+  static boolean tryCountMachines(
       double[] loads, double[] limits, double @Nullable [] targets, double[] result, int size) {
     Operator.OVER.apply(loads, limits, result, size);
     if (targets != null) {

@@ -316,7 +316,7 @@ public enum Function {
     }
   };
 
-  /** Twelve nines. More would be lost in a double and shown as 100 %. */
+  /** Twelve nines. More would be lost in a double and shown as 100%. */
   private static final double MAX_AVAILABILITY = 1 - 1e-12;
 
   private static final double YEAR = 365 * 86_400.0;
@@ -475,7 +475,7 @@ public enum Function {
     } else if (this == CACHE_NODES) {
       Operator.TIMES.apply(a[0], a[1], result, size);
     }
-    return FleetFunctions.machines(
+    return FleetFunctions.tryCountMachines(
         loads, a[limit], a.length > limit + 1 ? a[limit + 1] : null, result, size);
   }
 

@@ -12,7 +12,7 @@ record Parameter(String name, Kind kind, boolean isOptional) {
     ANY,
     /** A number without a unit, or with one of counted things. */
     PLAIN,
-    /** From 0 to 100 %. */
+    /** From 0 to 100%. */
     SHARE,
     /** A whole number of machines, at most a million. */
     COUNT,

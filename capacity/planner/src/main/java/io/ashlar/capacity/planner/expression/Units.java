@@ -163,7 +163,7 @@ public final class Units {
    *
    * @param text a time of 28 to 31 days, such as {@code 730 h}
    * @return hours
-   * @throws ExpressionException if it is no such time
+   * @throws ExpressionException if it is not such a time
    */
   public static double hoursOfMonth(String text) {
     Literal time = ExpressionParser.literal(text, new Units(List.of(), 0));

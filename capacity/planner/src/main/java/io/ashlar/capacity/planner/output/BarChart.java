@@ -3,7 +3,7 @@ package io.ashlar.capacity.planner.output;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
-/** Bars from the left, each with its value at the end and its 90 % interval as a whisker. */
+/** Bars from the left, each with its value at the end and its 90% interval as a whisker. */
 final class BarChart {
   private static final double MIN_WIDTH = 760;
   private static final double MIN_BAR = 240;

@@ -9,7 +9,7 @@ import io.ashlar.capacity.planner.plan.Value;
 final class RangeFormatter {
   private RangeFormatter() {}
 
-  /** {@return the 90 % interval in the unit of the value, or "" if the value is certain} */
+  /** {@return the 90% interval in the unit of the value, or "" if the value is certain} */
   static String interval(Plan plan, Value value) {
     return varies(plan, value) ? spread(plan, value).interval(value.shown()) : "";
   }

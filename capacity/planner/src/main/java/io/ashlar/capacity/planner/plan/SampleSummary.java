@@ -53,7 +53,7 @@ public record SampleSummary(double low, double median, double high, double mean)
     return ratio > 10 ? (int) Math.min(12, Math.log10(ratio) + DIGITS) : DIGITS;
   }
 
-  /** {@return the 90 % interval without a unit, such as {@code 406,000 to 1.19 M}} */
+  /** {@return the 90% interval without a unit, such as {@code 406,000 to 1.19 M}} */
   public String interval(DisplayValue shown) {
     List<String> figures = figures(shown);
     return figures.get(0) + " to " + figures.get(2);

@@ -90,7 +90,7 @@ public final class TextFile {
       return "permission denied";
     }
     if (failure instanceof FileAlreadyExistsException) {
-      return "it exists already";
+      return "it already exists";
     }
     if (failure instanceof NotDirectoryException file) {
       return file.getFile() + " is not a folder";

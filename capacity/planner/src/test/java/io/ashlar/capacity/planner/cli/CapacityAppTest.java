@@ -146,7 +146,7 @@ class CapacityAppTest {
     assertThat(CapacityModel.load(file).warnings()).isEmpty();
     assertThat(run("run", file.toString())).isZero();
     assertThat(run("init", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains("exists already");
+    assertThat(err.toString()).contains("already exists");
     assertThat(run("init", folder.resolve("b.yaml").toString(), "--from", "microblog")).isZero();
   }
 

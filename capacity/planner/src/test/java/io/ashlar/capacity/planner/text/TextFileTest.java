@@ -29,7 +29,7 @@ class TextFileTest {
   void explainsFailuresInWords() {
     assertThat(TextFile.reason(new AccessDeniedException("a"))).isEqualTo("permission denied");
     assertThat(TextFile.reason(new NoSuchFileException("a"))).isEqualTo("there is no a");
-    assertThat(TextFile.reason(new FileAlreadyExistsException("a"))).isEqualTo("it exists already");
+    assertThat(TextFile.reason(new FileAlreadyExistsException("a"))).isEqualTo("it already exists");
     assertThat(TextFile.reason(new NotDirectoryException("a"))).isEqualTo("a is not a folder");
     assertThat(TextFile.reason(new FileSystemException("a", null, "Is a directory")))
         .isEqualTo("Is a directory");
