@@ -141,7 +141,8 @@ class ProtocolTest {
     assertEnds("stream=1, must be above 1", PREFACE, METHOD, REQUEST, REQUEST);
     assertEnds("frame length 16777215", PREFACE, "FFFFFF 01 00 01 00000001");
     assertEnds("must be below 4096", PREFACE, "000004 06 00 00 00000000 FF FF 03 01");
-    assertEnds("stream=7 continues", PREFACE, "000001 04 00 01 00000007 00");
+    assertEnds(
+        "stream=7 received a frame before its request", PREFACE, "000001 04 00 01 00000007 00");
     assertEnds("ends after", PREFACE, METHOD, "000001 01 00 01 00000001 00");
     assertEnds("metadata size 9000", PREFACE, METHOD, "000006 01 04 01 00000001 00 C0843D A846");
     assertEnds("no common version", "41534852 09 02 0000");

@@ -22,7 +22,7 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
     return Math.max(limit.size(), 1);
   }
 
-  /** Returns the units of a number of permits that is not above {@link #most}. */
+  /** Returns the units of a number of permits that is not above {@link #maxPermits}. */
   long cost(long permits) {
     return permits * spacing.units();
   }

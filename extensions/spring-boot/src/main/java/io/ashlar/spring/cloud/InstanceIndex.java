@@ -28,7 +28,7 @@ final class InstanceIndex {
 
   InstanceIndex(List<ServiceInstance> instances) {
     byPosition = new ArrayList<>(instances.size());
-    Map<ServiceInstance, Server> seen = new IdentityHashMap<>();
+    IdentityHashMap<ServiceInstance, Server> seen = new IdentityHashMap<>();
     Function<ServiceInstance, Server> register =
         instance ->
             byId.computeIfAbsent(
