@@ -58,7 +58,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   private boolean hasRequestedCell;
   private boolean needsRetry;
   private boolean isUrgent;
-  private int reservedBytes;
+  private int reservedResponseBytes;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
 
@@ -107,8 +107,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   }
 
   private boolean reserveUpTo(int bytes) {
-    int more = bytes - reservedBytes;
-    reservedBytes = Math.max(reservedBytes, bytes);
+    int more = bytes - reservedResponseBytes;
+    reservedResponseBytes = Math.max(reservedResponseBytes, bytes);
     return reserve(more);
   }
 
