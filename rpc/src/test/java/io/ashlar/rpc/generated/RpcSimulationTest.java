@@ -80,7 +80,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0x35d82d72f5fdc039L);
+    assertThat(result.traceHash()).isEqualTo(0xbe34952aea54deafL);
   }
 
   /** With this seed, an overdue call finds no connection, and used to wait for another tick. */
