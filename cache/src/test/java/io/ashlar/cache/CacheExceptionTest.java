@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.common.base.Throwables;
+import io.ashlar.conventions.LogCapture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +14,6 @@ import java.io.ObjectOutputStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class CacheExceptionTest {
 
@@ -43,27 +40,22 @@ class CacheExceptionTest {
         };
     LocalCache<String, Integer> cache =
         Cache.builder().maximumSize(10).executor(Runnable::run).build(failing);
-    Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar.cache.Cache");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
+    try (LogCapture log = LogCapture.of(Cache.class)) {
+      List<Throwable> failures =
+          List.of(
+              catchThrowable(() -> cache.get("secret")),
+              catchThrowable(() ->
+                  cache.getAll(List.of("secret"), keys -> Map.of("secret", failing.load("secret")))),
+              catchThrowable(() -> cache.get("secret", cache::get)),
+              catchThrowable(() -> cache.refresh("secret").join()));
 
-    List<Throwable> failures =
-        List.of(
-            catchThrowable(() -> cache.get("secret")),
-            catchThrowable(() ->
-                cache.getAll(List.of("secret"), keys -> Map.of("secret", failing.load("secret")))),
-            catchThrowable(() -> cache.get("secret", cache::get)),
-            catchThrowable(() -> cache.refresh("secret").join()));
-    logger.detachAppender(log);
-
-    assertThat(failures)
-        .map(Throwables::getStackTraceAsString)
-        .noneMatch(text -> text.contains("secret"));
-    assertThat(log.list)
-        .map(ILoggingEvent::getFormattedMessage)
-        .isNotEmpty()
-        .noneMatch(text -> text.contains("secret"));
+      assertThat(failures)
+          .map(Throwables::getStackTraceAsString)
+          .noneMatch(text -> text.contains("secret"));
+      assertThat(log.messages())
+          .isNotEmpty()
+          .noneMatch(text -> text.contains("secret"));
+    }
   }
 
   @Test

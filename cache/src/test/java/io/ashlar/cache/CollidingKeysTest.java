@@ -2,9 +2,7 @@ package io.ashlar.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /** Ordinary keys of which hundreds share one {@code hashCode}. All of them are kept. */
 class CollidingKeysTest {
@@ -74,27 +71,18 @@ class CollidingKeysTest {
   /** The cost that remains: such keys are compared one by one, and the log names their class. */
   @Test
   void keepsKeysWithoutOrderAndWarnsOnce() {
-    Logger logger = (Logger) LoggerFactory.getLogger(Cache.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    logger.setAdditive(false);
-    try {
+    try (LogCapture log = LogCapture.of(Cache.class).quiet()) {
       BoundedCache<Unordered, Integer> cache = cache();
 
       IntStream.range(0, 500).forEach(i -> cache.put(new Unordered(i), i));
 
       assertThat(cache.size()).isEqualTo(500);
       assertThat(cache.getIfPresent(new Unordered(0))).isZero();
-      assertThat(log.list)
+      assertThat(log.messages())
           .singleElement()
-          .extracting(ILoggingEvent::getFormattedMessage)
           .asString()
           .contains("64 keys of class " + Unordered.class.getName() + " share one hashCode");
       cache.verify();
-    } finally {
-      logger.detachAppender(log);
-      logger.setAdditive(true);
     }
   }
 

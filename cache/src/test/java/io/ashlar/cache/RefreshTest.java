@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.testkit.process.ChildJvm;
 import java.io.IOException;
 import java.time.Duration;
@@ -334,12 +333,7 @@ class RefreshTest {
 
   @Test
   void logsAnErrorOfARefreshAndKeepsTheOldValue() {
-    ListAppender<ILoggingEvent> events = new ListAppender<>();
-    events.start();
-    log.setLevel(Level.WARN);
-    log.setAdditive(false);
-    log.addAppender(events);
-    try {
+    try (LogCapture warnings = LogCapture.of(Cache.class).quiet().level(Level.WARN)) {
       get();
       nanos.addAndGet(10);
       CacheLoader<Integer, String> broken =
@@ -351,15 +345,12 @@ class RefreshTest {
       assertThat(cache.getAll(List.of(1), keys -> Map.of(1, broken.load(1)))).hasSize(1);
       tasks.remove().run();
 
-      assertThat(events.list)
+      assertThat(warnings.events())
           .hasSize(2)
           .allSatisfy(event -> assertThat(event.getFormattedMessage()).contains("a refresh failed"))
           .allSatisfy(event ->
               assertThat(event.getThrowableProxy().getClassName()).contains("NoClassDefFound"));
       assertThat(cache.getIfPresent(1)).isEqualTo("v1");
-    } finally {
-      log.detachAppender(events);
-      log.setAdditive(true);
     }
   }
 

@@ -7,10 +7,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.turbo.TurboFilter;
-import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.cache.store.RemovalDispatcher;
+import io.ashlar.conventions.LogCapture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,12 +80,7 @@ class RemovalListenerTest {
 
   @Test
   void logsAListenerExceptionAndContinues() {
-    Logger logger = (Logger) LoggerFactory.getLogger(RemovalListener.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    logger.setAdditive(false);
-    try {
+    try (LogCapture log = LogCapture.of(RemovalListener.class).quiet()) {
       BoundedCache<Integer, String> cache =
           cache(
               1,
@@ -105,15 +100,12 @@ class RemovalListenerTest {
       cache.put(4, "d");
 
       assertThat(removed).containsExactly("1=a SIZE", "2=b SIZE", "3=c SIZE");
-      assertThat(log.list)
+      assertThat(log.events())
           .hasSize(2)
           .allSatisfy(event -> assertThat(event.getLevel()).isEqualTo(Level.WARN))
           .extracting(ILoggingEvent::getFormattedMessage)
           .containsOnly("cache=cache, the removal listener failed, cause=SIZE");
       cache.verify();
-    } finally {
-      logger.detachAppender(log);
-      logger.setAdditive(true);
     }
   }
 

@@ -3,6 +3,8 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.generated.Scripts;
 import io.ashlar.kv.node.Server;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -21,9 +23,9 @@ class AbsentNodeTest {
           script.nodes.founders.forEach(name -> script.restart(name, CrashKind.PROCESS_KILL));
           script.stop("n2", CrashKind.PROCESS_KILL);
 
-          try (LoggedLines log = new LoggedLines(Server.class)) {
+          try (LogCapture log = LogCapture.of(Server.class).quiet().level(Level.WARN)) {
             putSessions(script, 0, 1_500);
-            assertThat(log.all())
+            assertThat(log.messages())
                 .hasSize(2)
                 .allMatch(line -> line.contains("tombstones") && line.contains("[n2]"));
           }

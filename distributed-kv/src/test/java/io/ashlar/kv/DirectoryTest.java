@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.node.Server;
 import io.ashlar.network.Cluster;
 import io.ashlar.storage.lsm.LsmStore;
@@ -47,14 +49,14 @@ class DirectoryTest {
   @Tag("long")
   void nodeThatGainsADirectoryFailsAndIsNotReady() {
     try (LocalCluster cluster = LocalCluster.inMemory("ada", "bob", "cyd");
-        LoggedLines log = new LoggedLines(Server.class)) {
+        LogCapture log = LogCapture.of(Server.class).quiet().level(Level.WARN)) {
       cluster.startAll().get(0).close();
 
       KvNode ada =
           cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
 
       LocalCluster.eventually(() -> ada.state() == NodeState.FAILED);
-      log.await("its cluster keeps data only in memory");
+      log.awaitMessage("its cluster keeps data only in memory");
       assertThat(ada.isReady()).isFalse();
     }
   }
@@ -72,7 +74,7 @@ class DirectoryTest {
   @Test
   void failedStartReleasesTheDirectoryAndThePort() throws IOException {
     try (LocalCluster cluster = LocalCluster.onDisk(directory, UnaryOperator.identity(), "ada");
-        LoggedLines unused = new LoggedLines(LsmStore.class)) {
+        LogCapture log = LogCapture.of(LsmStore.class).quiet().level(Level.WARN)) {
       KvNode ada = cluster.startAll().get(0);
       capitals(ada).put("France", "Paris");
       ada.close();
@@ -87,7 +89,7 @@ class DirectoryTest {
             .isInstanceOf(KvException.class)
             .hasMessageContaining("Empty it");
       }
-      assertThat(unused.all()).noneMatch(line -> line.contains("is open"));
+      assertThat(log.messages()).noneMatch(line -> line.contains("is open"));
     }
   }
 

@@ -3,6 +3,8 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.generated.Scripts;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.replica.Replica;
@@ -45,7 +47,7 @@ class DivergenceTest {
 
   @Test
   void valueThatIsMissingBelowTheFloorRaisesAnAlarmAndSurvivesOnTheOtherReplicas() {
-    try (LoggedLines log = new LoggedLines(Replica.class)) {
+    try (LogCapture log = LogCapture.of(Replica.class).quiet().level(Level.WARN)) {
       Scripts.run(
           BucketStorage.MEMORY,
           script -> {
@@ -66,7 +68,7 @@ class DivergenceTest {
             script.nodes.await(
                 "the alarm ends", () -> script.nodes.server("n1").divergedShards() == 0);
           });
-      log.await("n1 has diverged from n0");
+      log.awaitMessage("n1 has diverged from n0");
     }
   }
 
@@ -90,7 +92,7 @@ class DivergenceTest {
 
   @Test
   void cellThatNoReplicaCanReadAffectsOnlyItsKey() {
-    try (LoggedLines log = new LoggedLines(Replica.class)) {
+    try (LogCapture log = LogCapture.of(Replica.class).quiet().level(Level.WARN)) {
       Scripts.run(
           BucketStorage.MEMORY,
           script -> {
@@ -112,7 +114,7 @@ class DivergenceTest {
             assertThat(script.call("n1", at -> at.all().getAsync("eve")).values())
                 .containsExactly("nuts");
           });
-      log.await("n2 has diverged");
+      log.awaitMessage("n2 has diverged");
     }
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.replica.Replica;
 import io.ashlar.network.Cluster;
@@ -117,7 +119,7 @@ class OperationsTest {
   @Tag("long")
   void nodeWithoutItsDiskAndNodeWithAnOldCopyCatchUp() throws IOException {
     try (LocalCluster cluster = onDisk("ada", "bob", "cyd");
-        LoggedLines log = new LoggedLines(Replica.class)) {
+        LogCapture log = LogCapture.of(Replica.class).quiet().level(Level.WARN)) {
       List<KvNode> nodes = cluster.startAll();
       data(nodes.get(0)).put(1, "old");
       nodes.get(1).close();
@@ -135,8 +137,8 @@ class OperationsTest {
       nodes.get(0).close();
 
       assertComplete(bob);
-      log.await("bob has an older copy of its directory");
-      log.await("cyd has an empty directory");
+      log.awaitMessage("bob has an older copy of its directory");
+      log.awaitMessage("cyd has an empty directory");
     }
   }
 

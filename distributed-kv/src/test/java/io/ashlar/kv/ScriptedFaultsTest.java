@@ -3,6 +3,8 @@ package io.ashlar.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.generated.Scripts;
 import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.memory.MemoryBudget;
@@ -267,7 +269,7 @@ class ScriptedFaultsTest {
 
   @Test
   void nodeThatCannotWriteReportsItAndCatchesUpAfterARestart() {
-    try (LoggedLines log = new LoggedLines("io.ashlar")) {
+    try (LogCapture log = LogCapture.of("io.ashlar").quiet().level(Level.WARN)) {
       Scripts.run(
           BucketStorage.SYNC,
           script -> {
@@ -284,7 +286,7 @@ class ScriptedFaultsTest {
             script.restart("n2", CrashKind.PROCESS_KILL);
             script.nodes.await("all agree", script.nodes::haveConverged);
           });
-      log.await("n2 cannot write to its disk");
+      log.awaitMessage("n2 cannot write to its disk");
     }
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.kv.placement.Host;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
@@ -38,11 +40,11 @@ class StartupTest {
                 builder -> builder.timeout(Duration.ofMillis(50)).startupWait(Duration.ZERO),
                 "ada",
                 "bob");
-        LoggedLines log = new LoggedLines(Peers.class)) {
+        LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       KvNode ada = cluster.start("ada");
       String address = cluster.members.get("bob");
 
-      log.await(address);
+      log.awaitMessage(address);
       assertThat(ada.state()).isEqualTo(NodeState.STARTING);
       LocalCluster.eventually(() -> ada.describe().contains("knows no cluster yet"));
       assertThatThrownBy(() -> capitals(ada).get("France"))

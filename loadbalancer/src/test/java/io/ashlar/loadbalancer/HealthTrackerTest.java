@@ -3,13 +3,11 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class HealthTrackerTest {
   @Test
@@ -33,11 +31,8 @@ class HealthTrackerTest {
 
   @Test
   void logsHealthChangesWithEndpointAndStates() {
-    Logger logger = (Logger) LoggerFactory.getLogger(LoadBalancer.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try {
+    LogCapture log = LogCapture.of(LoadBalancer.class);
+    try (log) {
       LoadBalancer balancer =
           LoadBalancer.builder()
               .name("health-log-test")
@@ -46,12 +41,10 @@ class HealthTrackerTest {
       for (int i = 0; i < 5; i++) {
         balancer.lease(0, endpoint -> endpoint.id().equals("a")).close(Outcome.FAILURE);
       }
-    } finally {
-      logger.detachAppender(log);
     }
 
     List<ILoggingEvent> events =
-        List.copyOf(log.list).stream()
+        log.events().stream()
             .filter(event -> event.getFormattedMessage().contains("health-log-test"))
             .toList();
     assertThat(events).hasSize(1);

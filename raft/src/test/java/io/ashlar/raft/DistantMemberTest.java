@@ -2,6 +2,8 @@ package io.ashlar.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.simulation.Latency;
 import io.ashlar.testkit.simulation.LinkConditions;
@@ -18,7 +20,7 @@ class DistantMemberTest {
   private static final String STALLED = "is waiting for its vote";
 
   private int snapshotBytes;
-  private final CapturedLog log = new CapturedLog();
+  private final LogCapture log = LogCapture.of("io.ashlar.raft.engine").quiet().level(Level.INFO);
   private final VirtualGroup group =
       new VirtualGroup((node, builder) -> builder.stateMachine(new PaddedMachine()));
   private final RaftNode leader = group.node(group.leader());

@@ -3,6 +3,8 @@ package io.ashlar.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.engine.EngineObserver;
 import io.ashlar.raft.engine.HeapBudget;
@@ -48,7 +50,7 @@ class LargeStateTest {
           Long.MAX_VALUE,
           new HeapBudget(1 << 15));
   private final Map<String, Store> stores = new HashMap<>();
-  private final CapturedLog log = new CapturedLog();
+  private final LogCapture log = LogCapture.of("io.ashlar.raft.engine").quiet().level(Level.INFO);
   private final VirtualGroup group = new VirtualGroup(this::configure);
   private long written;
 

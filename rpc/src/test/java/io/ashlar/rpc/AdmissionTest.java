@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.JsonCodec;
@@ -139,7 +140,7 @@ class AdmissionTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void failureAfterTheCallerHasLeftIsLogged(boolean blocks) throws InterruptedException {
-    LogCapture log = resources.closing(new LogCapture());
+    LogCapture log = resources.closing(LogCapture.of("io.ashlar.rpc").quiet());
     Reports reports =
         waits -> {
           CompletableFuture<Integer> result = new CompletableFuture<>();

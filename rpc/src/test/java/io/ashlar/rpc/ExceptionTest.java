@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.Resources.Task;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.LoggerFactory;
 
 /** How the exceptions of a handler reach its caller. */
 @Timeout(60)
@@ -129,12 +126,8 @@ class ExceptionTest {
               throw failures.remove();
             }),
             patient().retry(retry -> retry.maxAttempts(1)));
-    Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar.rpc.server");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    logger.setAdditive(false);
-    try {
+    LogCapture log = LogCapture.of("io.ashlar.rpc.server").quiet();
+    try (log) {
       assertThat(
               Stream.generate(
                       () -> ((RpcException) catchThrowable(client.service(Task.class)::run)).code())
@@ -145,13 +138,10 @@ class ExceptionTest {
               StatusCode.RESOURCE_EXHAUSTED,
               StatusCode.DEADLINE_EXCEEDED,
               StatusCode.UNKNOWN);
-    } finally {
-      logger.detachAppender(log);
-      logger.setAdditive(true);
     }
 
-    assertThat(log.list).hasSize(4);
-    assertThat(log.list.get(0).getThrowableProxy().getCause().getMessage()).isEqualTo("database");
+    assertThat(log.events()).hasSize(4);
+    assertThat(log.events().get(0).getThrowableProxy().getCause().getMessage()).isEqualTo("database");
     assertThat(client.engine().balancer().snapshot().member(0).totals().failed()).isEqualTo(3);
   }
 }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.policy.LoadReport;
 import io.ashlar.network.TcpTransport;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** What both sides tell the operators and the load balancer. */
 class RpcMetricsTest {
@@ -210,23 +207,17 @@ class RpcMetricsTest {
   @Test
   void secondClientWithTheSameNameIsReported() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(MeterSet.class);
-    logger.setLevel(Level.WARN);
-    logger.addAppender(log);
-    try (RpcClient first = RpcClient.builder().name("twin").address("localhost", 1).build();
+    LogCapture log = LogCapture.of(MeterSet.class).level(Level.WARN);
+    try (log;
+        RpcClient first = RpcClient.builder().name("twin").address("localhost", 1).build();
         RpcClient second = RpcClient.builder().name("twin").address("localhost", 1).build()) {
       for (RpcClient client : List.of(first, second)) {
         client.service(Work.class);
         new RpcMetrics(client).bindTo(registry);
       }
-    } finally {
-      logger.detachAppender(log);
     }
 
-    assertThat(log.list)
-        .map(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .filteredOn(line -> line.contains("twin"))
         .singleElement()
         .asString()

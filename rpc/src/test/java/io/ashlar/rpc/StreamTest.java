@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.rpc.stream.ReceiveWindows;
@@ -224,7 +225,7 @@ class StreamTest {
     Feed feed = client(sources::next).service(Feed.class);
     Sink sink = sink(RpcServer.builder());
 
-    try (LogCapture log = new LogCapture()) {
+    try (LogCapture log = LogCapture.of("io.ashlar.rpc").quiet()) {
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
       assertThat(failureOf(feed.open()).code()).isEqualTo(StatusCode.UNKNOWN);
       assertThat(log.text()).contains("a message of a stream is null", "the stream is null");

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
+import io.ashlar.conventions.LogCapture;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -276,12 +275,8 @@ class GuardedCacheTest {
           }
           throw new IllegalStateException("down");
         };
-    ListAppender<ILoggingEvent> events = new ListAppender<>();
-    events.start();
-    log.setLevel(Level.WARN);
-    log.setAdditive(false);
-    log.addAppender(events);
-    try {
+    LogCapture warnings = LogCapture.of(GuardedCache.class).quiet().level(Level.WARN);
+    try (warnings) {
       List<FutureTask<Integer>> callers = new ArrayList<>();
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
@@ -297,12 +292,9 @@ class GuardedCacheTest {
       for (FutureTask<Integer> caller : callers) {
         assertThat(caller.get(20, TimeUnit.SECONDS)).isEqualTo(1);
       }
-    } finally {
-      log.detachAppender(events);
-      log.setAdditive(true);
     }
 
-    assertThat(events.list).hasSizeBetween(1, 9);
+    assertThat(warnings.events()).hasSizeBetween(1, 9);
   }
 
   private static boolean isWaiting(Thread thread) {
@@ -318,23 +310,16 @@ class GuardedCacheTest {
     store.putAll(Map.of("a", 1, "b", 2));
     List.of("a", "b").forEach(values::get);
     down = true;
-    ListAppender<ILoggingEvent> events = new ListAppender<>();
-    events.start();
-    log.setLevel(Level.WARN);
-    log.setAdditive(false);
-    log.addAppender(events);
-    try {
+    LogCapture warnings = LogCapture.of(GuardedCache.class).quiet().level(Level.WARN);
+    try (warnings) {
       for (int round = 0; round < 3; round++) {
         nanos.addAndGet(Duration.ofSeconds(5).toNanos());
         List.of("a", "b").forEach(values::get);
       }
-    } finally {
-      log.detachAppender(events);
-      log.setAdditive(true);
     }
 
     assertThat(values.stats().staleOnError()).isEqualTo(6);
-    assertThat(events.list).hasSize(2);
+    assertThat(warnings.events()).hasSize(2);
   }
 
   @Test
@@ -364,19 +349,12 @@ class GuardedCacheTest {
         () -> {
           throw new NoClassDefFoundError("driver");
         };
-    ListAppender<ILoggingEvent> events = new ListAppender<>();
-    events.start();
-    log.setLevel(Level.WARN);
-    log.setAdditive(false);
-    log.addAppender(events);
-    try {
+    LogCapture warnings = LogCapture.of(GuardedCache.class).quiet().level(Level.WARN);
+    try (warnings) {
       tasks.remove().run();
-    } finally {
-      log.detachAppender(events);
-      log.setAdditive(true);
     }
 
-    assertThat(events.list).hasSize(1);
+    assertThat(warnings.events()).hasSize(1);
     assertThat(values.get("a")).isEqualTo(1);
   }
 

@@ -2,7 +2,8 @@ package io.ashlar.kv.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.kv.LoggedLines;
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.SimulationCheck;
@@ -38,13 +39,13 @@ class KvSimulationTest {
 
     // A sweep reports only at its end, so each round is one of its own.
     for (int done = 0; done < plan.seeds(); done += episodes) {
-      try (LoggedLines log = new LoggedLines("io.ashlar")) {
+      try (LogCapture log = LogCapture.of("io.ashlar").quiet().level(Level.WARN)) {
         int seeds = Math.min(episodes, plan.seeds() - done);
         Episode.check()
             .sweep(new SweepPlan(plan.firstSeed() + done, seeds, plan.threads()))
             .reached()
             .forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
-        assertThat(log.all())
+        assertThat(log.messages())
             .as("exceptions that a node has caught")
             .noneMatch(line -> line.endsWith(", and continues"));
       }

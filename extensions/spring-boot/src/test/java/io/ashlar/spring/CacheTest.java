@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.redis.RemoteStoreException;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.spring.cache.AshlarCacheManager;
 import io.ashlar.spring.config.Keys;
 import io.ashlar.testkit.redis.RedisServer;
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -274,25 +271,19 @@ class CacheTest {
     "itemsById, 0"
   })
   void warnsOfAConfiguredNameThatResemblesThatOfAnUnconfiguredCache(String name, int warnings) {
-    Logger logger = (Logger) LoggerFactory.getLogger(AshlarCacheManager.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    try {
-      runner
-          .withPropertyValues("ashlar.cache.caches." + name + ".maximum-size=5")
-          .run(context -> {
-            logger.addAppender(log);
+    runner
+        .withPropertyValues("ashlar.cache.caches." + name + ".maximum-size=5")
+        .run(context -> {
+          try (LogCapture log = LogCapture.of(AshlarCacheManager.class)) {
             context.getBean(Items.class).find("tea");
             context.getBean(Items.class).find("rum");
-          });
-    } finally {
-      logger.detachAppender(log);
-    }
 
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .hasSize(warnings)
-        .allMatch(line -> line.contains("the cache items") && line.contains("caches." + name));
+            assertThat(log.messages())
+                .hasSize(warnings)
+                .allMatch(
+                    line -> line.contains("the cache items") && line.contains("caches." + name));
+          }
+        });
   }
 
   @Test

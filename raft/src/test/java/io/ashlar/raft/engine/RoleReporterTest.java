@@ -3,9 +3,7 @@ package io.ashlar.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.raft.core.Role;
 import io.ashlar.raft.core.RoleChange;
 import java.util.ArrayList;
@@ -13,29 +11,22 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** How a member explains its role in the log. */
 class RoleReporterTest {
   private final RoleReporter roles =
       new RoleReporter(
           "alpha", id -> id == 1 ? "alpha" : "beta", new LeaderListeners("alpha", Runnable::run));
-  private final Logger logger = (Logger) LoggerFactory.getLogger(RoleReporter.class);
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private LogCapture log;
 
   @BeforeEach
   void readLog() {
-    log.start();
-    logger.addAppender(log);
-    logger.setLevel(Level.INFO);
-    logger.setAdditive(false);
+    log = LogCapture.of(RoleReporter.class).quiet().level(Level.INFO);
   }
 
   @AfterEach
   void leaveLog() {
-    logger.detachAppender(log);
-    logger.setLevel(null);
-    logger.setAdditive(true);
+    log.close();
   }
 
   @Test
@@ -47,8 +38,7 @@ class RoleReporterTest {
     roles.onRoleChange(new RoleChange(Role.FOLLOWER, 1, 0, "no majority responds"));
     roles.onRoleChange(new RoleChange(Role.FOLLOWER, 2, 2, "member 2 leads"));
 
-    assertThat(log.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(log.messages())
         .containsExactly(
             "alpha starts a pre-vote in term 0: no leader for 21 ticks",
             "alpha asks for votes in term 1: a majority would vote for it",

@@ -4,20 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class FailureLogTest {
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  private final LogCapture lines;
   private final FailureLog log;
   private Instant now = Instant.EPOCH;
 
   FailureLogTest() {
     Logger logger = new LoggerContext().getLogger("test");
-    lines.start();
-    logger.addAppender(lines);
+    lines = LogCapture.of(logger);
     log = new FailureLog(logger, "relay", Throwable::getMessage, () -> now);
   }
 
@@ -30,8 +28,7 @@ class FailureLogTest {
     log.succeeded();
     log.succeeded();
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(lines.messages())
         .containsExactly(
             "relay has failed and will retry",
             "relay has failed 62 times since 1970-01-01T00:00:00Z: down",
@@ -47,7 +44,7 @@ class FailureLogTest {
       log.failed(new IllegalArgumentException());
     }
 
-    assertThat(lines.list).hasSize(2);
+    assertThat(lines.events()).hasSize(2);
     assertThat(log.isFailing()).isTrue();
   }
 }

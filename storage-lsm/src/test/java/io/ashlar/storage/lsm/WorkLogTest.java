@@ -3,9 +3,7 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.storage.lsm.background.WorkLog;
 import io.ashlar.storage.lsm.compaction.CompactionReason;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -20,29 +18,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 /** The store says why it writes tables: in its log, its statistics and its meters. */
 @Isolated("changes the level of a logger")
 class WorkLogTest extends InMemoryStoreFixture {
   private static final Path OPERATIONS = Path.of("docs/operations.md");
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger(WorkLog.class);
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private LogCapture log;
 
   @BeforeEach
   void captureTheLog() {
-    log.start();
-    logger.addAppender(log);
-    logger.setAdditive(false);
-    logger.setLevel(Level.DEBUG);
+    log = LogCapture.of(WorkLog.class).quiet().level(Level.DEBUG);
   }
 
   @AfterEach
   void restoreTheLogger() {
-    logger.detachAppender(log);
-    logger.setAdditive(true);
-    logger.setLevel(null);
+    log.close();
   }
 
   private LsmStore runWithDeletions() {
@@ -65,8 +56,8 @@ class WorkLogTest extends InMemoryStoreFixture {
             .filter(line -> line.startsWith("/data/events: "))
             .map(WorkLogTest::work)
             .toList();
-    assertThat(log.list)
-        .extracting(event -> work(event.getFormattedMessage()))
+    assertThat(log.messages())
+        .map(WorkLogTest::work)
         .containsSubsequence(shown);
     assertThat(shown)
         .anyMatch(line -> line.startsWith("obsolete_tables"))

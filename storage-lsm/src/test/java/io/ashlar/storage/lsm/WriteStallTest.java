@@ -3,35 +3,27 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.storage.log.Durability;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** An operator can see a write stall while it lasts. */
 class WriteStallTest extends InMemoryStoreFixture {
   @ParameterizedTest
   @CsvSource({"OS_BUFFERED, all memtables", "NONE, earlier writes of Durability.NONE"})
   void aStallIsCountedAndLoggedBeforeItEnds(Durability firstWrite, String reason) {
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.list = new CopyOnWriteArrayList<>();
-    log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(LsmStore.class);
-    logger.addAppender(log);
     CompletableFuture<Boolean> diskIsBack = new CompletableFuture<>();
     Executor hanging =
         task -> {
           diskIsBack.thenRun(task);
         };
     LsmOptions options = options().ticker(System::nanoTime).executor(hanging).build();
-    try (LsmStore store = LsmStore.open(disk.getPath("/stalled"), options)) {
+    try (LogCapture log = LogCapture.of(LsmStore.class);
+        LsmStore store = LsmStore.open(disk.getPath("/stalled"), options)) {
       store.write(new WriteBatch().put(key(0), VALUE), WriteOptions.ofDefaults().with(firstWrite));
 
       CompletableFuture<Void> writer =
@@ -41,18 +33,13 @@ class WriteStallTest extends InMemoryStoreFixture {
 
       await()
           .untilAsserted(() ->
-              assertThat(log.list)
-                  .anyMatch(event ->
-                      event
-                          .getFormattedMessage()
-                          .matches("/stalled: .* because " + reason + ".*")));
+              assertThat(log.messages())
+                  .anyMatch(line -> line.matches("/stalled: .* because " + reason + ".*")));
       long counted = store.stats().delayedNanos();
       await().until(() -> store.stats().delayedNanos() > counted);
       assertThat(store.stats().delayedWrites()).isPositive();
       diskIsBack.complete(true);
       writer.join();
-    } finally {
-      logger.detachAppender(log);
     }
   }
 }

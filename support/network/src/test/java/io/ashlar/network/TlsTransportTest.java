@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.testkit.process.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
@@ -42,7 +40,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** The same promises over encrypted connections, and those of certificates. */
 @ExtendWith(NettyLeaks.class)
@@ -266,18 +263,15 @@ class TlsTransportTest extends TransportContractTest {
   /** A load balancer does so every second, which must not fill the log. */
   @Test
   void healthCheckThatOnlyConnectsCausesNoWarning() throws Exception {
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(TcpConnection.class);
-    logger.addAppender(log);
-    Recorder served = new Recorder();
-    Listener listener = server.listen(address(), connection -> served);
+    try (LogCapture log = LogCapture.of(TcpConnection.class)) {
+      Recorder served = new Recorder();
+      Listener listener = server.listen(address(), connection -> served);
 
-    new Socket(listener.address().getAddress(), listener.address().getPort()).close();
+      new Socket(listener.address().getAddress(), listener.address().getPort()).close();
 
-    await(() -> served.closes.get() == 1);
-    logger.detachAppender(log);
-    assertThat(log.list).isEmpty();
+      await(() -> served.closes.get() == 1);
+      assertThat(log.events()).isEmpty();
+    }
   }
 
   @Test

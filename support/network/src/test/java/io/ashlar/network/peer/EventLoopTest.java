@@ -3,6 +3,8 @@ package io.ashlar.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.testkit.process.FreePorts;
@@ -59,12 +61,12 @@ class EventLoopTest {
   /** The node claimed to be connected long after its peer had dropped it, and logged nothing. */
   @Test
   void blockedHandlerIsNamedInTheLogAndTheStatus() {
-    try (LoggedLines log = new LoggedLines(Watchdog.class);
+    try (LogCapture log = LogCapture.of(Watchdog.class).quiet().level(Level.WARN);
         Peers ada = builder("ada").build();
         Peers bob = builder("bob").build()) {
       block(ada, bob);
 
-      await().atMost(PATIENCE).until(() -> log.lines().toString().contains("Careless.onConnected"));
+      await().atMost(PATIENCE).until(() -> log.messages().toString().contains("Careless.onConnected"));
       assertThat(ada.status()).noneMatch(PeerStatus::isConnected);
       assertThat(ada.describe()).contains("the event loop of ada is blocked");
 
@@ -76,7 +78,7 @@ class EventLoopTest {
   @Test
   @Tag("long")
   void closeReturnsAlthoughAHandlerIsBlocked() {
-    try (LoggedLines log = new LoggedLines(Watchdog.class);
+    try (LogCapture log = LogCapture.of(Watchdog.class).quiet().level(Level.WARN);
         Peers ada = builder("ada").build();
         Peers bob = builder("bob").build()) {
       block(ada, bob);
@@ -85,7 +87,7 @@ class EventLoopTest {
           CompletableFuture.runAsync(ada::close, task -> new Thread(task).start());
 
       assertThat(closing).succeedsWithin(PATIENCE);
-      assertThat(log.lines()).anyMatch(line -> line.contains("Careless.onConnected"));
+      assertThat(log.messages()).anyMatch(line -> line.contains("Careless.onConnected"));
     }
   }
 

@@ -3,6 +3,8 @@ package io.ashlar.network.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
@@ -285,11 +287,11 @@ abstract class PeersContractTest {
     disturb(bob, Connection::pauseReading);
     settle(bob);
 
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       channel.send("bob", IntStream.generate(() -> 1 << 20).limit(24).toArray());
 
       waitUntil(() -> channel.disconnections.get() > 0);
-      assertThat(log.lines()).anyMatch(line -> line.contains("reads too slowly"));
+      assertThat(log.messages()).anyMatch(line -> line.contains("reads too slowly"));
     }
   }
 
@@ -400,11 +402,11 @@ abstract class PeersContractTest {
             });
     waitUntil(() -> ada.isConnectedWith("bob"));
 
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       ada.send("bob", 4);
 
       waitUntil(() -> ada.disconnections.get() == 1 && ada.isConnectedWith("bob"));
-      assertThat(log.lines()).anyMatch(line -> line.contains("AssertionError: broken"));
+      assertThat(log.messages()).anyMatch(line -> line.contains("AssertionError: broken"));
     }
   }
 

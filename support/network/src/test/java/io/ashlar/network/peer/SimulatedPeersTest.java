@@ -3,6 +3,8 @@ package io.ashlar.network.peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
@@ -70,7 +72,7 @@ class SimulatedPeersTest extends PeersContractTest {
 
   @Test
   void groupStartsAndStopsWithoutWarnings() {
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       Peers ada = start("ada", "ada", "bob");
       simulation.runFor(Duration.ofSeconds(2));
       Peers bob = start("bob", "ada", "bob");
@@ -81,7 +83,7 @@ class SimulatedPeersTest extends PeersContractTest {
       simulation.runFor(Duration.ofSeconds(2));
 
       assertThat(ada.status()).noneMatch(PeerStatus::isConnected);
-      assertThat(log.lines()).isEmpty();
+      assertThat(log.messages()).isEmpty();
     }
   }
 
@@ -195,12 +197,12 @@ class SimulatedPeersTest extends PeersContractTest {
 
   @Test
   void unreachableMemberIsLoggedWithItsCauseOnceAMinute() {
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       start("ada", "ada", "bob");
 
       simulation.runFor(Duration.ofSeconds(150));
 
-      assertThat(log.lines())
+      assertThat(log.messages())
           .hasSize(3)
           .containsOnly("ada: bob (bob:7000) cannot be reached: no node bob");
     }
@@ -258,13 +260,13 @@ class SimulatedPeersTest extends PeersContractTest {
                 stream(frame(FrameFormat.HELLO, 0, hello("e\nve").encode())),
             "two nodes are named ada", stream(frame(FrameFormat.HELLO, 0, hello("ada").encode())));
 
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       for (int i = 0; i < 3; i++) {
         inputs.values().forEach(bytes -> assertThat(attack(attacker, bytes).isOpen()).isFalse());
       }
 
       for (String cause : inputs.keySet()) {
-        assertThat(log.lines()).filteredOn(line -> line.contains(cause)).as(cause).hasSize(1);
+        assertThat(log.messages()).filteredOn(line -> line.contains(cause)).as(cause).hasSize(1);
       }
     }
   }
@@ -279,7 +281,7 @@ class SimulatedPeersTest extends PeersContractTest {
     Transport attacker = newTransport("eve", "eve");
     waitUntil(() -> healthy.isConnectedWith("bob"));
 
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       for (int i = 0; i < 500; i++) {
         attack(attacker, fuzzed(random)).close();
         bob.send("ada", 4);
@@ -287,7 +289,7 @@ class SimulatedPeersTest extends PeersContractTest {
 
       waitUntil(() -> healthy.sizes.size() == 500);
       assertThat(healthy.disconnections).hasValue(0);
-      assertThat(log.lines()).hasSizeBetween(10, 100).noneMatch(line -> line.contains("handler"));
+      assertThat(log.messages()).hasSizeBetween(10, 100).noneMatch(line -> line.contains("handler"));
     }
   }
 

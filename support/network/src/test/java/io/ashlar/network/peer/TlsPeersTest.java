@@ -2,6 +2,8 @@ package io.ashlar.network.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.Certificates;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
@@ -136,10 +138,10 @@ class TlsPeersTest extends TcpPeersTest {
             "ada", options -> options.notBefore(Instant.EPOCH).notAfter(Instant.ofEpochSecond(60)));
     Tls tls = authority.tls(expired.getCertificatePathPEM(), expired.getPrivateKeyPEM());
 
-    try (LoggedLines log = new LoggedLines(Tls.class)) {
+    try (LogCapture log = LogCapture.of(Tls.class).quiet().level(Level.WARN)) {
       Peers.open(Cluster.of("ada", members("ada")).withTls(tls)).close();
 
-      assertThat(log.lines()).singleElement().asString().contains("CN=ada", ".crt", "has expired");
+      assertThat(log.messages()).singleElement().asString().contains("CN=ada", ".crt", "has expired");
     }
   }
 
@@ -153,12 +155,12 @@ class TlsPeersTest extends TcpPeersTest {
 
   @Test
   void nodeWithoutTlsLearnsThatTheOtherUsesIt() {
-    try (LoggedLines log = new LoggedLines()) {
+    try (LogCapture log = LogCapture.of(Peers.class).quiet().level(Level.WARN)) {
       start("ada", "ada", "bob");
       start(
           Cluster.of("bob", members("ada", "bob")), TcpTransport.ofDefaults(), builder -> builder);
 
-      waitUntil(() -> log.lines().toString().contains("it uses TLS, and this node does not"));
+      waitUntil(() -> log.messages().toString().contains("it uses TLS, and this node does not"));
     }
   }
 

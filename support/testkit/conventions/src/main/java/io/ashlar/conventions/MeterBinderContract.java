@@ -4,20 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests the meter life cycle that all binders share. If several objects have the same name, the
@@ -28,9 +23,7 @@ import org.slf4j.LoggerFactory;
 public abstract class MeterBinderContract {
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<AutoCloseable> owners = new ArrayList<>();
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.ashlar");
-  private final @Nullable Level configuredLevel = logger.getLevel();
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  private LogCapture log;
 
   protected MeterBinderContract() {}
 
@@ -46,15 +39,12 @@ public abstract class MeterBinderContract {
   final void captureLog() {
     // Applications add such tags, so a binder cannot find its meters by comparing all tags.
     registry.config().commonTags("application", "shop");
-    lines.start();
-    logger.setLevel(Level.WARN);
-    logger.addAppender(lines);
+    log = LogCapture.of("io.ashlar").level(Level.WARN);
   }
 
   @AfterEach
   final void closeOwners() throws Exception {
-    logger.detachAppender(lines);
-    logger.setLevel(configuredLevel);
+    log.close();
     for (AutoCloseable owner : owners) {
       owner.close();
     }
@@ -99,11 +89,9 @@ public abstract class MeterBinderContract {
   }
 
   private long warnings() {
-    synchronized (lines) {
-      return lines.list.stream()
-          .filter(line -> line.getLevel().equals(Level.WARN))
-          .filter(line -> line.getFormattedMessage().contains("replaces the meter"))
-          .count();
-    }
+    return log.events().stream()
+        .filter(line -> line.getLevel().equals(Level.WARN))
+        .filter(line -> line.getFormattedMessage().contains("replaces the meter"))
+        .count();
   }
 }

@@ -1,8 +1,5 @@
 package io.ashlar.conventions;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.lang.ref.PhantomReference;
@@ -12,7 +9,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fails a test class in which a Netty buffer was not released.
@@ -21,19 +17,14 @@ import org.slf4j.LoggerFactory;
  * the log when it allocates the next buffer after a garbage collection.
  */
 public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {
-  private static final ListAppender<ILoggingEvent> REPORTS = new ListAppender<>();
-
-  static {
-    REPORTS.start();
-    ((Logger) LoggerFactory.getLogger(ResourceLeakDetector.class)).addAppender(REPORTS);
-  }
+  private static final LogCapture REPORTS = LogCapture.of(ResourceLeakDetector.class);
 
   /** Called by JUnit. */
   public NettyLeaks() {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    REPORTS.list.clear();
+    REPORTS.clear();
   }
 
   @Override
@@ -43,8 +34,8 @@ public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {
       ByteBufAllocator.DEFAULT.directBuffer(16).release();
       ByteBufAllocator.DEFAULT.heapBuffer(16).release();
     }
-    if (!REPORTS.list.isEmpty()) {
-      throw new AssertionError(REPORTS.list.get(0).getFormattedMessage());
+    if (!REPORTS.messages().isEmpty()) {
+      throw new AssertionError(REPORTS.messages().get(0));
     }
   }
 

@@ -3,9 +3,7 @@ package io.ashlar.loadbalancer.proxy.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.io.OutputStream;
 import java.time.InstantSource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class AccessLogTest {
   /** A file that takes the first bytes of a line and fails, as long as the disk is full. */
@@ -55,10 +52,7 @@ class AccessLogTest {
 
   @Test
   void continuesWhenTheDiskHasSpaceAgain() {
-    ListAppender<ILoggingEvent> reports = new ListAppender<>();
-    reports.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(AccessLog.class);
-    logger.addAppender(reports);
+    LogCapture reports = LogCapture.of(AccessLog.class);
     FullDisk disk = new FullDisk();
     AccessLog log = new AccessLog(disk, InstantSource.system());
     try {
@@ -68,7 +62,7 @@ class AccessLogTest {
       log.add(entry("/kept"));
     } finally {
       log.close();
-      logger.detachAppender(reports);
+      reports.close();
     }
 
     assertThat(disk.file.toString(UTF_8).lines().toList())
@@ -77,6 +71,6 @@ class AccessLogTest {
         .asString()
         .startsWith("{\"time\"")
         .contains("/kept");
-    assertThat(reports.list.get(0).getFormattedMessage()).contains("cannot be written");
+    assertThat(reports.messages().get(0)).contains("cannot be written");
   }
 }

@@ -2,12 +2,9 @@ package io.ashlar.network.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.ashlar.conventions.LogCapture;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class JsonIgnoreWarningTest {
   record Login(String name, @JsonIgnore String password) {}
@@ -28,19 +25,14 @@ class JsonIgnoreWarningTest {
 
   @Test
   void warnsOnceForEachTypeWhoseIgnoredFieldIsEncoded() {
-    Logger logger = (Logger) LoggerFactory.getLogger(JsonIgnoreWarning.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
+    try (LogCapture log = LogCapture.of(JsonIgnoreWarning.class)) {
+      CompactCodec.ofDefaults().format(Session.class);
+      JsonCodec.ofDefaults().format(Login.class);
 
-    CompactCodec.ofDefaults().format(Session.class);
-    JsonCodec.ofDefaults().format(Login.class);
-    logger.detachAppender(log);
-
-    assertThat(log.list)
-        .map(ILoggingEvent::getFormattedMessage)
-        .satisfiesExactly(
-            line -> assertThat(line).contains("[password]", "Login", "JacksonCodec"),
-            line -> assertThat(line).contains("[apiKey]", "Customer"));
+      assertThat(log.messages())
+          .satisfiesExactly(
+              line -> assertThat(line).contains("[password]", "Login", "JacksonCodec"),
+              line -> assertThat(line).contains("[apiKey]", "Customer"));
+    }
   }
 }
