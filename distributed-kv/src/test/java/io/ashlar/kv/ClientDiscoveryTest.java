@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +32,7 @@ class ClientDiscoveryTest {
         node.close();
         cluster.configure(node.name());
         LocalCluster.awaitServing(cluster.start(node.name()));
-        LocalCluster.eventually(() -> client.status().isHealthy());
+        eventually(() -> assertThat(client.status().isHealthy()).isTrue());
       }
 
       assertThat(data(client).get(1)).isEqualTo("tea");
@@ -51,7 +52,7 @@ class ClientDiscoveryTest {
           KvNode.builder(Cluster.of("cyd", "cyd=" + cluster.members.get("cyd")))
               .serveClients()
               .build());
-      LocalCluster.eventually(() -> client.describe().contains("is not used"));
+      eventually(() -> assertThat(client.describe()).contains("is not used"));
 
       assertThat(data(client).get(1)).isEqualTo("tea");
       assertThat(data(cluster.connect(all -> all.withExpectedId(id))).get(1)).isEqualTo("tea");

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -55,7 +56,7 @@ class DirectoryTest {
       KvNode ada =
           cluster.add(KvNode.builder(cluster.cluster("ada").withDirectory(directory)).build());
 
-      LocalCluster.eventually(() -> ada.state() == NodeState.FAILED);
+      eventually(() -> assertThat(ada.state()).isEqualTo(NodeState.FAILED));
       log.awaitMessage("its cluster keeps data only in memory");
       assertThat(ada.isReady()).isFalse();
     }

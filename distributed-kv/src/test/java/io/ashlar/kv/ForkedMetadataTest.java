@@ -1,6 +1,6 @@
 package io.ashlar.kv;
 
-import static io.ashlar.kv.LocalCluster.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,7 +47,7 @@ class ForkedMetadataTest {
 
     start("b");
 
-    eventually(() -> nodes.values().stream().allMatch(node -> node.state() == NodeState.FAILED));
+    eventually(() -> assertThat(nodes.values()).allMatch(node -> node.state() == NodeState.FAILED));
 
     // The operator keeps the side of b, as operations.md describes.
     stop("a", "b", "c");
@@ -100,7 +100,7 @@ class ForkedMetadataTest {
 
     start("a", "b", "c");
 
-    eventually(() -> nodes.get("b").state() == NodeState.FAILED);
+    eventually(() -> assertThat(nodes.get("b").state()).isEqualTo(NodeState.FAILED));
     stop("b");
     awaitServing();
     assertThat(bucket(nodes.get("a"), "secrets").get("key")).isEqualTo("secret");
@@ -176,7 +176,7 @@ class ForkedMetadataTest {
   }
 
   private void awaitServing() {
-    eventually(() -> nodes.values().stream().allMatch(node -> node.status().isHealthy()));
+    eventually(() -> assertThat(nodes.values()).allMatch(node -> node.status().isHealthy()));
   }
 
   /** A recovery is rejected until all members are connected. */

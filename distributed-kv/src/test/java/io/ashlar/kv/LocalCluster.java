@@ -1,6 +1,7 @@
 package io.ashlar.kv;
 
-import static org.awaitility.Awaitility.await;
+import static io.ashlar.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
@@ -13,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -71,18 +71,13 @@ public final class LocalCluster implements AutoCloseable {
   List<KvNode> startAll() {
     List<KvNode> started = members.keySet().stream().map(this::start).toList();
     started.forEach(LocalCluster::awaitServing);
-    started.forEach(node -> eventually(() -> node.status().isHealthy()));
+    started.forEach(node -> eventually(() -> assertThat(node.status().isHealthy()).isTrue()));
     return started;
   }
 
   public static KvNode awaitServing(KvNode node) {
-    eventually(node::isReadable);
+    eventually(() -> assertThat(node.isReadable()).isTrue());
     return node;
-  }
-
-  /** Waits for a condition, for as long as a very busy machine may need. */
-  static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(2)).until(condition);
   }
 
   /** Adds a node to the configuration, and returns it as {@code name=host:port}. */

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -175,7 +176,7 @@ class MemoryTest {
         }
       }
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-      LocalCluster.eventually(() -> node.runtime.budget.used() < 2 << 20);
+      eventually(() -> assertThat(node.runtime.budget.used()).isLessThan(2 << 20));
       System.out.println(
           count
               + " sessions in "

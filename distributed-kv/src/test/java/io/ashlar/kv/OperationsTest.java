@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -169,7 +170,7 @@ class OperationsTest {
       isRunning.set(false);
 
       assertThat(load).succeedsWithin(LocalCluster.PATIENCE);
-      LocalCluster.eventually(() -> ada.state() == NodeState.NOT_A_MEMBER);
+      eventually(() -> assertThat(ada.state()).isEqualTo(NodeState.NOT_A_MEMBER));
       assertThat(ada.describe()).contains("is not a member");
       ada.close();
       assertComplete(store);
@@ -209,7 +210,7 @@ class OperationsTest {
       CompletableFuture<?> join =
           CompletableFuture.runAsync(
               () -> ada.join(cluster.configure("dee")), task -> new Thread(task).start());
-      LocalCluster.eventually(() -> ada.status().isMoving());
+      eventually(() -> assertThat(ada.status().isMoving()).isTrue());
       assertThat(ada.status().toString()).contains("UNREACHABLE", "joining");
       assertComplete(ada);
 
@@ -307,16 +308,18 @@ class OperationsTest {
     try (LocalCluster cluster = LocalCluster.inMemory("kv-0", "kv-1", "kv-2")) {
       List<KvNode> pods = new ArrayList<>();
       for (String name : cluster.members.keySet()) {
-        pods.add(cluster.start(name));
-        LocalCluster.eventually(pods.get(pods.size() - 1)::isReady);
+        KvNode pod = cluster.start(name);
+        pods.add(pod);
+        eventually(() -> assertThat(pod.isReady()).isTrue());
       }
       pods.forEach(LocalCluster::awaitServing);
       data(pods.get(0)).putAll(ENTRIES);
 
       for (int ordinal = 2; ordinal >= 0; ordinal--) {
         pods.get(ordinal).close();
-        pods.set(ordinal, cluster.start("kv-" + ordinal));
-        LocalCluster.eventually(pods.get(ordinal)::isReady);
+        KvNode pod = cluster.start("kv-" + ordinal);
+        pods.set(ordinal, pod);
+        eventually(() -> assertThat(pod.isReady()).isTrue());
       }
 
       assertComplete(pods.get(0));

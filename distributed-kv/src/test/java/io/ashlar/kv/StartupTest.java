@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -46,7 +47,7 @@ class StartupTest {
 
       log.awaitMessage(address);
       assertThat(ada.state()).isEqualTo(NodeState.STARTING);
-      LocalCluster.eventually(() -> ada.describe().contains("knows no cluster yet"));
+      eventually(() -> assertThat(ada.describe()).contains("knows no cluster yet"));
       assertThatThrownBy(() -> capitals(ada).get("France"))
           .isInstanceOf(NotEnoughReplicasException.class);
       assertThatThrownBy(ada::status)
@@ -63,9 +64,7 @@ class StartupTest {
       cluster.add(
           KvNode.builder(cluster.cluster("cyd").withDirectory(directory)).partitions(8).build());
 
-      LocalCluster.eventually(() ->
-          ada.describe().contains("9 partitions")
-              && ada.describe().contains("cyd has a directory and ada has none"));
+      eventually(() -> assertThat(ada.describe()).contains("9 partitions", "cyd has a directory and ada has none"));
     }
   }
 
@@ -78,11 +77,11 @@ class StartupTest {
       KvNode ada =
           cluster.add(
               cluster.builder("ada").ticker(() -> System.nanoTime() + skipped.get()).build());
-      LocalCluster.eventually(() -> ada.describe().contains("9 partitions"));
+      eventually(() -> assertThat(ada.describe()).contains("9 partitions"));
 
       skipped.set(Duration.ofMinutes(1).toNanos());
 
-      LocalCluster.eventually(() -> !ada.isReady());
+      eventually(() -> assertThat(ada.isReady()).isFalse());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -76,7 +77,7 @@ class SteadyStateTest {
       MeterRegistry meters = new SimpleMeterRegistry();
       new KvMetrics(ada).bindTo(meters);
       cyd.awaitAcknowledged(1);
-      LocalCluster.eventually(() -> ada.isReadable() && bob.isReadable());
+      eventually(() -> assertThat(ada.isReadable() && bob.isReadable()).isTrue());
       if (third == ThirdNode.DEAD) {
         cyd.kill();
       } else if (third == ThirdNode.FROZEN) {

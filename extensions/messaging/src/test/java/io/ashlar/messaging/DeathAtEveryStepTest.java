@@ -1,6 +1,6 @@
 package io.ashlar.messaging;
 
-import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.messaging.inbox.Inbox;

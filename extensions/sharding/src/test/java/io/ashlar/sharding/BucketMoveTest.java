@@ -1,8 +1,8 @@
 package io.ashlar.sharding;
 
-import static io.ashlar.sharding.Databases.eventually;
 import static io.ashlar.sharding.Databases.update;
 import static io.ashlar.sharding.Databases.value;
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -4,13 +4,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 
 /** Databases on the one server that the tests share, and SQL for assertions. */
 public final class Databases implements AutoCloseable {
@@ -83,16 +80,6 @@ public final class Databases implements AutoCloseable {
   public static String value(ShardedDatabase database, String sql, Object... values)
       throws SQLException {
     return database.query(sql, row -> row.getString(1), values).get(0);
-  }
-
-  /** Waits for an assertion about other threads or servers. */
-  public static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(Long.getLong("eventually.seconds", 120)))
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(20))
-        .pollInSameThread()
-        .untilAsserted(assertion);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ashlar.sharding;
 
-import static io.ashlar.sharding.Databases.eventually;
 import static io.ashlar.sharding.Databases.value;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 

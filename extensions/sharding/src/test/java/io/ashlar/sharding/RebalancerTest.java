@@ -2,6 +2,7 @@ package io.ashlar.sharding;
 
 import static io.ashlar.sharding.Databases.update;
 import static io.ashlar.sharding.Databases.value;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -90,7 +91,7 @@ class RebalancerTest {
     }
     assertThat(rows).isEqualTo(ACCOUNTS);
     assertThat(value(db, "select count(*) from account")).isEqualTo("" + ACCOUNTS);
-    Databases.eventually(() ->
+    eventually(() ->
         assertThat(value(pools.get(0), "select count(*) from pg_replication_slots"))
             .isEqualTo("0"));
   }
@@ -272,7 +273,7 @@ class RebalancerTest {
     assertThat(db.query("select id from account", row -> true)).hasSize(ACCOUNTS);
     assertThat(db.describe()).contains("are being");
     assertThatThrownBy(() -> db.migrate(shard -> {})).hasMessageContaining("recover()");
-    Databases.eventually(
+    eventually(
         () -> assertThat(catchThrowable(rebalancer(db).build()::recover)).isNull());
 
     assertThat(db.describe())

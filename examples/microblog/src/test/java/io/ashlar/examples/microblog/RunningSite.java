@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,8 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -143,14 +142,6 @@ public final class RunningSite implements AutoCloseable {
     String unique = name + "_" + users.incrementAndGet();
     services.accounts().create(unique, "a password");
     return new User(unique, services.sessions().open(unique), client);
-  }
-
-  public static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(25))
-        .untilAsserted(assertion);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ashlar.examples.shop;
 
 import static io.ashlar.examples.shop.RunningShop.concurrently;
-import static io.ashlar.examples.shop.RunningShop.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.shop.attack.Visitor;
@@ -9,6 +9,7 @@ import io.ashlar.examples.shop.attack.Visitor.Reply;
 import io.ashlar.examples.shop.launch.Deployment;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -71,11 +73,16 @@ class FlashSaleTest {
     IntFunction<Integer> attempt =
         i -> {
           AtomicReference<Reply> last = new AtomicReference<>();
-          eventually(() -> {
-            retries.add(last.get() == null ? 0 : 1);
-            last.set(buy(shop.visitor().withToken(tokens.get(i)), "CARD"));
-            assertThat(last.get().status()).isNotIn(429, 503);
-          });
+          // A buyer's retries. Exceptions must stay unwrapped, or the outer wait would retry them.
+          Awaitility.await()
+              .pollInSameThread()
+              .pollInterval(Duration.ofMillis(30))
+              .atMost(Duration.ofMinutes(2))
+              .untilAsserted(() -> {
+                retries.add(last.get() == null ? 0 : 1);
+                last.set(buy(shop.visitor().withToken(tokens.get(i)), "CARD"));
+                assertThat(last.get().status()).isNotIn(429, 503);
+              });
           if (last.get().status() != 409
               && sold.put(i, last.get().expect(201).text("id")) == null
               && told.incrementAndGet() == units / 3 + 1) {

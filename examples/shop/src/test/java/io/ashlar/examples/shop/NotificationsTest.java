@@ -1,6 +1,6 @@
 package io.ashlar.examples.shop;
 
-import static io.ashlar.examples.shop.RunningShop.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.shop.attack.Visitor;

@@ -2,7 +2,7 @@ package io.ashlar.examples.shop;
 
 import static io.ashlar.examples.shop.RunningShop.awaitStatus;
 import static io.ashlar.examples.shop.RunningShop.concurrently;
-import static io.ashlar.examples.shop.RunningShop.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

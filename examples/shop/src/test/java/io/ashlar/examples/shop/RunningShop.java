@@ -1,5 +1,6 @@
 package io.ashlar.examples.shop;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.shop.attack.Visitor;
@@ -16,7 +17,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -181,15 +179,6 @@ public final class RunningShop implements AutoCloseable {
     String path = "/api/v1/orders/" + placed.text("id");
     eventually(() -> assertThat(customer.get(path).text("status")).isEqualTo(status));
     return customer.get(path);
-  }
-
-  static void eventually(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(30))
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(assertion);
   }
 
   /** Runs a task for each number below a count, with up to 64 threads. */

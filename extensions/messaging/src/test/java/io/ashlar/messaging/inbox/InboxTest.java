@@ -1,6 +1,6 @@
 package io.ashlar.messaging.inbox;
 
-import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

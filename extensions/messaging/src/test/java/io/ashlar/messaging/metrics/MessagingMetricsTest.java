@@ -1,6 +1,6 @@
 package io.ashlar.messaging.metrics;
 
-import static io.ashlar.messaging.Eventually.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;

@@ -1,6 +1,6 @@
 package io.ashlar.sharding.transaction;
 
-import static io.ashlar.sharding.Databases.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.sharding.jdbc.Jdbc;

@@ -1,6 +1,6 @@
 package io.ashlar.examples.microblog.node;
 
-import static io.ashlar.examples.microblog.RunningSite.eventually;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.examples.microblog.platform.Broadcast;

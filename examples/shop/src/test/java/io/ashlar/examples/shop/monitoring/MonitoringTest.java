@@ -1,7 +1,7 @@
 package io.ashlar.examples.shop.monitoring;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.examples.shop.RunningShop;
@@ -15,13 +15,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,13 +93,6 @@ class MonitoringTest {
         .filter(line -> line.startsWith(series + " "))
         .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
         .sum();
-  }
-
-  private static void eventually(ThrowingRunnable assertion) {
-    await()
-        .pollInterval(Duration.ofMillis(100))
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(assertion);
   }
 
   private static Visitor.Reply order(Visitor customer, String method, String traceId) {
