@@ -45,16 +45,15 @@ class CacheExceptionTest {
           List.of(
               catchThrowable(() -> cache.get("secret")),
               catchThrowable(() ->
-                  cache.getAll(List.of("secret"), keys -> Map.of("secret", failing.load("secret")))),
+                  cache.getAll(
+                      List.of("secret"), keys -> Map.of("secret", failing.load("secret")))),
               catchThrowable(() -> cache.get("secret", cache::get)),
               catchThrowable(() -> cache.refresh("secret").join()));
 
       assertThat(failures)
           .map(Throwables::getStackTraceAsString)
           .noneMatch(text -> text.contains("secret"));
-      assertThat(log.messages())
-          .isNotEmpty()
-          .noneMatch(text -> text.contains("secret"));
+      assertThat(log.messages()).isNotEmpty().noneMatch(text -> text.contains("secret"));
     }
   }
 

@@ -64,7 +64,9 @@ class StartupTest {
       cluster.add(
           KvNode.builder(cluster.cluster("cyd").withDirectory(directory)).partitions(8).build());
 
-      eventually(() -> assertThat(ada.describe()).contains("9 partitions", "cyd has a directory and ada has none"));
+      eventually(() ->
+          assertThat(ada.describe())
+              .contains("9 partitions", "cyd has a directory and ada has none"));
     }
   }
 

@@ -141,7 +141,8 @@ class ExceptionTest {
     }
 
     assertThat(log.events()).hasSize(4);
-    assertThat(log.events().get(0).getThrowableProxy().getCause().getMessage()).isEqualTo("database");
+    assertThat(log.events().get(0).getThrowableProxy().getCause().getMessage())
+        .isEqualTo("database");
     assertThat(client.engine().balancer().snapshot().member(0).totals().failed()).isEqualTo(3);
   }
 }

@@ -273,8 +273,7 @@ class RebalancerTest {
     assertThat(db.query("select id from account", row -> true)).hasSize(ACCOUNTS);
     assertThat(db.describe()).contains("are being");
     assertThatThrownBy(() -> db.migrate(shard -> {})).hasMessageContaining("recover()");
-    eventually(
-        () -> assertThat(catchThrowable(rebalancer(db).build()::recover)).isNull());
+    eventually(() -> assertThat(catchThrowable(rebalancer(db).build()::recover)).isNull());
 
     assertThat(db.describe())
         .contains("shard s1: " + moved + " buckets")

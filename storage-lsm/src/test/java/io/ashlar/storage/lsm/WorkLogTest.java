@@ -56,9 +56,7 @@ class WorkLogTest extends InMemoryStoreFixture {
             .filter(line -> line.startsWith("/data/events: "))
             .map(WorkLogTest::work)
             .toList();
-    assertThat(log.messages())
-        .map(WorkLogTest::work)
-        .containsSubsequence(shown);
+    assertThat(log.messages()).map(WorkLogTest::work).containsSubsequence(shown);
     assertThat(shown)
         .anyMatch(line -> line.startsWith("obsolete_tables"))
         .anyMatch(line -> line.startsWith("dead_data"));

@@ -66,7 +66,9 @@ class EventLoopTest {
         Peers bob = builder("bob").build()) {
       block(ada, bob);
 
-      await().atMost(PATIENCE).until(() -> log.messages().toString().contains("Careless.onConnected"));
+      await()
+          .atMost(PATIENCE)
+          .until(() -> log.messages().toString().contains("Careless.onConnected"));
       assertThat(ada.status()).noneMatch(PeerStatus::isConnected);
       assertThat(ada.describe()).contains("the event loop of ada is blocked");
 

@@ -289,7 +289,9 @@ class SimulatedPeersTest extends PeersContractTest {
 
       waitUntil(() -> healthy.sizes.size() == 500);
       assertThat(healthy.disconnections).hasValue(0);
-      assertThat(log.messages()).hasSizeBetween(10, 100).noneMatch(line -> line.contains("handler"));
+      assertThat(log.messages())
+          .hasSizeBetween(10, 100)
+          .noneMatch(line -> line.contains("handler"));
     }
   }
 

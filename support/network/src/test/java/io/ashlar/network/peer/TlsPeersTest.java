@@ -141,7 +141,10 @@ class TlsPeersTest extends TcpPeersTest {
     try (LogCapture log = LogCapture.of(Tls.class).quiet().level(Level.WARN)) {
       Peers.open(Cluster.of("ada", members("ada")).withTls(tls)).close();
 
-      assertThat(log.messages()).singleElement().asString().contains("CN=ada", ".crt", "has expired");
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("CN=ada", ".crt", "has expired");
     }
   }
 
