@@ -2,11 +2,15 @@ package io.ashlar.testkit.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -14,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A wait lasts as long as lines keep arriving, however long it takes in total. */
 class LineCollectorTest {
   private static final long TIMEOUT_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -29,6 +32,31 @@ class LineCollectorTest {
   @AfterEach
   void closePipe() throws IOException {
     pipe.sink().close();
+  }
+
+  @Test
+  void acceptsUnixAndWindowsLineEndings() throws InterruptedException {
+    assertThat(collect(bytes("unix\nwindows\r\n\ngrüße\ntorn"), 100).lines())
+        .containsExactly("unix", "windows", "", "grüße");
+  }
+
+  @Test
+  void keepsTheNewestLinesWhenThereAreMany() throws InterruptedException {
+    assertThat(collect(bytes("1\n2\n3\n4\n5\n"), 4).lines()).containsExactly("3", "4", "5");
+  }
+
+  @Test
+  void keepsWhatCameBeforeAPipeBroke() throws InterruptedException {
+    InputStream broken =
+        new InputStream() {
+          @Override
+          public int read() throws IOException {
+            throw new IOException("broken pipe");
+          }
+        };
+
+    assertThat(collect(new SequenceInputStream(bytes("a\nb"), broken), 100).lines())
+        .containsExactly("a");
   }
 
   @Test
@@ -66,6 +94,18 @@ class LineCollectorTest {
 
     assertThat(hasSucceeded).isFalse();
     assertThat(attempts).hasValue(4);
+  }
+
+  private static LineCollector collect(InputStream stream, int mostLines)
+      throws InterruptedException {
+    LineCollector collector =
+        new LineCollector(stream, "collector under test", mostLines, System::nanoTime);
+    assertThat(collector.awaitEnd(System.nanoTime() + TimeUnit.SECONDS.toNanos(20))).isTrue();
+    return collector;
+  }
+
+  private static InputStream bytes(String text) {
+    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private LineCollector collector(LongSupplier ticker) {
