@@ -36,14 +36,16 @@ final class DescribedFormat<T> {
   }
 
   @SuppressWarnings("NullAway") // null only if the application has encoded null
-  T decode(byte[] written, ByteInput in) {
-    if (Arrays.equals(written, description)) {
+  T decode(byte[] writerDescription, ByteInput in) {
+    if (Arrays.equals(writerDescription, description)) {
       return format.read(in);
-    } else if (decoders.size() > MAX_DECODERS) {
+    }
+    if (decoders.size() > MAX_DECODERS) {
       decoders.clear();
     }
     return decoders
-        .computeIfAbsent(ByteBuffer.wrap(written), key -> format.decoderOf(written))
+        .computeIfAbsent(
+            ByteBuffer.wrap(writerDescription), key -> format.decoderOf(writerDescription))
         .read(in);
   }
 }

@@ -22,7 +22,7 @@ public final class MembershipChange {
    * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public static MembershipChange add(String member) {
-    return addition(Change.Type.ADD_VOTER, member, "");
+    return addition(Change.Type.ADD_VOTER, member, /* replaces= */ "");
   }
 
   /**
@@ -32,7 +32,7 @@ public final class MembershipChange {
    * @throws IllegalArgumentException if the member is not in the form {@code name=host:port}
    */
   public static MembershipChange addLearner(String member) {
-    return addition(Change.Type.ADD_LEARNER, member, "");
+    return addition(Change.Type.ADD_LEARNER, member, /* replaces= */ "");
   }
 
   /**
@@ -56,7 +56,8 @@ public final class MembershipChange {
               + " cannot replace itself: start it with an empty directory, and it heals by itself");
     }
     String address = Addresses.format(parsed.getValue());
-    return new MembershipChange(new Change(type, name, address, replaces, 0, false));
+    return new MembershipChange(
+        new Change(type, name, address, replaces, Change.NO_BASIS, /* isRetry= */ false));
   }
 
   /**
@@ -80,7 +81,14 @@ public final class MembershipChange {
   }
 
   private static MembershipChange of(Change.Type type, String name) {
-    return new MembershipChange(new Change(type, Names.require("name", name), "", "", 0, false));
+    return new MembershipChange(
+        new Change(
+            type,
+            Names.require("name", name),
+            /* address= */ "",
+            /* replaces= */ "",
+            Change.NO_BASIS,
+            /* isRetry= */ false));
   }
 
   byte[] encode() {

@@ -7,7 +7,7 @@ public final class NoLeaderException extends RaftException {
   /**
    * Creates an exception.
    *
-   * @param message says why there is no leader
+   * @param message the reason why no leader was available
    */
   public NoLeaderException(String message) {
     super(message);

@@ -181,6 +181,7 @@ public final class RaftClient implements AutoCloseable {
 
   /** {@return the members as the leader sees them} */
   public List<GroupMember> members() {
+    // The leader ignores the content, but a request must have at least one byte.
     return GroupMember.of(
         MemberReport.decode(caller.await(() -> send(Request.Kind.MEMBERS, new byte[1]))));
   }

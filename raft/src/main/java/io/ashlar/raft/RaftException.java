@@ -15,6 +15,6 @@ public abstract class RaftException extends ResilienceException {
    * @param message says what happened, with the values that matter
    */
   protected RaftException(String message) {
-    super(message, null, true);
+    super(message, /* cause= */ null, /* stackTrace= */ true);
   }
 }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Builds a {@link RaftNode}. All options have defaults. Not thread-safe. */
 public final class RaftNodeBuilder {
 
-  private static final Duration MIN_TIMEOUT = Duration.ofMillis(15);
-  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(15);
+  private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_MEMBERS = RaftSettings.MAX_MEMBERS;
   private static final long DEFAULT_LOG_BYTES = RaftSettings.bufferBytes();
 
@@ -107,9 +107,15 @@ public final class RaftNodeBuilder {
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public RaftNodeBuilder electionTimeout(Duration timeout) {
-    if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+    if (timeout.compareTo(MIN_ELECTION_TIMEOUT) < 0
+        || timeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
-          "electionTimeout=" + timeout + ", must be from " + MIN_TIMEOUT + " to " + MAX_TIMEOUT);
+          "electionTimeout="
+              + timeout
+              + ", must be from "
+              + MIN_ELECTION_TIMEOUT
+              + " to "
+              + MAX_ELECTION_TIMEOUT);
     }
     this.electionTimeout = timeout;
     return this;
@@ -202,9 +208,9 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the certificates of outside clients that may change the membership and make backups. Once
-   * there is a list, only the list counts, even over loopback. Default: no list, which admits the
-   * clients that connect over loopback.
+   * Sets which outside clients may change the membership and make backups, by certificate name. By
+   * default, any client that connects over loopback may do so. Once names are set, loopback clients
+   * must be listed too.
    *
    * @param names the common names or DNS names in the certificates
    * @return this builder
@@ -237,8 +243,9 @@ public final class RaftNodeBuilder {
   }
 
   /**
-   * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}. A member with
-   * another one counts as a simulated process, and does not share its log cache with other groups.
+   * Sets the time source for timeouts and leases. Default: {@link System#nanoTime}. A member with a
+   * custom ticker counts as a simulated process, and does not share its log cache with other
+   * groups.
    *
    * @param ticker returns monotonic nanoseconds from any origin
    * @return this builder

@@ -17,7 +17,10 @@ final class ValueSnapshotter<S> implements Snapshotter {
   private static final String TYPE_FILE = "type";
   private static final String VALUE_FILE = "value";
 
-  /** The JDK copies each read through a native buffer of its size, and keeps that. */
+  /**
+   * Files are read in chunks, because the JDK allocates and caches a native buffer as large as each
+   * read.
+   */
   private static final int CHUNK_BYTES = 1 << 16;
 
   private final Format<S> format;
@@ -34,7 +37,8 @@ final class ValueSnapshotter<S> implements Snapshotter {
 
   @Override
   public SnapshotTask snapshot(Path folder) {
-    // A command may have cut a string anywhere, and a state that cannot be saved stops the group.
+    // A command may have split a surrogate pair. Rejecting that string would fail every snapshot,
+    // and eventually stop the group.
     ByteOutput out = new ByteOutput(CHUNK_BYTES).keepUnpairedSurrogates();
     format.write(getter.get(), out);
     byte[] value = out.toByteArray();

@@ -229,7 +229,7 @@ class LargeStateTest {
 
     assertThat(mostBytes).isBetween(3L * STATE_BYTES / 2, 5L * STATE_BYTES / 2);
     assertThat(logBytes(group.leader())).isLessThan(4 * MAX_LOG_BYTES);
-    assertThat(log.linesWith("no longer keeps its log for " + away))
+    assertThat(log.linesWith("stopped retaining log entries for " + away))
         .singleElement()
         .asString()
         .startsWith("WARN");

@@ -35,21 +35,22 @@ public final class Backup {
   }
 
   /**
-   * Does the same with any way of waiting, such as that of a simulation.
+   * Writes a backup using the given function to send requests, so that a simulation can supply its
+   * own transport. Returns the last entry that the backup covers.
    *
-   * @param group sends a request of the kind {@code BACKUP}, and returns its reply
+   * @param sendRequest sends a request of the kind {@code BACKUP}, and returns its reply
    */
-  public static long write(UnaryOperator<byte[]> group, Path file) {
+  public static long write(UnaryOperator<byte[]> sendRequest, Path file) {
     try {
-      // Only the owner can read a temporary file, and a backup has the whole state.
+      // A backup contains the whole state, so we rely on createTempFile's owner-only permissions.
       Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".partial");
       try {
-        for (int attempt = 1; !tryDownload(group, partial); attempt++) {
+        for (int attempt = 1; !tryDownload(sendRequest, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
             throw new NoLeaderException(
-                "the member that served the backup has changed during each of "
+                "backup failed after "
                     + MAX_ATTEMPTS
-                    + " downloads");
+                    + " attempts: the serving member changed during each download");
           }
         }
         long index = verify(partial);
@@ -64,26 +65,30 @@ public final class Backup {
     }
   }
 
-  private static boolean tryDownload(UnaryOperator<byte[]> group, Path file) throws IOException {
+  /** Downloads a snapshot, or returns false if a piece of a different snapshot arrives midway. */
+  private static boolean tryDownload(UnaryOperator<byte[]> sendRequest, Path file)
+      throws IOException {
     try (OutputStream out = Files.newOutputStream(file)) {
-      SnapshotPiece piece = fetch(group, new SnapshotFetch(0, 0));
+      SnapshotPiece piece = fetch(sendRequest, SnapshotFetch.FIRST);
       long id = piece.id();
-      for (long offset = 0; piece.id() == id; piece = fetch(group, new SnapshotFetch(id, offset))) {
+      long offset = 0;
+      while (piece.id() == id) {
         out.write(piece.bytes());
         offset += piece.bytes().length;
         if (offset == piece.total()) {
           SnapshotStore.fsync(file);
           return true;
         }
+        piece = fetch(sendRequest, new SnapshotFetch(id, offset));
       }
       return false;
     }
   }
 
-  private static SnapshotPiece fetch(UnaryOperator<byte[]> group, SnapshotFetch fetch) {
+  private static SnapshotPiece fetch(UnaryOperator<byte[]> sendRequest, SnapshotFetch fetch) {
     byte[] request =
         ByteBuffer.allocate(2 * Long.BYTES).putLong(fetch.id()).putLong(fetch.offset()).array();
-    return (SnapshotPiece) MessageFormat.decodeOther(ByteBuffer.wrap(group.apply(request)));
+    return (SnapshotPiece) MessageFormat.decodeOther(ByteBuffer.wrap(sendRequest.apply(request)));
   }
 
   private static long verify(Path file) throws IOException {

@@ -42,12 +42,15 @@ public final class Caller {
   /** The maximum size of all calls that are not complete. */
   private static final long MAX_QUEUED_BYTES = 64L << 20;
 
-  private static final long PAUSE_MILLIS = 20;
+  private static final long RETRY_DELAY_MILLIS = 20;
 
   /** Longer than a member holds a long poll. */
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final long ADMIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Keeps the difference between two deadlines from overflowing. */
+  private static final long MAX_TIMEOUT_NANOS = Long.MAX_VALUE / 2;
 
   /** Returns the caller of a {@code RaftClient}. Set when that class is initialized. */
   private static volatile @Nullable Function<Object, Caller> accessor;
@@ -70,7 +73,7 @@ public final class Caller {
   private final Route route;
   private final Queue<ClientCall> added = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
-  private volatile @Nullable String end;
+  private volatile @Nullable String closeReason;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   /** Written by the event loop. */
@@ -131,7 +134,7 @@ public final class Caller {
     session.reset();
   }
 
-  /** Returns why the client can use no group, if so. */
+  /** Returns an explanation if the seeds disagree about the group, or if the group was replaced. */
   public Optional<String> conflict() {
     return route.conflict();
   }
@@ -153,7 +156,7 @@ public final class Caller {
     Deadline deadline = Deadline.current();
     return deadline == null
         ? Math.max(ADMIN_NANOS, settings.timeoutNanos)
-        : Math.min(deadline.leftNanos(), Long.MAX_VALUE / 2);
+        : Math.min(deadline.leftNanos(), MAX_TIMEOUT_NANOS);
   }
 
   /** Sends a query that the state machine may hold; the result is null if it has none yet. */
@@ -187,7 +190,7 @@ public final class Caller {
           settings.name + " has more than " + MAX_QUEUED_BYTES + " bytes of requests in flight";
       return CompletableFuture.failedFuture(
           new CallRejectedException(
-              settings.name, reason, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)));
+              settings.name, reason, TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MILLIS)));
     }
     Object unused =
         call.result.whenComplete((value, failure) -> {
@@ -198,12 +201,12 @@ public final class Caller {
         });
     added.add(call);
     route.wake();
-    abortAdded();
+    abortAddedIfClosed();
     return call.result;
   }
 
-  private void abortAdded() {
-    String reason = end;
+  private void abortAddedIfClosed() {
+    String reason = closeReason;
     for (ClientCall call; reason != null && (call = added.poll()) != null; ) {
       call.abort(reason);
     }
@@ -249,9 +252,9 @@ public final class Caller {
   private void send(ClientCall call) {
     byte[] bytes =
         call.kind == Request.Kind.CHANGE
-            ? Change.decode(call.bytes).retried(call.basis, call.doubts > 0).encode()
+            ? Change.decode(call.bytes).retried(call.basis, call.inDoubtAttempts > 0).encode()
             : call.bytes;
-    call.doubts++;
+    call.inDoubtAttempts++;
     inFlight.add(call);
     inFlightBytes += call.bytes.length;
     route.send(
@@ -261,7 +264,8 @@ public final class Caller {
           inFlight.remove(call);
           inFlightBytes -= call.bytes.length;
           if (!call.tryFinish(reply)) {
-            schedule(() -> queueOf(call).add(call), TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            schedule(
+                () -> queueOf(call).add(call), TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MILLIS));
             inFlight.add(call); // so that close finds it
           }
         });
@@ -270,7 +274,7 @@ public final class Caller {
   private void pause() {
     if (!isPaused) {
       isPaused = true;
-      schedule(() -> isPaused = false, TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+      schedule(() -> isPaused = false, TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MILLIS));
     }
   }
 
@@ -281,7 +285,7 @@ public final class Caller {
           task.run();
           route.wake();
         };
-    if (end != null) {
+    if (closeReason != null) {
       return;
     }
     try {
@@ -329,7 +333,7 @@ public final class Caller {
 
   /** Fails all calls. Called in the event loop, or after it has ended. */
   public void close(String reason) {
-    end = reason;
+    closeReason = reason;
     timeouts.close();
     session.abort(reason);
     List<ClientCall> all = new ArrayList<>(inFlight);
@@ -337,7 +341,7 @@ public final class Caller {
     inFlight.clear();
     waiting.clear();
     all.forEach(call -> call.abort(reason));
-    abortAdded();
+    abortAddedIfClosed();
     closed.complete(true);
   }
 
@@ -346,7 +350,7 @@ public final class Caller {
     return deliver(internal, value -> value);
   }
 
-  /** Does the same, and decodes the result outside the event loop. */
+  /** Returns a future whose result is decoded, and whose stages run, outside the event loop. */
   public <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> deliver(
       CompletableFuture<T> internal, Function<T, R> decoder) {
     CompletableFuture<R> result = new CompletableFuture<>();

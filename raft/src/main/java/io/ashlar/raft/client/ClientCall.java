@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * result.
  */
 final class ClientCall implements Timeouts.Call {
-  /** The memory of a call beside its bytes. */
+  /** The estimated heap size of a call, excluding its request bytes. */
   private static final int OVERHEAD_BYTES = 128;
 
   final Request.Kind kind;
@@ -25,7 +25,7 @@ final class ClientCall implements Timeouts.Call {
   long sequence;
 
   /** The number of attempts that may have had an effect. */
-  int doubts;
+  int inDoubtAttempts;
 
   /** For a membership change, the index of the membership on which it is based. */
   long basis;
@@ -56,7 +56,10 @@ final class ClientCall implements Timeouts.Call {
     return timeoutNanos;
   }
 
-  /** Completes the call with a reply that ends it, and returns whether the reply is one. */
+  /**
+   * Completes the call if the reply is final. Otherwise records the failed attempt, and returns
+   * false.
+   */
   boolean tryFinish(Reply reply) {
     switch (reply.status()) {
       case OK -> result.complete(reply.bytes());
@@ -66,11 +69,13 @@ final class ClientCall implements Timeouts.Call {
           result.completeExceptionally(
               new UnknownOutcomeException("the command was applied once, but " + reply.reason()));
       default -> {
-        doubts -= reply.status() == Reply.Status.UNKNOWN ? 0 : 1;
+        boolean hadNoEffect = reply.status() != Reply.Status.UNKNOWN;
+        inDoubtAttempts -= hadNoEffect ? 1 : 0;
         lastReason = reply.reason();
-        if (kind == Request.Kind.CHANGE && reply.index() != 0) {
+        if (kind == Request.Kind.CHANGE && reply.index() != Reply.NO_INDEX) {
           basis = reply.index();
-          doubts = 0; // The leader names a basis only if no attempt can have had an effect.
+          inDoubtAttempts =
+              0; // The leader names a basis only if no attempt can have had an effect.
         }
         return false;
       }
@@ -79,7 +84,7 @@ final class ClientCall implements Timeouts.Call {
   }
 
   private boolean maybeExecuted() {
-    return doubts > 0 && (kind == Request.Kind.SESSION || kind == Request.Kind.CHANGE);
+    return inDoubtAttempts > 0 && (kind == Request.Kind.SESSION || kind == Request.Kind.CHANGE);
   }
 
   /** Completes the result in the event loop, because the application has no stages on it. */

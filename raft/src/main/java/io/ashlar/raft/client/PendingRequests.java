@@ -25,7 +25,8 @@ public final class PendingRequests {
   /**
    * Creates an empty table.
    *
-   * @param firstNumber random: a peer may still respond to an earlier run of this process
+   * @param firstNumber where the numbering starts. Use a random value if a peer may still respond
+   *     to requests from before a restart
    */
   public PendingRequests(long firstNumber) {
     this.lastNumber = firstNumber;

@@ -1,5 +1,7 @@
 package io.ashlar.raft.client;
 
+import static io.ashlar.raft.protocol.Membership.NO_CLUSTER_ID;
+
 import io.ashlar.network.peer.Audience;
 import io.ashlar.network.peer.Channel;
 import io.ashlar.network.peer.PeerHandler;
@@ -42,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the event loop, except where {@link Route} says otherwise.
  */
 public final class RemoteRoute implements Route {
-  /** A member disconnects a client for which much more is queued, and vice versa. */
+  /**
+   * No request is sent while this many bytes are queued, because a connection is closed if its send
+   * queue grows much larger.
+   */
   private static final long MAX_UNSENT_BYTES = 1 << 20;
 
   private static final long CLOSE_MILLIS = 2_000;
@@ -52,7 +57,7 @@ public final class RemoteRoute implements Route {
   private final Caller caller;
   private final Channel channel;
   private final Future<?> checks;
-  private final PendingRequests outstanding = new PendingRequests(0);
+  private final PendingRequests outstanding = new PendingRequests(/* firstNumber= */ 0);
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -69,8 +74,8 @@ public final class RemoteRoute implements Route {
   private String target = "";
 
   /**
-   * The id of the group, or 0. It changes only if the client follows a replacement. Read by any
-   * thread.
+   * The id of the group, or {@code NO_CLUSTER_ID}. It changes only if the client follows a
+   * replacement. Read by any thread.
    */
   private volatile long clusterId;
 
@@ -87,7 +92,8 @@ public final class RemoteRoute implements Route {
             this,
             this::describe);
     this.channel =
-        peers.register(Announcement.CLIENT_CHANNEL, Audience.CLIENTS, new Handler(false));
+        peers.register(
+            Announcement.CLIENT_CHANNEL, Audience.CLIENTS, new Handler(/* isAdmin= */ false));
     this.checks =
         peers
             .executor()
@@ -131,7 +137,7 @@ public final class RemoteRoute implements Route {
       return false;
     } else if (kind.isAdministrative() && adminTarget().isEmpty()) {
       openAdminChannel();
-      return isDenied();
+      return isDenied(); // If so, send() rejects the request instead of letting it time out.
     }
     return peers.unsentBytes(target, channel) < MAX_UNSENT_BYTES;
   }
@@ -139,7 +145,8 @@ public final class RemoteRoute implements Route {
   private void openAdminChannel() {
     if (adminChannel == null) {
       adminChannel =
-          peers.register(Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(true));
+          peers.register(
+              Announcement.ADMIN_CHANNEL, Audience.CLIENTS, new Handler(/* isAdmin= */ true));
     }
   }
 
@@ -167,7 +174,8 @@ public final class RemoteRoute implements Route {
     if (kind.isAdministrative() && adminTarget().isEmpty()) {
       String reason =
           "the members permit administration only with a listed certificate, or over loopback if they have no list";
-      caller.schedule(() -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), 0);
+      caller.schedule(
+          () -> onReply.accept(Reply.of(Reply.Status.REJECTED, reason)), /* nanos= */ 0);
     } else {
       String member = kind.isAdministrative() ? adminTarget().orElseThrow() : target;
       peers.send(
@@ -175,12 +183,16 @@ public final class RemoteRoute implements Route {
     }
   }
 
-  /** The member that serves backups may have a full or hanging disk, so the next one takes over. */
+  /**
+   * After a failed backup, moves the serving member to the end of the preference order, because its
+   * disk may be full or hanging.
+   */
   @Override
   public void failed(Request.Kind kind) {
     if (kind == Request.Kind.BACKUP) {
       caller.schedule(
-          () -> adminTarget().filter(adminConnections::remove).ifPresent(adminConnections::add), 0);
+          () -> adminTarget().filter(adminConnections::remove).ifPresent(adminConnections::add),
+          /* nanos= */ 0);
     }
   }
 
@@ -203,7 +215,7 @@ public final class RemoteRoute implements Route {
   @Override
   public String describe() {
     StringBuilder text = new StringBuilder(caller.settings().name());
-    text.append(clusterId == 0 ? "" : ", cluster id %016x".formatted(clusterId));
+    text.append(clusterId == NO_CLUSTER_ID ? "" : ", cluster id %016x".formatted(clusterId));
     for (PeerStatus link : peers.status(channel)) {
       Announcement view = views.get(link.name());
       text.append("\n  ").append(link).append(view == null ? "" : ": " + view.summary());
@@ -224,6 +236,7 @@ public final class RemoteRoute implements Route {
     long bestRank = -1;
     for (Map.Entry<String, Announcement> view : views.entrySet()) {
       String leader = view.getValue().leader();
+      // Prefers the newest term, and within a term the leader itself.
       long rank = 2 * view.getValue().term() + (leader.equals(view.getKey()) ? 1 : 0);
       if (!leader.isEmpty() && rank > bestRank) {
         best = view.getKey();
@@ -235,9 +248,9 @@ public final class RemoteRoute implements Route {
       outstanding.abandon(peer -> true, "the leader has changed");
     }
     Announcement chosen = views.get(target);
-    long id = chosen == null ? 0 : chosen.clusterId();
-    if (id != 0 && id != clusterId) {
-      if (clusterId != 0) {
+    long id = chosen == null ? NO_CLUSTER_ID : chosen.clusterId();
+    if (id != NO_CLUSTER_ID && id != clusterId) {
+      if (clusterId != NO_CLUSTER_ID) {
         caller.beginGeneration();
       }
       clusterId = id;
@@ -251,7 +264,7 @@ public final class RemoteRoute implements Route {
       wake();
       if (mustNotBlock()
           || !drained.completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS).join()) {
-        caller.schedule(this::end, 0);
+        caller.schedule(this::end, /* nanos= */ 0);
       }
       peers.close();
     }

@@ -26,13 +26,19 @@ public interface Route {
   /** Schedules a call of {@link Caller#pump}. Called by any thread. */
   void wake();
 
-  /** Returns whether the calling thread is one that replies need. Called by any thread. */
+  /**
+   * Returns whether the calling thread is needed to produce replies, so that waiting for one would
+   * deadlock. Called by any thread.
+   */
   boolean mustNotBlock();
 
   /** Describes the group as seen from here. Called by any thread. */
   String describe();
 
-  /** Returns why the client can use no group, if so. Called by any thread. */
+  /**
+   * Returns an explanation if the seeds disagree about the group, or if the group was replaced.
+   * Called by any thread.
+   */
   default Optional<String> conflict() {
     return Optional.empty();
   }

@@ -33,14 +33,13 @@ final class Session {
   private final Deque<ClientCall> open = new ArrayDeque<>();
   private long openBytes;
 
-  /** 0 while there is no session. */
-  private long id;
+  private long id = SessionCommand.NO_SESSION;
 
   private boolean isOpening;
   private long lastSequence;
 
   /** Counts the retransmissions. Only a failure of the newest one causes another. */
-  private int round;
+  private int resendRound;
 
   private boolean mustResend;
 
@@ -62,7 +61,7 @@ final class Session {
     removeFinished();
     if ((unsent.isEmpty() && !mustResend) || !route.tryPrepare(Request.Kind.SESSION)) {
       return;
-    } else if (id == 0) {
+    } else if (id == SessionCommand.NO_SESSION) {
       openSession();
       return;
     } else if (mustResend) {
@@ -111,35 +110,40 @@ final class Session {
 
   private void send(ClientCall call) {
     long session = id;
-    int sentIn = round;
+    int sentInRound = resendRound;
     SessionCommand command =
-        new SessionCommand(id, call.sequence, open.element().sequence, false, call.bytes);
-    call.doubts++;
+        new SessionCommand(
+            id, call.sequence, open.element().sequence, /* isVoid= */ false, call.bytes);
+    call.inDoubtAttempts++;
     route.send(
         Request.Kind.SESSION,
         (call.isDone() ? command.voided("its caller has given up") : command).encode(),
         reply -> {
           if (session == id) {
-            received(call, sentIn, reply);
+            received(call, sentInRound, reply);
           }
         });
   }
 
-  private void received(ClientCall call, int sentIn, Reply reply) {
+  private void received(ClientCall call, int sentInRound, Reply reply) {
     if (call.isConsumed || call.tryFinish(reply)) {
       call.isConsumed = true;
     } else if (reply.status() == Reply.Status.EXPIRED) {
       expire();
-    } else if (sentIn == round) {
-      round++;
+    } else if (sentInRound == resendRound) {
+      resendRound++;
       mustResend = true;
       pause.run();
     }
   }
 
-  /** If a command was certainly not applied, neither was any later one. */
+  /**
+   * Ends the session, and fails the oldest commands as long as they may have been applied. The rest
+   * are queued for a new session: commands are applied in order, so if one was certainly not
+   * applied, neither was any later one.
+   */
   private void expire() {
-    while (!open.isEmpty() && (open.element().doubts > 0 || open.element().isConsumed)) {
+    while (!open.isEmpty() && (open.element().inDoubtAttempts > 0 || open.element().isConsumed)) {
       open.remove()
           .result
           .completeExceptionally(
@@ -148,10 +152,10 @@ final class Session {
     }
     while (!open.isEmpty()) {
       ClientCall call = open.removeLast();
-      call.doubts = 0;
+      call.inDoubtAttempts = 0;
       unsent.addFirst(call);
     }
-    id = 0;
+    id = SessionCommand.NO_SESSION;
     openBytes = 0;
     mustResend = false;
   }

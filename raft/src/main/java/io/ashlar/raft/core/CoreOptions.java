@@ -52,7 +52,16 @@ public record CoreOptions(
    * @param self the id of this member, positive
    */
   public static CoreOptions of(int self) {
-    return new CoreOptions(self, 15, 30, 5, 100, 1 << 16, 1 << 14, 1 << 22, 1 << 26);
+    return new CoreOptions(
+        self,
+        /* minElectionTicks= */ 15,
+        /* maxElectionTicks= */ 30,
+        /* heartbeatTicks= */ 5,
+        /* maxDiskTicks= */ 100,
+        /* maxBatchBytes= */ 1 << 16,
+        /* maxInflightEntries= */ 1 << 14,
+        /* maxInflightBytes= */ 1 << 22,
+        /* maxUncommittedBytes= */ 1 << 26);
   }
 
   /**
@@ -199,9 +208,9 @@ public record CoreOptions(
         bytes);
   }
 
-  private static void requireAtLeast(long least, String name, long value) {
-    if (value < least) {
-      throw new IllegalArgumentException(name + "=" + value + ", must be >= " + least);
+  private static void requireAtLeast(long min, String name, long value) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + "=" + value + ", must be >= " + min);
     }
   }
 }

@@ -13,14 +13,17 @@ import java.util.Deque;
  * only up to the first entry that any later write replaces.
  */
 final class DiskProgress {
+  /** Means that no entry is waiting to be written. It is greater than every index. */
   private static final long NONE = Long.MAX_VALUE;
 
   private final Deque<Write> writes = new ArrayDeque<>();
   private long durableIndex;
-  private long unwritten = NONE;
+  private long firstUnwritten = NONE;
   private boolean stateUnwritten;
   private long lastNumber;
-  private long confirmed;
+  private long confirmedNumber;
+
+  /** The number of the latest write that changed the term or the vote. */
   private long stateNumber;
 
   /** A write in progress: it replaces the log from one index on, and ends at another. */
@@ -32,7 +35,7 @@ final class DiskProgress {
 
   /** Records that the log has changed from an index on. */
   void onLogChange(long firstIndex) {
-    unwritten = Math.min(unwritten, firstIndex);
+    firstUnwritten = Math.min(firstUnwritten, firstIndex);
     durableIndex = Math.min(durableIndex, firstIndex - 1);
   }
 
@@ -42,20 +45,20 @@ final class DiskProgress {
   }
 
   boolean hasUnwritten() {
-    return stateUnwritten || unwritten != NONE;
+    return stateUnwritten || firstUnwritten != NONE;
   }
 
-  /** Returns the first entry that has to be written, a huge number if none has. */
+  /** Returns the first entry that has to be written, or {@link #NONE}. */
   long firstUnwritten() {
-    return unwritten;
+    return firstUnwritten;
   }
 
   /** Begins a write of everything that has changed, and returns its number. */
   long begin(long lastIndex, long now) {
     lastNumber++;
-    writes.add(new Write(lastNumber, unwritten, lastIndex, now));
+    writes.add(new Write(lastNumber, firstUnwritten, lastIndex, now));
     stateNumber = stateUnwritten ? lastNumber : stateNumber;
-    unwritten = NONE;
+    firstUnwritten = NONE;
     stateUnwritten = false;
     return lastNumber;
   }
@@ -73,8 +76,8 @@ final class DiskProgress {
     if (last == null) {
       return;
     }
-    confirmed = last.number;
-    long index = Math.min(last.lastIndex, unwritten - 1);
+    confirmedNumber = last.number;
+    long index = Math.min(last.lastIndex, firstUnwritten - 1);
     for (Write later : writes) {
       index = Math.min(index, later.firstIndex - 1);
     }
@@ -88,7 +91,7 @@ final class DiskProgress {
 
   /** Returns whether the disk holds the current term and vote. */
   boolean isStateDurable() {
-    return !stateUnwritten && stateNumber <= confirmed;
+    return !stateUnwritten && stateNumber <= confirmedNumber;
   }
 
   /** Returns how long the oldest write has been in progress, 0 if there is none. */

@@ -23,8 +23,16 @@ import java.util.random.RandomGenerator;
 final class ElectionTimer {
   private static final int MAX_DOUBLINGS = 2;
 
-  /** The time that each member leaves the one before it, after a lost connection. */
+  /**
+   * The delay between the campaigns of consecutive members after they lose the leader connection.
+   */
   private static final int STAGGER_TICKS = 2;
+
+  /** The range of timeouts is divided by this number while a leader is known. */
+  private static final int RANGE_DIVISOR_WITH_LEADER = 4;
+
+  /** The offsets spread this many consecutive ids evenly over the range of timeouts. */
+  private static final int ID_OFFSETS_PER_RANGE = 3;
 
   private final CoreOptions options;
   private final RandomGenerator random;
@@ -37,15 +45,15 @@ final class ElectionTimer {
   ElectionTimer(CoreOptions options, RandomGenerator random) {
     this.options = options;
     this.random = random;
-    draw(false);
+    randomizeTimeout(/* hasLeader= */ false);
   }
 
-  /** Draws another timeout; the time that has passed still counts. */
-  void draw(boolean hasLeader) {
+  /** Picks a new random timeout, without resetting the elapsed time. */
+  void randomizeTimeout(boolean hasLeader) {
     int spread = options.maxElectionTicks() - options.minElectionTicks();
-    int range = (hasLeader ? spread / 4 : spread) + 1;
-    long share = (long) options.self() * (range / 3);
-    timeout = options.minElectionTicks() + (int) ((below(range) + share) % range);
+    int range = (hasLeader ? spread / RANGE_DIVISOR_WITH_LEADER : spread) + 1;
+    long idOffset = (long) options.self() * (range / ID_OFFSETS_PER_RANGE);
+    timeout = options.minElectionTicks() + (int) ((randomBelow(range) + idOffset) % range);
     timeout <<= Math.max(0, leaderlessTerms - 1);
   }
 
@@ -57,8 +65,8 @@ final class ElectionTimer {
     leaderlessTerms = 0;
   }
 
-  /** Draws by nextLong, the only method whose result is the same in all versions of the JDK. */
-  private long below(int bound) {
+  /** Uses {@code nextLong()}, the only method whose result is the same in all JDK versions. */
+  private long randomBelow(int bound) {
     return (random.nextLong() >>> 1) % bound;
   }
 
@@ -81,9 +89,9 @@ final class ElectionTimer {
   }
 
   /**
-   * Extends the timeout, so that a rival has time for its election. The time is shorter than the
-   * one between two attempts of the rival. So a rival that can never win does not keep this member
-   * from standing.
+   * Extends the timeout, so that a rival has time for its election. The extension is shorter than
+   * the interval between the rival's attempts, so a rival that can never win does not keep this
+   * member from campaigning.
    */
   void delay() {
     timeout = Math.max(timeout, elapsed + options.minElectionTicks() / 2);

@@ -47,7 +47,8 @@ final class FollowerReplication {
     long previousIndex = request.previousIndex();
     if (previousIndex < state.log.startIndex()) {
       // A snapshot covers these entries, and only committed ones are in a snapshot.
-      scheduleAcknowledgement(request.term(), state.commitIndex(), request.round(), false);
+      scheduleAcknowledgement(
+          request.term(), state.commitIndex(), request.round(), /* forEntries= */ false);
       return;
     } else if (state.log.termAt(previousIndex) != request.previousTerm()) {
       reject(request);
@@ -97,7 +98,7 @@ final class FollowerReplication {
             state.self(),
             request.from(),
             state.term(),
-            false,
+            /* accepted= */ false,
             request.previousIndex(),
             hintIndex,
             state.log.termAt(hintIndex),
@@ -150,7 +151,8 @@ final class FollowerReplication {
         state.restore(new SnapshotMark(request.index(), request.indexTerm()), request.membership());
       }
     }
-    scheduleAcknowledgement(request.term(), state.commitIndex(), AppendRequest.NO_ROUND, true);
+    scheduleAcknowledgement(
+        request.term(), state.commitIndex(), AppendRequest.NO_ROUND, /* forEntries= */ true);
   }
 
   private void scheduleAcknowledgement(long term, long index, long round, boolean forEntries) {

@@ -22,6 +22,16 @@ import org.jspecify.annotations.Nullable;
  * own write is in progress (thesis, section 10.2.1).
  */
 final class LeaderReplication {
+  /**
+   * A leader without a majority steps down early, by the election timeout divided by this number.
+   */
+  private static final int STEP_DOWN_MARGIN_DIVISOR = 10;
+
+  private static final int MIN_STEP_DOWN_MARGIN_TICKS = 2;
+
+  /** A tick far in the past, from which the current tick can be subtracted without overflow. */
+  private static final long NEVER_RESPONDED = Integer.MIN_VALUE;
+
   private final MemberState state;
   private final LeadershipTransfer transfer;
   private final List<PeerProgress> peers = new ArrayList<>();
@@ -278,16 +288,14 @@ final class LeaderReplication {
   }
 
   /**
-   * The others can elect a successor after the shortest election timeout. This leader gives up a
-   * little earlier, which allows for the delay of the last responses and for the phase of the
-   * ticks.
+   * Returns how long this leader may continue without new responses from a majority. The others can
+   * elect a successor after the minimum election timeout. This leader steps down a little earlier,
+   * because responses take time to arrive and the members do not tick in step.
    */
   private long ticksUntilStepDown() {
     int minElectionTicks = state.options.minElectionTicks();
-    int limit =
-        Math.max(
-            state.options.heartbeatTicks() + 1,
-            minElectionTicks - Math.max(2, minElectionTicks / 10));
+    int margin = Math.max(MIN_STEP_DOWN_MARGIN_TICKS, minElectionTicks / STEP_DOWN_MARGIN_DIVISOR);
+    int limit = Math.max(state.options.heartbeatTicks() + 1, minElectionTicks - margin);
     return state.quorum().agreed(responseTimes) + limit - state.now();
   }
 
@@ -295,7 +303,7 @@ final class LeaderReplication {
     PeerProgress peer = peer(member);
     return member == state.self()
         ? state.now()
-        : peer == null ? Integer.MIN_VALUE : peer.respondedAt();
+        : peer == null ? NEVER_RESPONDED : peer.respondedAt();
   }
 
   /** Returns after how many ticks there is something to send, or a reason to step down. */
@@ -374,7 +382,10 @@ final class LeaderReplication {
     }
   }
 
-  /** Returns the last entry that all responsive followers have, unless they need a snapshot. */
+  /**
+   * Returns the last entry that all responsive followers have, ignoring those that need a snapshot.
+   * Returns {@link Long#MAX_VALUE} if there is no such follower.
+   */
   long replicatedIndex() {
     long index = Long.MAX_VALUE;
     for (int i = 0; i < peers.size(); i++) {
@@ -473,8 +484,8 @@ final class LeaderReplication {
   }
 
   /**
-   * Offers the snapshot (paper, section 7). Meanwhile heartbeats claim nothing about the follower's
-   * log: every log begins with index 0.
+   * Offers the snapshot (paper, section 7). Until the follower has it, heartbeats use previous
+   * index 0, which matches every log.
    */
   private void sendSnapshot(PeerProgress peer, long round) {
     if (peer.isSnapshotOfferDue()) {
@@ -492,7 +503,7 @@ final class LeaderReplication {
     if (heartbeatDue || peer.lacksRound(round)) {
       state.send(
           AppendRequest.bareHeartbeat(state.self(), peer.member, state.term(), state.round()));
-      peer.onSent(0, state.round());
+      peer.onSent(/* commitIndex= */ 0, state.round());
     }
   }
 }

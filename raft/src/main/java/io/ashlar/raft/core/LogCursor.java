@@ -63,7 +63,9 @@ final class LogCursor {
     pending = outbox.requestEntries(first, Math.min(last, log.evictedIndex()), maxBytes);
   }
 
-  /** Returns the beginning of a range up to a size, and at least its first entry. */
+  /**
+   * Returns as many entries from the start of a range as fit in {@code maxBytes}, and at least one.
+   */
   List<Entry> take(long first, long last, long maxBytes) {
     if (first > log.evictedIndex()) {
       loaded = List.of();

@@ -35,7 +35,7 @@ final class MemberState {
   private Membership founders = Membership.NONE;
 
   /** The membership for which {@link #quorum} was computed. */
-  private Membership counted = Membership.NONE;
+  private Membership quorumMembership = Membership.NONE;
 
   private Quorum quorum = new Quorum(Membership.NONE);
   private long now;
@@ -96,9 +96,9 @@ final class MemberState {
 
   @SuppressWarnings("ReferenceEquality") // detects a change without comparing all members
   Quorum quorum() {
-    if (counted != membership()) {
-      counted = membership();
-      quorum = new Quorum(counted);
+    if (quorumMembership != membership()) {
+      quorumMembership = membership();
+      quorum = new Quorum(quorumMembership);
     }
     return quorum;
   }
@@ -121,6 +121,7 @@ final class MemberState {
     now++;
   }
 
+  /** Records a message from a member. A new sender also evicts the records of non-members. */
   void hear(int member) {
     if (heardAt.put(member, now) == null) {
       heardAt.keySet().removeIf(other -> other != member && membership().find(other) == null);
@@ -161,7 +162,7 @@ final class MemberState {
   }
 
   /**
-   * Becomes a follower, of a newer term if the given one is (paper, section 5.1).
+   * Becomes a follower, and enters the given term if it is newer (paper, section 5.1).
    *
    * @param newLeader {@code NO_MEMBER} if unknown
    */
@@ -176,7 +177,7 @@ final class MemberState {
       timer.restart();
     }
     change(Role.FOLLOWER, newLeader, reason);
-    timer.draw(newLeader != NO_MEMBER);
+    timer.randomizeTimeout(newLeader != NO_MEMBER);
   }
 
   /** Gives this member's vote of the current term, at most once (paper, section 5.2). */
@@ -209,7 +210,7 @@ final class MemberState {
 
   private void restartTimer() {
     timer.restart();
-    timer.draw(false);
+    timer.randomizeTimeout(/* hasLeader= */ false);
   }
 
   private void enter(long newTerm, int newVote) {
@@ -238,13 +239,14 @@ final class MemberState {
     outbox.send(message, disk.isStateDurable() && index <= disk.durableIndex());
   }
 
-  /** Returns the number that all requests of this leader carry now. */
+  /** Returns the current round, which this leader's requests carry and their responses echo. */
   long round() {
     return round;
   }
 
   /**
-   * Raises that number, so that responses to later requests can be told from those to earlier ones.
+   * Starts a new round, so that responses to later requests can be distinguished from older
+   * responses.
    */
   long nextRound() {
     return ++round;

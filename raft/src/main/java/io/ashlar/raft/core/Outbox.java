@@ -15,8 +15,8 @@ final class Outbox {
   private final List<LogRead> logReads = new ArrayList<>();
   private long lastLogRead;
 
-  void send(Message message, boolean atOnce) {
-    (atOnce ? messages : messagesAfterPersist).add(message);
+  void send(Message message, boolean immediately) {
+    (immediately ? messages : messagesAfterPersist).add(message);
   }
 
   void serveRead(long ticket, long index) {

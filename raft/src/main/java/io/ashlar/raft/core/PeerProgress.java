@@ -19,8 +19,8 @@ import java.util.List;
  * would cause a new stream of entries, and a network that reorders messages would be flooded. The
  * window is small after a loss and doubles with each acknowledgement, as in TCP.
  *
- * <p>Entries that have left the heap are read only once the follower's log is known to continue
- * with them. Until then, the probes carry no entries.
+ * <p>Entries that are no longer cached are read from the disk only after probing has found where
+ * the logs match. Until then, the probes carry no entries.
  */
 final class PeerProgress {
   private enum Phase {
@@ -31,7 +31,7 @@ final class PeerProgress {
   }
 
   /** The number of entries in the window after a loss. */
-  private static final int FIRST_WINDOW = 8;
+  private static final int WINDOW_AFTER_LOSS = 8;
 
   final int member;
   private final MemberState state;
@@ -49,7 +49,7 @@ final class PeerProgress {
   private long firstRound;
 
   /** Whether a probe is on its way. */
-  private boolean waiting;
+  private boolean isProbePending;
 
   private boolean isReachable = true;
 
@@ -118,14 +118,14 @@ final class PeerProgress {
       return false;
     }
     return phase == Phase.PROBE
-        ? !waiting
+        ? !isProbePending
         : next - 1 - match < window && inflight.bytes() < windowBytes && cursor.has(next);
   }
 
   /** Returns the entries of the next request, and counts them as sent. */
   List<Entry> takeBatch() {
     if (phase == Phase.PROBE) {
-      waiting = true;
+      isProbePending = true;
       return cursor.has(next) ? batchUpTo(next - 1 + window) : List.of();
     }
     List<Entry> entries = batchUpTo(match + window);
@@ -187,13 +187,13 @@ final class PeerProgress {
     }
     match = Math.max(match, index);
     next = match + 1;
-    waiting = false;
+    isProbePending = false;
     phase = needsSnapshot() ? Phase.PROBE : Phase.PIPELINE;
   }
 
   /**
-   * The follower lacks the entry before a request. The leader continues at the last place where
-   * both logs can agree by their terms, and never before what the follower has confirmed.
+   * Handles a failed consistency check. The leader probes again after the last index at which the
+   * terms of both logs can match, but never resends entries that the follower has acknowledged.
    */
   void onRejected(AppendResponse response) {
     if (response.index() <= match || response.round() < firstRound) {
@@ -208,15 +208,15 @@ final class PeerProgress {
     isReachable = false;
     cursor.reset(); // A follower that is down must not occupy the heap.
     probe(phase == Phase.PIPELINE ? match + 1 : next);
-    waiting = true;
+    isProbePending = true;
   }
 
   private void probe(long from) {
     phase = Phase.PROBE;
     next = from;
     inflight.clear();
-    window = Math.min(FIRST_WINDOW, options.maxInflightEntries());
+    window = Math.min(WINDOW_AFTER_LOSS, options.maxInflightEntries());
     firstRound = state.nextRound();
-    waiting = false;
+    isProbePending = false;
   }
 }

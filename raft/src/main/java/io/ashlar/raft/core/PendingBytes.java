@@ -3,7 +3,7 @@ package io.ashlar.raft.core;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** The total size of entries that wait for something, and stop waiting in the order of the log. */
+/** Tracks the total size of pending entries, which are added and removed in log order. */
 public final class PendingBytes {
   private final Queue<Batch> batches = new ArrayDeque<>();
   private long bytes;

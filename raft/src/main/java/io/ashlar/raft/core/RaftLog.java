@@ -20,6 +20,8 @@ import java.util.RandomAccess;
  * length is a power of two, so the low bits of an index select its slot.
  */
 final class RaftLog {
+  private static final long UNKNOWN_TERM = -1;
+
   private static final Slice NO_SLICE = new Slice(1, new Entry[0]);
 
   final Memberships memberships = new Memberships();
@@ -65,10 +67,10 @@ final class RaftLog {
     return termAt(lastIndex);
   }
 
-  /** Returns the term at an index, -1 if the log does not know it. */
+  /** Returns the term at an index, or {@link #UNKNOWN_TERM} if the index is outside the log. */
   long termAt(long index) {
     if (index < startIndex || index > lastIndex) {
-      return -1;
+      return UNKNOWN_TERM;
     }
     return index > evictedIndex ? entry(index).term() : terms.termAt(index);
   }
@@ -96,7 +98,10 @@ final class RaftLog {
     }
   }
 
-  /** Extends the log up to an index by commands of its last term, which are on the disk only. */
+  /**
+   * Extends the log up to an index without loading the entries. They must be on the disk, have the
+   * same term as the current last entry, and contain no membership.
+   */
   void skipTo(long index) {
     if (index > lastIndex) {
       evict(lastIndex);
@@ -173,8 +178,9 @@ final class RaftLog {
   }
 
   /**
-   * Returns the last index, up to a given one, at which a log with the given term there can agree
-   * with this one: terms never decrease along a log.
+   * Returns the last index, up to the given one, whose term is at most the given term. Terms never
+   * decrease along a log, so a log that has this term at the given index cannot match any entry in
+   * between.
    */
   long lastWithTermAtMost(long index, long term) {
     return terms.lastWithTermAtMost(Math.min(index, lastIndex), term);
@@ -189,7 +195,10 @@ final class RaftLog {
     return bytes;
   }
 
-  /** Returns where a range on the heap must end to obey a size, at least at its first entry. */
+  /**
+   * Returns the last index of a batch of cached entries that fits in {@code maxBytes}. The batch
+   * always includes {@code first}, and ends at {@code limit} at the latest.
+   */
   long endOfBatch(long first, long limit, long maxBytes) {
     long last = first;
     long bytes = entry(first).bytes();
@@ -199,7 +208,7 @@ final class RaftLog {
     return last;
   }
 
-  /** Returns the entries of a range on the heap; never changes, whatever becomes of the log. */
+  /** Returns an immutable copy of a range of cached entries. */
   List<Entry> slice(long first, long last) {
     if (last < first) {
       return List.of();

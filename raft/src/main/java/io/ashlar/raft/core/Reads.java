@@ -29,19 +29,20 @@ final class Reads {
   /** The reads of this iteration. */
   private long[] tickets = new long[16];
 
-  private int count;
+  private int ticketCount;
 
   /** Reads that wait for a round or, on a follower, for the leader; oldest first. */
   private final Deque<Batch> waiting = new ArrayDeque<>();
 
   /** Reads of the leader that have no round yet. */
-  private final Deque<Batch> unasked = new ArrayDeque<>();
+  private final Deque<Batch> awaitingRound = new ArrayDeque<>();
 
   /** The newest round with reads. */
-  private long asked;
+  private long lastReadRound;
 
   /**
-   * Starts anywhere, so that late responses to an earlier incarnation of this member match nothing.
+   * The number of the latest batch. It starts at a random value, so that late responses from before
+   * a restart match no batch.
    */
   private long lastBatch;
 
@@ -71,23 +72,23 @@ final class Reads {
   }
 
   void add(long ticket) {
-    if (count == tickets.length) {
-      tickets = Arrays.copyOf(tickets, 2 * count);
+    if (ticketCount == tickets.length) {
+      tickets = Arrays.copyOf(tickets, 2 * ticketCount);
     }
-    tickets[count++] = ticket;
+    tickets[ticketCount++] = ticket;
   }
 
-  /** A follower asks. */
+  /** Handles a follower's request for a read index. */
   void onRequest(ReadIndexRequest request) {
     Batch batch = new Batch(request.from(), request.batch(), new long[0], state);
     if (state.isLeader()) {
-      unasked.add(batch);
+      awaitingRound.add(batch);
     } else {
       respond(batch, ReadReady.REJECTED);
     }
   }
 
-  /** The leader responds. */
+  /** Completes the batch for which the leader has responded. */
   void onResponse(ReadIndexResponse response) {
     for (Batch batch : waiting) {
       if (batch.number == response.batch() && batch.member == state.self()) {
@@ -98,7 +99,7 @@ final class Reads {
     }
   }
 
-  /** A member responded to a request of this leader, and so still followed it when it did. */
+  /** Records that a member still followed this leader in the given round. */
   void onConfirmed(int member, long newRound) {
     if (!waiting.isEmpty() && newRound > confirmed.getOrDefault(member, 0L)) {
       confirmed.put(member, newRound);
@@ -129,7 +130,7 @@ final class Reads {
   }
 
   boolean hasOutput() {
-    return count > 0 || (!unasked.isEmpty() && state.hasCommittedInTerm());
+    return ticketCount > 0 || (!awaitingRound.isEmpty() && state.hasCommittedInTerm());
   }
 
   void tick() {
@@ -145,7 +146,7 @@ final class Reads {
   /** Begins a term of leadership. */
   void begin() {
     confirmed.clear();
-    asked = 0;
+    lastReadRound = 0;
   }
 
   /**
@@ -154,28 +155,29 @@ final class Reads {
    * @return the newest round with reads, which each follower must receive
    */
   long endIteration() {
-    rejectThoseOfOldTerms();
-    if (count > 0) {
-      Batch batch = new Batch(state.self(), ++lastBatch, Arrays.copyOf(tickets, count), state);
-      count = 0;
+    rejectAfterLeaderChange();
+    if (ticketCount > 0) {
+      Batch batch =
+          new Batch(state.self(), ++lastBatch, Arrays.copyOf(tickets, ticketCount), state);
+      ticketCount = 0;
       start(batch);
     }
-    if (!unasked.isEmpty() && state.hasCommittedInTerm()) {
-      asked = state.nextRound();
-      for (Batch batch : unasked) {
-        batch.round = asked;
+    if (!awaitingRound.isEmpty() && state.hasCommittedInTerm()) {
+      lastReadRound = state.nextRound();
+      for (Batch batch : awaitingRound) {
+        batch.round = lastReadRound;
         batch.index = state.commitIndex();
         waiting.add(batch);
       }
-      unasked.clear();
+      awaitingRound.clear();
       serveConfirmed();
     }
-    return asked;
+    return lastReadRound;
   }
 
   private void start(Batch batch) {
     if (state.isLeader()) {
-      unasked.add(batch);
+      awaitingRound.add(batch);
     } else if (state.leader() == NO_MEMBER) {
       respond(batch, ReadReady.REJECTED);
     } else {
@@ -185,16 +187,16 @@ final class Reads {
   }
 
   /** Reads end with the term in which they began, or when the leader steps down. */
-  private void rejectThoseOfOldTerms() {
-    if (!waiting.isEmpty() && isOver(waiting.element())) {
+  private void rejectAfterLeaderChange() {
+    if (!waiting.isEmpty() && hasLeaderChangedSince(waiting.element())) {
       rejectAll(waiting);
     }
-    if (!unasked.isEmpty() && isOver(unasked.element())) {
-      rejectAll(unasked);
+    if (!awaitingRound.isEmpty() && hasLeaderChangedSince(awaitingRound.element())) {
+      rejectAll(awaitingRound);
     }
   }
 
-  private boolean isOver(Batch batch) {
+  private boolean hasLeaderChangedSince(Batch batch) {
     return batch.term != state.term() || state.leader() == NO_MEMBER;
   }
 

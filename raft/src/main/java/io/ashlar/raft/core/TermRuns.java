@@ -28,7 +28,9 @@ final class TermRuns {
   /** Returns the term at an index that lies within the log. */
   long termAt(long index) {
     int found = Arrays.binarySearch(firstIndexes, 0, size, index);
-    return terms[found >= 0 ? found : -found - 2];
+    // Without an exact match, the index belongs to the run before the insertion point.
+    int run = found >= 0 ? found : -found - 2;
+    return terms[run];
   }
 
   /** Removes the entries from an index on. */

@@ -38,6 +38,7 @@ final class AddressBook {
     this.rollbacks = rollbacks;
   }
 
+  /** Returns the addresses of the members that should be connected, by name. */
   private Map<String, String> wanted() {
     Map<String, String> wanted = new TreeMap<>();
     core.membership().members().forEach(member -> wanted.put(member.name(), member.address()));
@@ -62,8 +63,8 @@ final class AddressBook {
         });
   }
 
-  /** Disconnects former members. Called at regular intervals. */
-  void check() {
+  /** Disconnects removed members after their grace period. Called at regular intervals. */
+  void disconnectFormerMembers() {
     if (!ownsPeers || core.membershipIndex() > core.commitIndex() || core.leader() == NO_MEMBER) {
       return;
     }

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  *       callers may have longer timeouts than this member.
  * </ul>
  *
- * <p>Nor is a command admitted while the log is full for lack of a snapshot, or while the unapplied
+ * <p>Commands are also rejected while a full log is waiting for a snapshot, or while the unapplied
  * commands fill the leader's share of the heap.
  *
  * <p>Time is counted in ticks, so a command reads no clock. Confined to the event loop.
  */
 final class Admission {
-  /** The same ratio as between the default limits for uncommitted and in-flight bytes. */
+  /** Matches the ratio of the default limits for uncommitted bytes and in-flight bytes. */
   private static final int MAX_WINDOWS = 16;
 
   private final RaftCore core;
@@ -102,7 +102,7 @@ final class Admission {
       return Reply.of(
           mayWait ? Reply.Status.RETRY : Reply.Status.BUSY,
           "too many commands are waiting for a majority");
-    } else if (core.unappliedBytes() > limits.unappliedBytes()) {
+    } else if (core.unappliedBytes() > limits.maxUnappliedBytes()) {
       return Reply.of(Reply.Status.BUSY, "too many commands are waiting for the state machine");
     }
     return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks

@@ -68,7 +68,7 @@ final class Backlog {
     return bytes;
   }
 
-  /** Records that entries of a size that {@link #add} has returned are durable. */
+  /** Records that a write is durable, given the size that {@link #add} returned for it. */
   void onDurable(long bytes) {
     unwrittenBytes -= bytes;
   }
@@ -79,7 +79,11 @@ final class Backlog {
     unapplied.removeUpTo(index);
   }
 
-  /** An idle state machine needs the leader's requests, because they commit further entries. */
+  /**
+   * Returns whether too many entries wait for the state machine. The limit applies only while some
+   * of them are committed. Otherwise the backlog could never shrink, because only the leader's
+   * requests advance the commit index.
+   */
   private boolean isTooLarge() {
     return core.commitIndex() > appliedIndex && unapplied.bytes() > maxBytes.getAsLong();
   }

@@ -11,7 +11,7 @@ import java.util.Map;
  * concurrent backups do not restart each other. Confined to the event loop.
  */
 final class BackupPins {
-  /** A download that has been idle for this many checks, 30 seconds, has been abandoned. */
+  /** A download counts as abandoned after this many idle checks, which take 30 seconds. */
   private static final int MAX_IDLE_CHECKS = 60;
 
   private static final class Pin {
@@ -30,7 +30,8 @@ final class BackupPins {
   private final Map<Long, Pin> pinsById = new HashMap<>();
 
   /**
-   * Returns the pinned snapshot with an id, or else pins the newest one, before a piece is read.
+   * Pins and returns the snapshot from which the next piece is read: the one with the given id if
+   * it is still pinned, and otherwise the newest one.
    */
   Snapshot pin(long id, Snapshot newest) {
     Pin known = pinsById.get(id);
@@ -48,13 +49,15 @@ final class BackupPins {
     Pin pin = pinsById.get(piece.id());
     if (pin != null) {
       pin.isReading = false;
-      pin.downloads += piece.offset() == 0 ? 1 : 0;
-      pin.downloads -= piece.offset() + piece.bytes().length == piece.total() ? 1 : 0;
+      boolean isFirstPiece = piece.offset() == 0;
+      boolean isLastPiece = piece.offset() + piece.bytes().length == piece.total();
+      pin.downloads += isFirstPiece ? 1 : 0;
+      pin.downloads -= isLastPiece ? 1 : 0;
     }
   }
 
   /** Removes finished and abandoned downloads, and returns whether there were any. */
-  boolean expire() {
+  boolean removeExpired() {
     return pinsById
         .values()
         .removeIf(

@@ -30,13 +30,20 @@ final class ClientServer {
 
   private static final int OVERHEAD_BYTES = 256;
 
-  /** Beyond this, results are withheld from a client, before its connection would be closed. */
+  /**
+   * A client with more unsent bytes gets an error instead of each result, so that its send queue
+   * does not grow until the connection is closed.
+   */
   private static final long MAX_UNSENT_BYTES = 2 << 20;
+
+  /** The position in {@link #handlers} of the channel that all clients may use. */
+  private static final int CLIENT_HANDLER = 0;
 
   private final Peers peers;
   private final Requests requests;
   private final Runnable onRead;
-  private final List<Handler> handlers = List.of(new Handler(false), new Handler(true));
+  private final List<Handler> handlers =
+      List.of(new Handler(/* isAdmin= */ false), new Handler(/* isAdmin= */ true));
   private final Set<String> clients = new TreeSet<>();
   private Announcement announced = new Announcement(0, "", "", 0);
   private long openBytes;
@@ -60,7 +67,7 @@ final class ClientServer {
   void announce(Announcement next) {
     if (!next.equals(announced)) {
       announced = next;
-      clients.forEach(client -> handlers.get(0).send(client, next));
+      clients.forEach(client -> handlers.get(CLIENT_HANDLER).send(client, next));
     }
   }
 
@@ -121,7 +128,7 @@ final class ClientServer {
       requests.serve(
           request.type(),
           request.bytes(),
-          true,
+          /* mayForward= */ true,
           reply -> {
             openBytes -= size;
             respond(peer.name(), request, reply);

@@ -66,7 +66,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap b
           + " "
           + bootstrap.describe()
           + network.connected().values().stream()
-              .map(peer -> advice(peer.membership()))
+              .map(peer -> recoveryAdvice(peer.membership()))
               .max(Comparator.naturalOrder())
               .orElse("");
     }
@@ -78,7 +78,7 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap b
             voters.stream().filter(voter -> network.isLive(voter.id())).count(),
             voters.size(),
             voters.size() / 2 + 1,
-            advice(membership));
+            recoveryAdvice(membership));
   }
 
   /** Returns whether another incarnation runs under the name of a member. */
@@ -87,7 +87,8 @@ record Description(String self, RaftCore core, Network network, GroupBootstrap b
         && (member.name().equals(self) || network.connected().containsKey(member.name()));
   }
 
-  private String advice(Membership membership) {
+  /** Explains how to recover if a majority has lost its directories, or returns an empty string. */
+  private String recoveryAdvice(Membership membership) {
     List<Member> lost =
         membership.members().stream().filter(Member::isVoter).filter(this::isReplaced).toList();
     return lost.isEmpty() || membership.isQuorum(id -> !lost.contains(membership.find(id)))

@@ -30,13 +30,13 @@ record DiskReader(
       try {
         List<Entry> entries = storage.read(read.firstIndex(), read.lastIndex(), read.maxBytes());
         loop.execute(() -> {
-          observer.read(read, true);
+          observer.read(read, /* isSuccessful= */ true);
           core.onRead(read, entries);
         });
       } catch (RuntimeException | Error e) {
         // A read also fails if its entries were released or replaced meanwhile.
         loop.execute(() -> {
-          observer.read(read, false);
+          observer.read(read, /* isSuccessful= */ false);
           if (core.onReadFailed(read)) {
             onFailure.accept(read, e);
           }

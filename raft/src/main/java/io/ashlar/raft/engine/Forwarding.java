@@ -54,6 +54,9 @@ final class Forwarding {
     }
   }
 
+  /**
+   * Records the current leader, and starts the grace period of the previous one if it has changed.
+   */
   private void noteLeader(@Nullable String leader) {
     if (!Objects.equals(leader, lastLeader)) {
       if (lastLeader != null) {
@@ -82,6 +85,7 @@ final class Forwarding {
     }
     graceNanosByFormerLeader.replaceAll((name, left) -> left - nanos);
     for (String name : List.copyOf(graceNanosByFormerLeader.keySet())) {
+      // The positive default skips a name that is no longer in the map.
       if (graceNanosByFormerLeader.getOrDefault(name, 1L) <= 0) {
         graceNanosByFormerLeader.remove(name);
         outstanding.abandon(name::equals, name + " was replaced as the leader");

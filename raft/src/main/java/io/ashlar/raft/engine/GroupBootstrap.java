@@ -28,13 +28,14 @@ final class GroupBootstrap {
     this.settings = settings;
     this.core = core;
     this.network = network;
-    this.clusterId = settings.random().nextLong() | 1;
+    this.clusterId = settings.random().nextLong() | 1; // never NO_CLUSTER_ID
   }
 
   /** Starts or stops the first election. */
   void update() {
     if (core.membership().members().isEmpty()) {
-      Membership next = isFounder() && missing().isEmpty() ? founders() : Membership.NONE;
+      Membership next =
+          isBootstrapCandidate() && missingFounders().isEmpty() ? founders() : Membership.NONE;
       if (!next.equals(proposed)) {
         proposed = next;
         core.bootstrap(next);
@@ -42,17 +43,17 @@ final class GroupBootstrap {
     }
   }
 
-  private boolean isFounder() {
+  private boolean isBootstrapCandidate() {
     int position = settings.founders().indexOf(settings.cluster().self());
     return isRestored() ? position >= 0 : position == 0 && network.isNew();
   }
 
   private boolean isRestored() {
-    return core.membership().clusterId() != 0;
+    return core.membership().clusterId() != Membership.NO_CLUSTER_ID;
   }
 
   /** Returns the other founders that are not connected, not new, or configured differently. */
-  private List<String> missing() {
+  private List<String> missingFounders() {
     return settings.founders().stream()
         .filter(name -> {
           Handshake peer = network.connected().get(name);
@@ -88,6 +89,6 @@ final class GroupBootstrap {
             isRestored() ? "restored" : "new",
             settings.founders(),
             isRestored() ? " otherwise" : "",
-            missing());
+            missingFounders());
   }
 }

@@ -42,7 +42,7 @@ public final class HeapBudget {
     private boolean isBusy;
 
     /** Reports how many bytes the group holds. */
-    void use(long bytes) {
+    void reportHeapUsage(long bytes) {
       if (isBusy != (bytes > IDLE_BYTES)) {
         isBusy = !isBusy;
         busyGroups.addAndGet(isBusy ? 1 : -1);
@@ -51,7 +51,8 @@ public final class HeapBudget {
 
     /** Returns how many bytes the group may hold now. */
     long bytes() {
-      return totalBytes / (busyGroups.get() + (isBusy ? 0 : 1));
+      int groupsIncludingThis = busyGroups.get() + (isBusy ? 0 : 1);
+      return totalBytes / groupsIncludingThis;
     }
   }
 }

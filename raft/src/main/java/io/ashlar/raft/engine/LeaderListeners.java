@@ -41,7 +41,7 @@ public final class LeaderListeners {
   /** Written by the event loop. */
   private volatile @Nullable String leader;
 
-  /** Guards changes of the token, too. */
+  /** The registered leader tasks. Changes to {@link #token} synchronize on this list. */
   private final List<LeaderThread> tasks = new CopyOnWriteArrayList<>();
 
   // The following are confined to the executor of the listeners.
@@ -58,7 +58,7 @@ public final class LeaderListeners {
     @Nullable T current;
 
     void subscribe(Consumer<? super T> listener) {
-      executeUnlessClosed(() -> {
+      executeOrThrowIfClosed(() -> {
         listeners.add(listener);
         if (current != null) {
           call(listener, current);
@@ -110,14 +110,14 @@ public final class LeaderListeners {
   /** Runs a task whenever this member leads. */
   public void lead(LeaderTask task) {
     LeaderThread thread = new LeaderThread(name, task);
-    executeUnlessClosed(() -> {});
+    executeOrThrowIfClosed(() -> {}); // The empty task only checks that this member is open.
     synchronized (tasks) {
       tasks.add(thread);
       thread.setToken(token);
     }
   }
 
-  private void executeUnlessClosed(Runnable task) {
+  private void executeOrThrowIfClosed(Runnable task) {
     try {
       listenerThread.execute(task);
     } catch (RejectedExecutionException e) {
@@ -182,7 +182,7 @@ public final class LeaderListeners {
     }
   }
 
-  /** Interrupts the leader's tasks, and waits a few seconds for them. */
+  /** Shuts down the threads of the leader tasks, and waits up to the given time for them to end. */
   void awaitTasks(long millis) {
     CompletableFuture.allOf(
             tasks.stream().map(LeaderThread::close).toArray(CompletableFuture[]::new))

@@ -16,7 +16,7 @@ final class LeaderThread {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderThread.class);
 
   /** The delay before a failed task is restarted. */
-  private static final long PAUSE_MILLIS = 1_000;
+  private static final long RESTART_DELAY_MILLIS = 1_000;
 
   private final String name;
   private final LeaderTask task;
@@ -66,7 +66,8 @@ final class LeaderThread {
   /**
    * Stops the task permanently. Called by any thread.
    *
-   * @return completed when the task has returned; immediately for the task itself
+   * @return a future that completes when the task has returned, or immediately if the task itself
+   *     is the caller
    */
   CompletableFuture<Boolean> close() {
     boolean isTask = Thread.currentThread() == worker;
@@ -81,10 +82,10 @@ final class LeaderThread {
    */
   private void lead(long token) {
     while (currentToken == token && !tryRunTask(token)) {
-      Thread.interrupted();
+      Thread.interrupted(); // Clears the flag, which would cut the delay short.
       try {
         if (currentToken == token) {
-          Thread.sleep(PAUSE_MILLIS);
+          Thread.sleep(RESTART_DELAY_MILLIS);
         }
       } catch (InterruptedException e) {
         LOG.debug("{}: the delay before restarting the leader task was interrupted", name);

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of members that wait for their vote without getting closer, because the group may tolerate
- * one failure fewer meanwhile. A learner gets closer when its lag reaches a new minimum, or when
- * its download of a snapshot advances.
+ * Warns about learners that await promotion to voter but make no progress, because the group may
+ * tolerate one failure fewer in the meantime. A learner makes progress when its lag reaches a new
+ * minimum, or when its snapshot download advances.
  *
  * <p>Confined to the event loop.
  */

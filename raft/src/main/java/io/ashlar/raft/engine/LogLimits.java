@@ -19,10 +19,27 @@ final class LogLimits {
   /** This many bytes of entries may wait for the state machine of a follower. */
   private static final long MAX_BACKLOG_BYTES = 64L << 20;
 
-  /** A group needs some commands in flight however many others share its heap. */
+  /** Lets a group make progress, no matter how many groups share the heap. */
   private static final long MIN_IN_FLIGHT_BYTES = 256L << 10;
 
   private static final long MIN_PIECE_BYTES = 128L << 10;
+
+  /**
+   * The limits for a full log and for retained entries are based on this multiple of the snapshot
+   * size.
+   */
+  private static final double LOG_TO_SNAPSHOT_RATIO = 2.0;
+
+  // A log in memory caps each of these limits at a fraction of the member's heap share.
+  private static final double SNAPSHOT_INTERVAL_FRACTION = 0.5;
+  private static final double FULL_LOG_FRACTION = 1;
+  private static final double RETAINED_FRACTION = 0.5;
+  private static final double BACKLOG_FRACTION = 0.5;
+
+  // Data in transit is always on the heap. Its limits are the heap share divided by these numbers.
+  private static final int IN_FLIGHT_DIVISOR = 2;
+  private static final int UNWRITTEN_DIVISOR = 4;
+  private static final int PIECE_DIVISOR = 8;
 
   private final long maxLogBytes;
   private final Tuning tuning;
@@ -38,26 +55,31 @@ final class LogLimits {
 
   /** Keeps the core within this member's share of the heap. Called before each iteration. */
   void enforce(RaftCore core) {
-    core.limitInflight(Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 2));
+    core.limitInflight(maxInFlightBytes());
     if (!isInMemory) {
       core.limitHeap(Math.min(MAX_CACHE_BYTES, share.bytes()));
     }
   }
 
-  /** Reports the heap size of this member's entries, which is 0 once it has ended. */
-  void use(long heapBytes) {
-    share.use(heapBytes);
+  /** Reports the heap size of this member's entries. Pass 0 when the member stops. */
+  void reportHeapUsage(long heapBytes) {
+    share.reportHeapUsage(heapBytes);
   }
 
-  /** Returns the length of the log between two snapshots that cost this many bytes each. */
+  /**
+   * Returns how many bytes may be appended between two snapshots, given how many bytes the latest
+   * snapshot wrote.
+   */
   double intervalBytes(long snapshotCost) {
-    return withinShare((double) Math.max(maxLogBytes, snapshotCost), 0.5);
+    return withinShare((double) Math.max(maxLogBytes, snapshotCost), SNAPSHOT_INTERVAL_FRACTION);
   }
 
-  /** Returns the length at which the log after a snapshot of some size is full. */
+  /** Returns the size at which the log is full, given the size of the latest snapshot. */
   double fullBytes(long snapshotBytes) {
     return withinShare(
-        Math.max((double) maxLogBytes, 2.0 * snapshotBytes) + tuning.overdueBytes(), 1);
+        Math.max((double) maxLogBytes, LOG_TO_SNAPSHOT_RATIO * snapshotBytes)
+            + tuning.overdueBytes(),
+        FULL_LOG_FRACTION);
   }
 
   /**
@@ -68,32 +90,40 @@ final class LogLimits {
    */
   boolean mayKeep(long count, long bytes, long snapshotBytes) {
     long size = isInMemory ? bytes + count * Entry.HEAP_OVERHEAD_BYTES : bytes;
-    return size <= withinShare(2.0 * snapshotBytes + tuning.keptBytes(), 0.5);
+    return size
+        <= withinShare(
+            LOG_TO_SNAPSHOT_RATIO * snapshotBytes + tuning.keptBytes(), RETAINED_FRACTION);
   }
 
   /** Returns the size of the entries that may wait for the state machine of a follower. */
-  long backlogBytes() {
-    return (long) withinShare((double) MAX_BACKLOG_BYTES, 0.5);
+  long maxBacklogBytes() {
+    return (long) withinShare((double) MAX_BACKLOG_BYTES, BACKLOG_FRACTION);
   }
 
   /** Returns the size of the commands that a leader may hold until it has applied them. */
-  long unappliedBytes() {
-    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 2);
+  long maxUnappliedBytes() {
+    return maxInFlightBytes();
   }
 
   /**
-   * Returns the size of the entries that may wait for a follower's disk, each with its encoding.
+   * Returns how many bytes of entries may wait for a follower's disk. This limit is lower than the
+   * in-flight limit because each entry is also held in encoded form.
    */
-  long unwrittenBytes() {
-    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / 4);
+  long maxUnwrittenBytes() {
+    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / UNWRITTEN_DIVISOR);
   }
 
   /**
-   * Returns the size of the next piece of a snapshot, of which the receiver holds several copies on
-   * its heap.
+   * Returns the size of the next snapshot piece. It is a small part of the heap share because the
+   * receiver buffers several pieces.
    */
   int pieceBytes() {
-    return (int) Math.min(tuning.pieceBytes(), Math.max(MIN_PIECE_BYTES, share.bytes() / 8));
+    return (int)
+        Math.min(tuning.pieceBytes(), Math.max(MIN_PIECE_BYTES, share.bytes() / PIECE_DIVISOR));
+  }
+
+  private long maxInFlightBytes() {
+    return Math.max(MIN_IN_FLIGHT_BYTES, share.bytes() / IN_FLIGHT_DIVISOR);
   }
 
   private double withinShare(double bytes, double fraction) {

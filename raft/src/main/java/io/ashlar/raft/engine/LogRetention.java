@@ -22,8 +22,10 @@ import org.slf4j.LoggerFactory;
  *       starts again with the newest snapshot. A dead member therefore cannot fill the disk.
  * </ul>
  *
- * <p>The limit is more than twice the snapshot's size. If the writes take at most half of a link,
- * they add half of that size during a download, and the log before it is at most one interval long.
+ * <p>For a log on disk, the limit is more than twice the snapshot size, so that a download can
+ * finish. If writes use at most half of the network bandwidth, the log grows by at most half a
+ * snapshot during the download. The entries between the snapshot and the start of the download span
+ * at most one snapshot interval.
  *
  * <p>Only the leader knows what the members need. It tells the followers, who keep the same entries
  * in case they succeed it. A restart drops the old log, so that a start need not read it.
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LogRetention {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
+
+  /** The result of {@link #neededAfter} for a member that cannot use any of the log. */
+  private static final long NEEDS_NO_ENTRIES = Long.MAX_VALUE;
 
   private final String name;
   private final RaftCore core;
@@ -77,13 +82,13 @@ final class LogRetention {
     update();
   }
 
-  void received(int from, KeepLog message) {
+  void onKeepLog(int from, KeepLog message) {
     if (from == core.leader()) {
       unneededIndex = message.after();
     }
   }
 
-  /** Gives up the log up to an entry that cannot be read, as soon as a snapshot covers it. */
+  /** Discards the log up to an entry that cannot be read, as soon as a snapshot covers it. */
   void onUnreadable(long index, Throwable cause) {
     if (index > unreadableIndex) {
       LOG.warn("{} cannot read entry {}, and sends a snapshot instead", name, index, cause);
@@ -95,7 +100,7 @@ final class LogRetention {
   /** Discards the old entries that no member needs. Called at regular intervals. */
   void update() {
     if (core.role() == Role.LEADER) {
-      announce(findUnneededIndex());
+      retainOrAbandonCatchUps();
     }
     long last = Math.min(snapshotIndex, unneededIndex);
     if (!mayKeepAfter(last)) {
@@ -107,7 +112,11 @@ final class LogRetention {
     }
   }
 
-  private long findUnneededIndex() {
+  /**
+   * Retains the entries that each member needs, or abandons its catch-up if they exceed the limit
+   * or are unreadable. Then tells the followers which entries to retain.
+   */
+  private void retainOrAbandonCatchUps() {
     long unneeded = core.commitIndex();
     for (MemberStatus peer : core.status().peers()) {
       long after = neededAfter(peer);
@@ -117,23 +126,23 @@ final class LogRetention {
         abandon(peer.member(), after);
       }
     }
-    return unneeded;
+    announce(unneeded);
   }
 
-  /** Returns the index after which a member needs the log, or {@link Long#MAX_VALUE}. */
+  /** Returns the index after which a member needs the log, or {@link #NEEDS_NO_ENTRIES}. */
   private long neededAfter(MemberStatus peer) {
     long downloaded = uploads.indexSentTo(peer.member());
     if (downloaded > peer.matchIndex()) {
       return downloaded;
-    } else if (peer.needsSnapshot() || hasSuccessor(peer.member())) {
-      return Long.MAX_VALUE;
+    } else if (peer.needsSnapshot() || wasReplaced(peer.member())) {
+      return NEEDS_NO_ENTRIES;
     }
     // A new leader does not know where the log of an absent member ends, and keeps all that it has.
     return Math.max(peer.matchIndex(), core.startIndex());
   }
 
   /** Returns whether a member has lost its directory, and has returned as another incarnation. */
-  private boolean hasSuccessor(int id) {
+  private boolean wasReplaced(int id) {
     Handshake current = network.connected().get(network.nameOf(id));
     return current != null && current.id() != id;
   }
@@ -151,7 +160,7 @@ final class LogRetention {
     if (after >= unreadableIndex) {
       counters.abandonedCatchUps.increment();
       LOG.warn(
-          "{} no longer keeps its log for {}, which lacks {} bytes of it, and must start again with a snapshot of {} bytes. It is down, or too slow for the rate of writes",
+          "{} stopped retaining log entries for {}, which is {} bytes behind and must now download a snapshot of {} bytes. That member is down or cannot keep up with the write rate",
           name,
           network.nameOf(member),
           storage.bytesBetween(after, core.lastIndex()),
@@ -166,7 +175,7 @@ final class LogRetention {
     }
   }
 
-  /** Deletes the segments up to an index in steps, between which the log is written. */
+  /** Deletes the segments up to an index in small steps, so that appends can run in between. */
   void release(long last) {
     AtomicBoolean hasMore = new AtomicBoolean();
     disk.add(

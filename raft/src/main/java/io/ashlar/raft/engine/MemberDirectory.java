@@ -55,9 +55,14 @@ record MemberDirectory(
             ? parent.get().resolve("raft.snapshots")
             : Files.createTempDirectory("raft");
     SnapshotStore.delete(folder);
-    MemberRecord record = newRecord(settings).withStart(0);
+    MemberRecord record = newRecord(settings).withStart(/* nonce= */ 0);
     return new MemberDirectory(
-        MemberStorage.none(), record, new SnapshotStore(folder), null, true, folder);
+        MemberStorage.none(),
+        record,
+        new SnapshotStore(folder),
+        /* snapshot= */ null,
+        /* mayBootstrap= */ true,
+        folder);
   }
 
   private static MemberDirectory openOrSetAside(RaftSettings settings) throws IOException {
@@ -75,7 +80,8 @@ record MemberDirectory(
       requireMayStartEmpty(settings.cluster()); // before any file exists that would block a restore
     }
     try {
-      return read(settings, directory, !Files.exists(quarantine));
+      return recoverAndRecordStart(
+          settings, directory, /* mayBootstrap= */ !Files.exists(quarantine));
     } catch (CorruptionException e) {
       if (settings.cluster().members().size() == 1) {
         throw new CorruptionException(
@@ -91,12 +97,12 @@ record MemberDirectory(
       SnapshotStore.delete(quarantine);
       Files.move(directory, quarantine, StandardCopyOption.ATOMIC_MOVE);
       SnapshotStore.fsync(parent);
-      return read(settings, directory, false);
+      return recoverAndRecordStart(settings, directory, /* mayBootstrap= */ false);
     }
   }
 
-  private static MemberDirectory read(RaftSettings settings, Path directory, boolean mayBootstrap)
-      throws IOException {
+  private static MemberDirectory recoverAndRecordStart(
+      RaftSettings settings, Path directory, boolean mayBootstrap) throws IOException {
     MemberStorage storage = MemberStorage.open(directory, settings.segmentBytes());
     try {
       settings.observer().opened(storage);
@@ -123,7 +129,8 @@ record MemberDirectory(
       }
       snapshots.deleteUnfinished();
       snapshots.keepOnly(index);
-      return new MemberDirectory(storage, record, snapshots, newest, mayBootstrap, null);
+      return new MemberDirectory(
+          storage, record, snapshots, newest, mayBootstrap, /* temporary= */ null);
     } catch (Throwable e) {
       storage.close();
       throw e;

@@ -13,6 +13,7 @@ import io.ashlar.raft.core.RaftCore;
 import io.ashlar.raft.protocol.AppendResponse;
 import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.protocol.Member;
+import io.ashlar.raft.protocol.Membership;
 import io.ashlar.raft.protocol.Message;
 import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.wire.EncodedEntries;
@@ -176,7 +177,7 @@ final class Network implements PeerHandler {
     }
   }
 
-  /** Sends a piece of a snapshot, which heartbeats overtake. */
+  /** Sends a snapshot piece at low priority, so that it does not delay heartbeats. */
   void sendBulk(String name, SnapshotPiece piece) {
     if (channel != null) {
       peers.sendBulk(name, channel, writer.message(piece).parts());
@@ -211,8 +212,8 @@ final class Network implements PeerHandler {
   Handshake handshakeFor(String name) {
     Cluster cluster = settings.cluster();
     return new Handshake(
-        rollbacks.own(),
-        rollbacks.of(name),
+        rollbacks.ownProgress(),
+        rollbacks.observedProgress(name),
         Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
         version,
         isNew() ? settings.founders() : List.of(),
@@ -244,7 +245,7 @@ final class Network implements PeerHandler {
                   handshake.membership().clusterId(),
                   settings.cluster().self(),
                   core.membership().clusterId()));
-    } else if (rollbacks.own().isBehind(handshake.observed())) {
+    } else if (rollbacks.ownProgress().isBehind(handshake.observed())) {
       LOG.warn(
           "{} has an older copy of its directory than {} has seen. It continues as a new incarnation. Never copy a directory back: empty it",
           settings.label(),
@@ -254,7 +255,7 @@ final class Network implements PeerHandler {
       LOG.info(
           "{} is not a member of its group, and continues as a new incarnation", settings.label());
       reincarnate();
-    } else if (handshake.progress().isBehind(rollbacks.of(name))) {
+    } else if (handshake.progress().isBehind(rollbacks.observedProgress(name))) {
       admission.reject(
           "the directory of " + name + " was rolled back; it returns as a new incarnation");
     } else {
@@ -264,10 +265,10 @@ final class Network implements PeerHandler {
   }
 
   /**
-   * Returns whether a peer that is at least as current as this directory no longer lists its id.
-   * That id must not join again. The directory may be an old copy even if no connected member can
-   * detect that. If an absent member that has seen its later state returned, it would then reject a
-   * voter.
+   * Returns whether this member's id is missing from the membership of a peer that is at least as
+   * up to date. Such an id must not join again, because the directory may be an old copy that no
+   * connected member can detect. An absent member that has seen the later state could then return,
+   * and would reject this member after it has become a voter.
    */
   private boolean isSuperseded(Handshake peer) {
     return rollbacks.isIdFromEarlierStart()
@@ -280,7 +281,7 @@ final class Network implements PeerHandler {
   private boolean isOfOtherGroup(Handshake handshake) {
     long own = core.membership().clusterId();
     long other = handshake.membership().clusterId();
-    return own != 0 && other != 0 && own != other;
+    return own != Membership.NO_CLUSTER_ID && other != Membership.NO_CLUSTER_ID && own != other;
   }
 
   /** Drops all connections of the old id, and connects again once the new one is durable. */
@@ -323,7 +324,7 @@ final class Network implements PeerHandler {
       Message decoded = MessageFormat.decode(kind, message, sender.id(), id());
       inputs.received(decoded);
       if (decoded instanceof AppendResponse response) {
-        rollbacks.note(peer.name(), response);
+        rollbacks.recordAcknowledgement(peer.name(), response);
       }
     } else if (kind == MessageKind.HANDSHAKE) {
       update(peer.name(), (Handshake) MessageFormat.decodeOther(kind, message));

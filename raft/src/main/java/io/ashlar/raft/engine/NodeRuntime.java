@@ -102,13 +102,16 @@ public final class NodeRuntime {
   }
 
   private void begin() {
-    engine.roles().onMembers(this::warnIfAlone);
+    engine.roles().onMembers(this::warnIfOnlyFounder);
     loopThread = Thread.currentThread();
     engine.begin();
   }
 
-  /** With an emptied directory, such a member would bootstrap a second group. */
-  private void warnIfAlone(List<String> members) {
+  /**
+   * Warns if this member is configured as the only founder of a group that has other members. If it
+   * lost its directory, it would bootstrap a second group.
+   */
+  private void warnIfOnlyFounder(List<String> members) {
     if (members.size() > 1
         && (settings.cluster().bootstraps() || settings.isInMemory())
         && settings.founders().equals(List.of(name))) {
@@ -254,8 +257,8 @@ public final class NodeRuntime {
   }
 
   /**
-   * Runs a task in the event loop and waits for it, but not indefinitely. An interrupt does not
-   * shorten that: a node must also be closed by threads that were interrupted.
+   * Runs a task in the event loop and returns its result, or the fallback if it fails or times out.
+   * The wait is uninterruptible, because an interrupted thread must still be able to close a node.
    */
   private <T> T inLoop(Supplier<T> task, T fallback) {
     Executor loop = isInLoop() ? Runnable::run : peers.executor();
@@ -293,7 +296,7 @@ public final class NodeRuntime {
     }
     if (!isInLoop() && !engine.applier().isCurrent() && failure() == null) {
       CompletableFuture<Boolean> drained = new CompletableFuture<>();
-      caller().schedule(() -> engine.drain(drained), 0);
+      caller().schedule(() -> engine.drain(drained), /* nanos= */ 0);
       drained
           .completeOnTimeout(
               false, peers.executor().isShutdown() ? 0 : DRAIN_MILLIS, TimeUnit.MILLISECONDS)

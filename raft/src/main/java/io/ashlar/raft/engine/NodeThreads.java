@@ -42,7 +42,8 @@ final class NodeThreads {
     if (suppliedExecutors != null) {
       return suppliedExecutors.apply(purpose);
     }
-    OwnThread thread = new OwnThread(name + "-" + purpose, !purpose.equals(DISK));
+    OwnThread thread =
+        new OwnThread(name + "-" + purpose, /* isInterruptible= */ !purpose.equals(DISK));
     ownedThreads.add(thread);
     return thread;
   }

@@ -23,7 +23,8 @@ final class Polls {
   private static final Reply BUSY =
       Reply.of(Reply.Status.BUSY, "too many large results are due at the same time");
 
-  private record Poll(Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long since) {}
+  private record Poll(
+      Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long startedAtCheck) {}
 
   private final Queue<Poll> waiting = new ArrayDeque<>();
   private long checks;
@@ -67,10 +68,13 @@ final class Polls {
     Reply reply;
     try {
       byte[] result = poll.result.get();
-      if (result == null && checks - poll.since < MAX_CHECKS) {
+      if (result == null && checks - poll.startedAtCheck < MAX_CHECKS) {
         return false;
       }
-      reply = result == null ? Reply.of(Reply.Status.PENDING, "") : Reply.ok(0, result.clone());
+      reply =
+          result == null
+              ? Reply.of(Reply.Status.PENDING, "")
+              : Reply.ok(Reply.NO_INDEX, result.clone());
     } catch (Throwable e) {
       reply = failure(e);
     }

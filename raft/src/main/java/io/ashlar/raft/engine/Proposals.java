@@ -34,6 +34,9 @@ final class Proposals {
 
   private static final long MAX_WAITING_BYTES = 64L << 20;
 
+  /** The estimated heap size of a waiting call, excluding its command. */
+  private static final long CALL_OVERHEAD_BYTES = 128;
+
   private final RaftCore core;
   private final StateMachine machine;
 
@@ -114,7 +117,9 @@ final class Proposals {
     while (!waiting.isEmpty() && waiting.element().isExpired) {
       waitingBytes -= size(waiting.remove());
     }
-    for (int left = core.leader() == NO_MEMBER ? 0 : waiting.size(); left > 0; left--) {
+    // A retried call can be queued again, so the number of retries is fixed in advance.
+    int retries = core.leader() == NO_MEMBER ? 0 : waiting.size();
+    for (int left = retries; left > 0; left--) {
       Proposal.Call proposal = waiting.remove();
       waitingBytes -= size(proposal);
       if (!proposal.isExpired) {
@@ -129,7 +134,7 @@ final class Proposals {
   }
 
   private static long size(Proposal call) {
-    return call.command.length + 128L;
+    return call.command.length + CALL_OVERHEAD_BYTES;
   }
 
   void submit(Proposal proposal) {
@@ -142,13 +147,14 @@ final class Proposals {
     } else if (proposal.kind == Request.Kind.SESSION) {
       // A rejected command still consumes its number, or the session would wait for it.
       SessionCommand command = SessionCommand.decode(proposal.command);
-      String reason = command.isVoid() ? null : rejectionReason(command.bytes(), true);
+      String reason =
+          command.isVoid() ? null : rejectionReason(command.bytes(), /* hasSession= */ true);
       append(
           proposal,
           Entry.Type.SESSION,
           reason == null ? proposal.command : command.voided(reason).encode());
     } else {
-      String reason = rejectionReason(proposal.command, false);
+      String reason = rejectionReason(proposal.command, /* hasSession= */ false);
       if (reason == null) {
         append(proposal, Entry.Type.COMMAND, proposal.command);
       } else {
@@ -157,9 +163,9 @@ final class Proposals {
     }
   }
 
-  private @Nullable String rejectionReason(byte[] command, boolean isCall) {
+  private @Nullable String rejectionReason(byte[] command, boolean hasSession) {
     int version = core.membership().version();
-    if (version == NoState.VERSION && (isCall || expectsState.getAsBoolean())) {
+    if (version == NoState.VERSION && (hasSession || expectsState.getAsBoolean())) {
       return "at least one member " + NoState.MISSING;
     }
     try {

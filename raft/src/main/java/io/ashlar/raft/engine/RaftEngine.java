@@ -161,7 +161,8 @@ final class RaftEngine implements Network.Inputs {
     limits = settings.newLogLimits();
     schedule =
         new SnapshotSchedule(limits, directory.storage(), this::isStateAhead, settings.random());
-    backlog = new Backlog(core, limits::backlogBytes, limits::unwrittenBytes, schedule::isFull);
+    backlog =
+        new Backlog(core, limits::maxBacklogBytes, limits::maxUnwrittenBytes, schedule::isFull);
 
     state = new ReplicatedState(settings.stateMachine(), core.lastIndex());
     if (state.isOrphaned() && core.lastIndex() == 0 && settings.cluster().members().size() == 1) {
@@ -240,7 +241,7 @@ final class RaftEngine implements Network.Inputs {
             network,
             background,
             this::installSnapshot,
-            () -> clock.advance(0),
+            () -> clock.advance(/* millis= */ 0),
             this::fail);
     learners = new LearnerMonitor(settings.label(), settings.ticker(), snapshots.counters());
     requests =
@@ -338,7 +339,7 @@ final class RaftEngine implements Network.Inputs {
     caller.sweep();
     queries.sweep();
     snapshots.check();
-    addresses.check();
+    addresses.disconnectFormerMembers();
     applier.expirePolls();
     stepDownIfStalled();
     publishMembers();
@@ -437,14 +438,15 @@ final class RaftEngine implements Network.Inputs {
       limits.enforce(core);
       requests.deliverReplies();
       caller.pump();
-      if (proposals.submitNew()) {
+      boolean mayHaveMoreProposals = proposals.submitNew();
+      if (mayHaveMoreProposals) {
         requestIteration();
       }
       queries.submitNew();
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
-      limits.use(stopReason == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
+      limits.reportHeapUsage(stopReason == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
       publishMembershipChanges();
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
@@ -510,7 +512,8 @@ final class RaftEngine implements Network.Inputs {
     output.reads().forEach(queries::onReadIndex);
     queries.runUpTo(handedOut);
     for (RoleChange change : output.roleChanges()) {
-      if (roles.onRoleChange(change)) {
+      boolean hasLostLeadership = roles.onRoleChange(change);
+      if (hasLostLeadership) {
         proposals.abandon("the leader was replaced before a majority had acknowledged the command");
       }
       reconfiguration.wake();
@@ -535,7 +538,10 @@ final class RaftEngine implements Network.Inputs {
     return appliedIndex < snapshots.index() || state.isAheadOf(appliedIndex);
   }
 
-  /** A snapshot can replace an entry only after this member has applied it. */
+  /**
+   * Handles a failed log read. If the state machine already has the entry, a snapshot can replace
+   * it. Otherwise this member can never apply the entry, and must stop.
+   */
   private void onUnreadable(LogRead read, Throwable cause) {
     if (read.firstIndex() <= handedOut) {
       snapshots.onUnreadable(read.firstIndex(), cause);
@@ -565,7 +571,10 @@ final class RaftEngine implements Network.Inputs {
       forwarding.outstanding().complete(from, response);
     } else if (message instanceof Request request) {
       requests.serve(
-          request.type(), request.bytes(), false, reply -> network.respond(from, request, reply));
+          request.type(),
+          request.bytes(),
+          /* mayForward= */ false,
+          reply -> network.respond(from, request, reply));
     } else {
       if (message instanceof SnapshotFetch fetch) {
         learners.onFetch(from, fetch);
@@ -665,7 +674,7 @@ final class RaftEngine implements Network.Inputs {
     }
     stopReason = reason;
     timer.cancel();
-    limits.use(0);
+    limits.reportHeapUsage(0);
     Optional.ofNullable(housekeeping).ifPresent(future -> future.cancel(false));
     roles.onStopped(reason);
     roles.publish(core, network.id(), appliedIndex);
@@ -740,7 +749,7 @@ final class RaftEngine implements Network.Inputs {
 
     @Override
     public void send(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
-      requests.serve(kind, bytes, true, onReply);
+      requests.serve(kind, bytes, /* mayForward= */ true, onReply);
     }
 
     @Override

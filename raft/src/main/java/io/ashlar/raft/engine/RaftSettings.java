@@ -48,6 +48,11 @@ public record RaftSettings(
   /** An election timeout is at least this many ticks of the algorithm. */
   private static final int MIN_TICKS = 15;
 
+  private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 10;
+
+  /** A leader waits at least this many election timeouts for its disk before it steps down. */
+  private static final int ELECTION_TIMEOUTS_PER_DISK_TIMEOUT = 3;
+
   private static final long MAX_BUFFER_BYTES = 64L << 20;
   private static final int HEAP_PER_BUFFER = 16;
   private static final long MIN_SEGMENT_BYTES = 4L << 20;
@@ -65,7 +70,10 @@ public record RaftSettings(
     return cluster.name().equals("default") ? member : cluster.name() + "/" + member;
   }
 
-  /** A start reads whole segments, so they are not much longer than the log between snapshots. */
+  /**
+   * Returns the size of a log segment. Recovery reads whole segments, so a segment should not be
+   * much larger than the snapshot interval.
+   */
   int segmentBytes() {
     return (int) Math.min(tuning.segmentBytes(), Math.max(MIN_SEGMENT_BYTES, maxLogBytes));
   }
@@ -81,14 +89,16 @@ public record RaftSettings(
 
   CoreOptions coreOptions(int self) {
     int ticks = (int) (electionTimeout.toNanos() / tickNanos());
-    CoreOptions usual = CoreOptions.of(self);
+    CoreOptions defaults = CoreOptions.of(self);
     return tuning
         .core()
         .apply(
-            usual
+            defaults
                 .withMaxElectionTicks(2 * ticks)
                 .withMinElectionTicks(ticks)
-                .withHeartbeatTicks(Math.max(usual.heartbeatTicks(), ticks / 10))
-                .withMaxDiskTicks(Math.max(usual.maxDiskTicks(), 3 * ticks)));
+                .withHeartbeatTicks(
+                    Math.max(defaults.heartbeatTicks(), ticks / HEARTBEATS_PER_ELECTION_TIMEOUT))
+                .withMaxDiskTicks(
+                    Math.max(defaults.maxDiskTicks(), ELECTION_TIMEOUTS_PER_DISK_TIMEOUT * ticks)));
   }
 }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reconfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
-  static final Reply DONE = Reply.ok(0, new byte[0]);
+  static final Reply DONE = Reply.ok(Reply.NO_INDEX, new byte[0]);
 
   private final String label;
   private final RaftCore core;
@@ -45,7 +45,7 @@ final class Reconfiguration {
     this.network = network;
   }
 
-  /** The role, the membership or a peer has changed. */
+  /** Makes the next tick look for work, because the role, the membership or a peer has changed. */
   void wake() {
     isDue = true;
   }
@@ -112,6 +112,7 @@ final class Reconfiguration {
           member.id() == network.id()
               ? network.handshakeFor("")
               : network.connected().get(member.name());
+      // The version of a disconnected member is unknown, so it blocks an upgrade.
       version = Math.min(version, peer == null ? 0 : peer.version());
       if (peer == null || peer.version() < current.version()) {
         continue;
@@ -143,8 +144,9 @@ final class Reconfiguration {
   }
 
   /**
-   * A twin, which is a second process with the same name, may reach the leader first. It must not
-   * evict an incarnation that others still hear.
+   * Returns whether no peer is connected to an incarnation. A <i>twin</i>, which is a second
+   * process with the same name, may reach the leader first. It must not evict an incarnation that
+   * other members can still reach.
    */
   private boolean isSilent(int id) {
     return network.connected().values().stream().noneMatch(peer -> peer.connected().contains(id));
@@ -172,7 +174,10 @@ final class Reconfiguration {
     return membership.withMembers(members);
   }
 
-  /** Returns a membership that some learners have left and some voters are leaving. */
+  /**
+   * Returns a membership in which the matching learners are removed, and the matching voters are
+   * marked as outgoing.
+   */
   private static Membership without(Membership membership, Predicate<Member> leaves) {
     return membership.withMembers(
         membership.members().stream()
@@ -206,6 +211,7 @@ final class Reconfiguration {
     if (!core.canChangeMembership()) {
       return Reply.of(Reply.Status.RETRY, "another change is in progress");
     } else if (!change.isRetry() && isOutdated(change) && change.type() != Change.Type.TRANSFER) {
+      // Tells the client which membership index to use as the basis of its change.
       return new Reply(Reply.Status.RETRY, core.membershipIndex(), new byte[0]);
     }
     Membership current = core.membership();

@@ -15,13 +15,15 @@ import java.util.function.LongSupplier;
 final class ReplicatedClock {
   private static final long STEP_MILLIS = TimedStateMachine.MAX_STEP_MILLIS / 2;
 
+  private static final long NOT_MEASURING = 0;
+
   private final RaftCore core;
   private final LongSupplier ticker;
 
-  /** The term in which time is being measured, 0 if it is not. */
-  private long term;
+  /** The term in which time is being measured, or {@link #NOT_MEASURING}. */
+  private long term = NOT_MEASURING;
 
-  private long since;
+  private long lastStepNanos;
 
   ReplicatedClock(RaftCore core, LongSupplier ticker) {
     this.core = core;
@@ -30,26 +32,26 @@ final class ReplicatedClock {
 
   void tick(boolean isNeeded) {
     if (!isNeeded || core.role() != Role.LEADER) {
-      term = 0;
+      term = NOT_MEASURING;
       return;
     }
     long now = ticker.getAsLong();
-    long millis = TimeUnit.NANOSECONDS.toMillis(now - since);
+    long millis = TimeUnit.NANOSECONDS.toMillis(now - lastStepNanos);
     if (term != core.term()) {
       term = core.term();
-      since = now;
+      lastStepNanos = now;
     } else if (millis >= STEP_MILLIS) {
-      since = now;
-      // A leader that was suspended counts no more: its clients could not renew their leases.
+      lastStepNanos = now;
+      // The step is capped, because clients cannot renew leases while the leader is suspended.
       advance((int) Math.min(millis, TimedStateMachine.MAX_STEP_MILLIS));
     }
   }
 
-  /** Returns the time until the next step, or the greatest long if none is planned. */
+  /** Returns the time until the next step, or {@link Long#MAX_VALUE} if none is planned. */
   long nanosUntilDue() {
-    return term == 0
+    return term == NOT_MEASURING
         ? Long.MAX_VALUE
-        : since + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS) - ticker.getAsLong();
+        : lastStepNanos + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS) - ticker.getAsLong();
   }
 
   /** Appends a step, which may be empty. */

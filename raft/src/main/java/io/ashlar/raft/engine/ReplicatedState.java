@@ -35,8 +35,9 @@ public final class ReplicatedState {
   private long changedIndex;
 
   /**
-   * A durable state machine contains the entries up to this one already, from before the start or
-   * from a snapshot whose task saw later commands. They are committed. Read by any thread.
+   * The last entry that a durable state machine already contains. Entries up to this index are
+   * committed, and are skipped instead of applied. They were applied before the restart, or came
+   * with a snapshot that included later commands. Read by any thread.
    */
   private volatile long storedIndex;
 
@@ -154,7 +155,7 @@ public final class ReplicatedState {
   /** Begins a snapshot. */
   SnapshotTask snapshot(Path folder) throws IOException {
     SnapshotTask task = machine.snapshot(folder);
-    byte[] group = encode(membership, changedIndex, false, sessions);
+    byte[] group = encode(membership, changedIndex, /* beginsEpoch= */ false, sessions);
     return () -> {
       task.write();
       Files.write(SnapshotStore.groupBeside(folder), group);
@@ -163,7 +164,9 @@ public final class ReplicatedState {
 
   /** Completes the first snapshot of an epoch, which has no sessions. */
   public static void writeEpoch(Path folder, Membership membership, long index) throws IOException {
-    Files.write(SnapshotStore.groupBeside(folder), encode(membership, index, true, new Sessions()));
+    Files.write(
+        SnapshotStore.groupBeside(folder),
+        encode(membership, index, /* beginsEpoch= */ true, new Sessions()));
   }
 
   private static byte[] encode(
@@ -183,7 +186,7 @@ public final class ReplicatedState {
   /** Returns whether a durable state machine contains a snapshot, so that it is not restored. */
   boolean contains(Snapshot snapshot) throws IOException {
     try (DataInputStream in = readGroup(snapshot)) {
-      in.skipNBytes(in.readInt());
+      in.skipNBytes(in.readInt()); // the membership
       return containsChangesUpTo(in.readLong());
     }
   }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 final class Requests {
   /** The client retries a query that no leader has confirmed by then. */
-  private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * Many small requests can each have a large result, so queued results have a limit of their own.
@@ -112,7 +112,9 @@ final class Requests {
       onReply.accept(Forwarding.NO_LEADER);
     } else if (kind == Request.Kind.MEMBERS) {
       onReply.accept(
-          Reply.ok(0, MemberReport.encode(parts.description.members(parts.core.membership()))));
+          Reply.ok(
+              Reply.NO_INDEX,
+              MemberReport.encode(parts.description.members(parts.core.membership()))));
     } else {
       onReply.accept(parts.reconfiguration.handle(Change.decode(bytes)));
     }
@@ -131,7 +133,7 @@ final class Requests {
     Object unused =
         parts
             .queries
-            .add(query, READ_NANOS)
+            .add(query, READ_TIMEOUT_NANOS)
             .whenComplete((done, failure) -> {
               if (!isDecided.getAndSet(true)) {
                 onReply.accept(Forwarding.NO_LEADER);
@@ -140,7 +142,7 @@ final class Requests {
   }
 
   private void backup(SnapshotFetch fetch, Consumer<Reply> onReply) {
-    if (fetch.id() != 0) {
+    if (fetch.id() != SnapshotFetch.NO_SNAPSHOT) {
       parts.snapshots.readForBackup(fetch, onReply);
     } else {
       afterReadIndex(

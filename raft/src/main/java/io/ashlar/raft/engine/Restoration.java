@@ -35,7 +35,10 @@ import java.util.random.RandomGenerator;
  * and then renamed, so an interrupted run can be repeated.
  */
 public final class Restoration {
-  /** Epochs count seconds. No group commits 2^22 entries in each second of its life. */
+  /**
+   * An epoch is a number of seconds, and its first index is that number shifted left by this many
+   * bits. Its indexes exceed all earlier ones, because no group sustains 2^22 entries per second.
+   */
   private static final int EPOCH_SHIFT = 22;
 
   private static final int PIECE_BYTES = 1 << 20;
@@ -93,8 +96,8 @@ public final class Restoration {
     Files.delete(state);
     Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
     // A durable state machine can be ahead of its snapshot, so the next epoch is left out.
-    long highest = Math.max(old.mark().index(), old.mark().term()) + (1L << EPOCH_SHIFT);
-    finish(store, state, old.membership(), highest);
+    long maxIndexOrTerm = Math.max(old.mark().index(), old.mark().term()) + (1L << EPOCH_SHIFT);
+    finish(store, state, old.membership(), maxIndexOrTerm);
     install();
   }
 
@@ -120,8 +123,8 @@ public final class Restoration {
         SnapshotStore store = newStore();
         Path state = store.begin();
         machine.snapshot(state).write();
-        long highest = Math.max(Math.max(last, stored.term()), replayed.storedIndex());
-        finish(store, state, replayed.membership(), highest);
+        long maxIndexOrTerm = Math.max(Math.max(last, stored.term()), replayed.storedIndex());
+        finish(store, state, replayed.membership(), maxIndexOrTerm);
       }
       SnapshotStore.delete(old);
       Files.move(directory, old, StandardCopyOption.ATOMIC_MOVE);
@@ -154,21 +157,25 @@ public final class Restoration {
     return new SnapshotStore(draft.resolve(MemberDirectory.SNAPSHOTS));
   }
 
-  private void finish(SnapshotStore store, Path state, Membership old, long highest)
+  private void finish(SnapshotStore store, Path state, Membership old, long maxIndexOrTerm)
       throws IOException {
     long epoch =
         Math.max(
-            (highest >>> EPOCH_SHIFT) + 1, clock.instant().getEpochSecond() - FIRST_SECOND + 1);
+            (maxIndexOrTerm >>> EPOCH_SHIFT) + 1,
+            clock.instant().getEpochSecond() - FIRST_SECOND + 1);
     long start = epoch << EPOCH_SHIFT;
-    Membership empty = new Membership(random.nextLong() | 1, old.version(), List.of());
+    long clusterId = random.nextLong() | 1; // never NO_CLUSTER_ID
+    Membership empty = new Membership(clusterId, old.version(), List.of());
     ReplicatedState.writeEpoch(state, empty, start);
-    SnapshotMark mark = store.complete(state, random.nextLong(), start, start).mark();
+    SnapshotMark mark =
+        store.complete(state, random.nextLong(), /* index= */ start, /* term= */ start).mark();
     store.keepOnly(start);
     try (MemberStorage storage = MemberStorage.open(draft, Tuning.DEFAULTS.segmentBytes())) {
       storage.write(
           MemberRecord.create(cluster.name(), cluster.self(), MemberRecord.newId(random)));
       storage.write(
-          new Persist(1, start, NO_MEMBER, mark, List.of()), EncodedEntries.of(List.of()));
+          new Persist(/* number= */ 1, /* term= */ start, NO_MEMBER, mark, List.of()),
+          EncodedEntries.of(List.of()));
       storage.sync();
     }
   }

@@ -38,17 +38,18 @@ final class RollbackDetector {
     return record.run() > 1 && !hasReincarnated;
   }
 
-  Progress own() {
+  Progress ownProgress() {
     return new Progress(record.id(), record.run(), record.nonces(), core.term(), core.lastIndex());
   }
 
-  ObservedProgress of(String name) {
+  ObservedProgress observedProgress(String name) {
     return seen.getOrDefault(name, ObservedProgress.NONE);
   }
 
   /** Records the start of another member, and calls back when that is durable. */
   void admit(String name, Progress other, Runnable durable) {
-    ObservedProgress known = of(name).id() == other.id() ? of(name) : ObservedProgress.NONE;
+    ObservedProgress known =
+        observedProgress(name).id() == other.id() ? observedProgress(name) : ObservedProgress.NONE;
     if (known.run() == other.run()) {
       disk.afterEarlier(durable);
     } else {
@@ -66,11 +67,12 @@ final class RollbackDetector {
   }
 
   /** Records an acknowledgement, which proves that the entries are durable on the sender. */
-  void note(String name, AppendResponse response) {
-    ObservedProgress known = of(name);
+  void recordAcknowledgement(String name, AppendResponse response) {
+    ObservedProgress known = observedProgress(name);
     if (response.accepted() && response.term() >= known.term()) {
-      long acknowledged =
-          Math.max(response.index(), response.term() == known.term() ? known.acknowledged() : 0);
+      long acknowledgedEarlierInTerm = response.term() == known.term() ? known.acknowledged() : 0;
+      long acknowledged = Math.max(response.index(), acknowledgedEarlierInTerm);
+      // Entries that were acknowledged in another term may differ from the committed ones.
       long committed =
           response.term() == core.term() ? Math.min(acknowledged, core.commitIndex()) : 0;
       seen.put(

@@ -32,7 +32,8 @@ final class Sessions {
   static final Reply LOST = Reply.of(Reply.Status.LOST, "its result is no longer stored");
 
   /** The sessions by id, in LRU order. */
-  private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Long, Session> sessions =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
   private long nowMillis;
   private long resultBytes;
@@ -51,7 +52,7 @@ final class Sessions {
 
   /** Applies a session entry, and returns the reply to this attempt. */
   Reply apply(long index, SessionCommand command, Function<byte[], Reply> execute) {
-    if (command.session() == 0) {
+    if (command.session() == SessionCommand.NO_SESSION) {
       Session opened = new Session();
       opened.usedMillis = nowMillis;
       sessions.put(index, opened);
@@ -63,6 +64,7 @@ final class Sessions {
       return Reply.of(Reply.Status.EXPIRED, "the session has expired");
     }
     session.usedMillis = nowMillis;
+    // Drops the results that the client no longer needs. They are numbered up to lastSequence.
     while (!session.results.isEmpty()
         && session.lastSequence - session.results.size() + 1 < command.firstOpen()) {
       resultBytes -= size(session.results.remove());
@@ -74,7 +76,7 @@ final class Sessions {
     }
     Reply reply =
         command.isVoid()
-            ? new Reply(Reply.Status.REJECTED, 0, command.bytes())
+            ? new Reply(Reply.Status.REJECTED, Reply.NO_INDEX, command.bytes())
             : execute.apply(command.bytes());
     session.lastSequence = command.sequence();
     keep(session, reply);
@@ -137,6 +139,7 @@ final class Sessions {
     for (int left = in.readInt(); left > 0; left--) {
       Session session = new Session();
       all.sessions.put(in.readLong(), session);
+      // The snapshot stores the idle time, and the restored clock starts at 0.
       session.usedMillis = -in.readLong();
       session.lastSequence = in.readLong();
       for (int results = in.readInt(); results > 0; results--) {

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * <p>This member requests one piece after the other, and writes a piece while the next one is in
  * transit. Few pieces are therefore in memory, and after a lost connection the transfer resumes
  * where it was. The leader repeats its offer until it gets a response. If no piece has arrived
- * since the previous offer, this member sends its request again. On a link so slow that the piece
- * was still in transit, it then arrives twice, and this member waits for more offers from then on.
+ * since the previous offer, this member sends its request again. If the link is merely slow, the
+ * piece then arrives twice. This member backs off in that case, by doubling the number of offers
+ * that it waits for before the next retry.
  *
  * <p>Confined to the event loop.
  */
@@ -46,8 +47,8 @@ final class SnapshotDownload {
   private final Owner owner;
   private @Nullable SnapshotRequest offer;
 
-  /** The snapshot whose beginning was written, 0 if none. */
-  private long id;
+  /** The snapshot whose beginning was written, or {@link SnapshotFetch#NO_SNAPSHOT}. */
+  private long id = SnapshotFetch.NO_SNAPSHOT;
 
   /** The first byte that has not been received. */
   private long offset;
@@ -162,7 +163,9 @@ final class SnapshotDownload {
     snapshotThread.execute(() -> {
       write(isFirst, piece);
       loop.execute(() -> {
-        if (unwrittenPieces-- == MAX_UNWRITTEN) {
+        boolean wasPaused = unwrittenPieces == MAX_UNWRITTEN;
+        unwrittenPieces--;
+        if (wasPaused) {
           fetchNext();
         }
       });
@@ -171,7 +174,7 @@ final class SnapshotDownload {
 
   private void logStart(SnapshotPiece first) {
     checks = 0;
-    if (id == 0) {
+    if (id == SnapshotFetch.NO_SNAPSHOT) {
       LOG.info("{} begins to download a snapshot of {} bytes", name, first.total());
     } else {
       counters.restartedDownloads.increment();
@@ -227,7 +230,7 @@ final class SnapshotDownload {
   }
 
   private void reset() {
-    id = 0;
+    id = SnapshotFetch.NO_SNAPSHOT;
     offset = 0;
     total = 0;
     hasProgressed = false;

@@ -87,7 +87,7 @@ final class SnapshotMaker {
     makeIfDue();
   }
 
-  /** A full log gets no further entries, so none would trigger the next snapshot. */
+  /** Starts a snapshot if the log is full, because no new entry will arrive to trigger one. */
   private void makeIfFull() {
     if (schedule.isFull()) {
       CompletableFuture<Long> unused = make();
@@ -115,7 +115,7 @@ final class SnapshotMaker {
     running = next;
     isLastAttempt = schedule.isFull();
     schedule.beginInterval();
-    long id = random.nextLong() | 1;
+    long id = random.nextLong() | 1; // never SnapshotFetch.NO_SNAPSHOT
     snapshotThread.execute(() -> {
       try {
         Path folder = store.begin();

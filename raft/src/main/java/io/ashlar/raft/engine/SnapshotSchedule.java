@@ -23,6 +23,9 @@ import java.util.random.RandomGenerator;
  * started. Confined to the event loop.
  */
 final class SnapshotSchedule {
+  /** The earliest point in an interval at which a snapshot can be due. */
+  private static final double MIN_DUE_FRACTION = 0.5;
+
   private final LogLimits limits;
   private final BooleanSupplier isStateAhead;
   private final RandomGenerator random;
@@ -33,15 +36,22 @@ final class SnapshotSchedule {
   /** The last entry of that log that no leader has replaced. */
   private long storedIndex;
 
+  /** The last entry that the state machine was given. */
   private long handedOut;
+
   private long position;
+
+  /** The position at which the latest snapshot attempt began. */
   private long attemptPosition;
+
+  /** The position that the latest durable snapshot covers. */
   private long coveredPosition;
+
   private long snapshotBytes;
   private long snapshotCost;
 
   /** The part of the interval after which the next snapshot is due. */
-  private double fraction;
+  private double dueFraction;
 
   /**
    * Creates a schedule.
@@ -84,7 +94,7 @@ final class SnapshotSchedule {
   /** Records that a snapshot of all committed entries begins, which may still fail. */
   void beginInterval() {
     attemptPosition = position;
-    fraction = random.nextDouble(0.5, 1);
+    dueFraction = random.nextDouble(MIN_DUE_FRACTION, 1);
   }
 
   /** Records that the snapshot that began last is durable. */
@@ -96,7 +106,7 @@ final class SnapshotSchedule {
 
   /** Returns whether the next snapshot should begin. */
   boolean isDue() {
-    return position - attemptPosition > fraction * limits.intervalBytes(snapshotCost)
+    return position - attemptPosition > dueFraction * limits.intervalBytes(snapshotCost)
         && hasCaughtUp();
   }
 
@@ -110,8 +120,8 @@ final class SnapshotSchedule {
   }
 
   /**
-   * Returns whether a leader may append a command. A log that was full before a restart counts
-   * before it is replayed, because it would otherwise grow with each restart.
+   * Returns whether a leader may append a command. During the replay after a restart, the whole
+   * stored log counts toward the limit. Otherwise a full log would grow with each restart.
    */
   boolean admitsCommands() {
     return !exceedsLimit(handedOut < storedIndex ? storedBytes : position);

@@ -89,7 +89,8 @@ final class SnapshotUploads {
   }
 
   /**
-   * Offers a snapshot that the log refers to, and that the state machine is not waiting to restore.
+   * Makes a snapshot available for download, and deletes unused older ones. The log must already
+   * refer to it, and the state machine must no longer need an older one.
    */
   void add(Snapshot snapshot) {
     if (newest == null || newest.mark().index() < snapshot.mark().index()) {
@@ -98,7 +99,10 @@ final class SnapshotUploads {
     deleteUnused();
   }
 
-  /** Returns the last entry of the snapshot that a follower is downloading, or 0. */
+  /**
+   * Returns the last entry of the snapshot that a follower is downloading, or 0 if there is no
+   * download.
+   */
   long indexSentTo(int member) {
     Snapshot pinned = pins.get(member);
     return pinned == null ? 0 : pinned.mark().index();
@@ -118,8 +122,9 @@ final class SnapshotUploads {
 
   /** Unpins the snapshots of finished and abandoned downloads. Called at regular intervals. */
   void check() {
-    boolean hasUnpinned = backups.expire();
-    if (pins.keySet().removeIf(member -> !isDownloading(member)) || hasUnpinned) {
+    boolean hasUnpinnedBackup = backups.removeExpired();
+    boolean hasUnpinnedFollower = pins.keySet().removeIf(member -> !isDownloading(member));
+    if (hasUnpinnedFollower || hasUnpinnedBackup) {
       deleteUnused();
     }
   }
@@ -133,8 +138,8 @@ final class SnapshotUploads {
   }
 
   /**
-   * Keeps any snapshot after {@link #newest}, because it has just been downloaded and is about to
-   * be recorded in the log.
+   * Deletes the unpinned snapshots before {@link #newest}. A later snapshot is kept, because it has
+   * just been downloaded and is about to be recorded in the log.
    */
   private void deleteUnused() {
     long index = Objects.requireNonNull(newest).mark().index();
@@ -162,7 +167,8 @@ final class SnapshotUploads {
     } else if (fetch.offset() == SnapshotFetch.CORRUPT || corrupt != null) {
       verify(snapshot);
     } else {
-      if (!snapshot.equals(pins.put(member, snapshot)) && pinned != null) {
+      Snapshot previous = pins.put(member, snapshot);
+      if (!snapshot.equals(previous) && pinned != null) {
         deleteUnused();
       }
       reading.add(member);
@@ -196,7 +202,7 @@ final class SnapshotUploads {
             onReply.accept(Reply.of(Reply.Status.RETRY, "the snapshot cannot be read"));
           } else {
             backups.onPiece(piece);
-            onReply.accept(Reply.ok(0, piece.toBytes()));
+            onReply.accept(Reply.ok(Reply.NO_INDEX, piece.toBytes()));
           }
         });
   }

@@ -117,7 +117,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     }
   }
 
-  /** Returns the last entry of the newest snapshot, or 0. */
+  /** Returns the last entry of the newest snapshot, or 0 if there is no snapshot. */
   long index() {
     return index;
   }
@@ -207,7 +207,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     } else if (message instanceof SnapshotPiece piece) {
       download.received(sender.id(), piece);
     } else if (message instanceof KeepLog keep) {
-      retention.received(sender.id(), keep);
+      retention.onKeepLog(sender.id(), keep);
     }
   }
 
@@ -260,7 +260,7 @@ final class Snapshots implements SnapshotDownload.Owner {
                   } else if (covered < entry) {
                     beginBackup(entry, onReply); // An earlier snapshot was in progress.
                   } else {
-                    readForBackup(new SnapshotFetch(0, 0), onReply);
+                    readForBackup(SnapshotFetch.FIRST, onReply);
                   }
                 },
                 loop);
@@ -271,7 +271,7 @@ final class Snapshots implements SnapshotDownload.Owner {
     if (uploads.hasSnapshot()) {
       uploads.readForBackup(fetch, onReply);
     } else {
-      beginBackup(0, onReply); // The download began at another member.
+      beginBackup(/* entry= */ 0, onReply); // The download began at another member.
     }
   }
 }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Converts elapsed time into ticks, and wakes the event loop when a given tick is due. Timeouts
  * therefore do not stretch on a busy machine, and an idle member does not wake for every tick.
  *
- * <p>One gap counts for at most a third of an election timeout. A process that was suspended has
- * not read its messages, and would otherwise give up a leader that is working.
+ * <p>The gap between two calls counts as at most a third of an election timeout. A process that was
+ * suspended has not read its heartbeats yet, and would otherwise time out a healthy leader. The
+ * event loop sleeps for at most a quarter of the timeout, so a normal sleep loses no ticks.
  *
  * <p>Confined to the event loop, except for {@link #cancel}.
  */

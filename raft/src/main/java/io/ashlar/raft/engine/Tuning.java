@@ -9,8 +9,8 @@ import java.util.function.UnaryOperator;
  *
  * @param core changes the default options of the algorithm
  * @param segmentBytes the maximum size of a segment of the log
- * @param keptBytes the log that is kept for a member that lacks it may exceed twice the size of the
- *     snapshot by this many bytes
+ * @param keptBytes how many bytes of log may be retained for a lagging member, in addition to twice
+ *     the snapshot size
  * @param overdueBytes the log may exceed its size by this many bytes while snapshots are slow or
  *     fail
  * @param pieceBytes the size of the pieces in which a snapshot is transferred
@@ -27,7 +27,13 @@ public record Tuning(
     HeapBudget heap) {
   /** The sizes of production. */
   public static final Tuning DEFAULTS =
-      new Tuning(UnaryOperator.identity(), 64 << 20, 64 << 20, 128 << 20, 1 << 20, 10_000_000);
+      new Tuning(
+          UnaryOperator.identity(),
+          /* segmentBytes= */ 64 << 20,
+          /* keptBytes= */ 64 << 20,
+          /* overdueBytes= */ 128 << 20,
+          /* pieceBytes= */ 1 << 20,
+          /* maxTickNanos= */ 10_000_000);
 
   /** Creates sizes for a member that shares the heap with all groups of its process. */
   public Tuning(

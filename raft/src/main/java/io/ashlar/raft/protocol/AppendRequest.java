@@ -33,7 +33,15 @@ public record AppendRequest(
 
   /** Returns a heartbeat that every follower accepts, because every log begins with index 0. */
   public static AppendRequest bareHeartbeat(int from, int to, long term, long round) {
-    return new AppendRequest(from, to, term, 0, 0, List.of(), 0, round);
+    return new AppendRequest(
+        from,
+        to,
+        term,
+        /* previousIndex= */ 0,
+        /* previousTerm= */ 0,
+        List.of(),
+        /* commitIndex= */ 0,
+        round);
   }
 
   /**

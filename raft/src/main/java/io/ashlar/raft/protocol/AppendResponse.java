@@ -27,11 +27,20 @@ public record AppendResponse(
   /** Returns the acknowledgement that a follower's disk holds the leader's log up to an index. */
   public static AppendResponse acknowledgement(
       int from, int to, long term, long index, long round) {
-    return new AppendResponse(from, to, term, true, index, 0, 0, round);
+    return new AppendResponse(
+        from, to, term, /* accepted= */ true, index, /* hintIndex= */ 0, /* hintTerm= */ 0, round);
   }
 
   /** Returns the rejection that tells a former leader the current term. */
   public static AppendResponse staleTerm(int from, int to, long term) {
-    return new AppendResponse(from, to, term, false, 0, 0, 0, AppendRequest.NO_ROUND);
+    return new AppendResponse(
+        from,
+        to,
+        term,
+        /* accepted= */ false,
+        /* index= */ 0,
+        /* hintIndex= */ 0,
+        /* hintTerm= */ 0,
+        AppendRequest.NO_ROUND);
   }
 }

@@ -17,13 +17,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A membership is <i>joint</i> while voters are being added or removed. Elections and commits
  * then need a majority of the old voters and a majority of the new ones.
  *
- * @param clusterId distinguishes this group from earlier ones with the same names; 0 for none
+ * @param clusterId distinguishes this group from earlier ones with the same names, or {@link
+ *     #NO_CLUSTER_ID}
  * @param version the version of the state machine that all members support
  * @param members voters and learners
  */
 public record Membership(long clusterId, int version, List<Member> members) {
+  /** The cluster id of a member that belongs to no group yet. */
+  public static final long NO_CLUSTER_ID = 0;
+
   /** The membership of a member that belongs to no group yet. */
-  public static final Membership NONE = new Membership(0, 0, List.of());
+  public static final Membership NONE = new Membership(NO_CLUSTER_ID, /* version= */ 0, List.of());
 
   /** Copies the list. */
   public Membership {

@@ -25,6 +25,10 @@ public final class Quorum {
     return isJoint ? Math.min(agreed, median(oldVoters, reached)) : agreed;
   }
 
+  /**
+   * Insertion-sorts the values in descending order, and returns the middle one. That value and
+   * those before it form the smallest majority.
+   */
   private long median(int[] voters, IntToLongFunction reached) {
     for (int i = 0; i < voters.length; i++) {
       long value = reached.applyAsLong(voters[i]);

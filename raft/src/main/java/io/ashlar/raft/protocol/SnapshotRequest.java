@@ -4,10 +4,9 @@ package io.ashlar.raft.protocol;
  * A leader replaces a follower's log with a snapshot, because it no longer has the entries that the
  * follower needs (paper, section 7).
  *
- * <p>This message holds no data. The leader's engine sends its snapshot in chunks of any size,
- * followed by this message; the follower's engine stores the snapshot and only then hands this
- * message to its core. The leader repeats the message until it has a response, so an engine ignores
- * it while the same snapshot is being transferred. The response is an {@link AppendResponse}.
+ * <p>This message holds no data. It is an offer: the follower's engine downloads and stores the
+ * snapshot, and only then hands this message to its core. The leader repeats the message until it
+ * has a response. The response is an {@link AppendResponse}.
  *
  * @param from the leader
  * @param to the follower

@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a snapshot that arrives from another member. Used by one thread at a time. */
 public final class SnapshotReceiver {
-  private static final int MAX_MANIFEST = 1 << 26;
+  private static final int MAX_MANIFEST_BYTES = 1 << 26;
 
-  /** A single fsync of a large file would delay those of the log for seconds. */
+  /**
+   * We fsync after this many bytes, because one fsync of a large file would stall the log's fsyncs
+   * for seconds.
+   */
   private static final int SYNC_BYTES = 2 << 20;
 
   private final SnapshotStore store;
@@ -24,7 +27,7 @@ public final class SnapshotReceiver {
   private @Nullable Manifest manifest;
 
   /** The file that is being written, by its place in the manifest. */
-  private int file;
+  private int fileIndex;
 
   private long fileOffset;
   private long unsyncedBytes;
@@ -47,15 +50,15 @@ public final class SnapshotReceiver {
     if (known == null) {
       return;
     }
-    while (file < known.files().size()) {
-      Manifest.Item item = known.files().get(file);
+    while (fileIndex < known.files().size()) {
+      Manifest.Item item = known.files().get(fileIndex);
       append(item, bytes);
       if (fileOffset < item.size()) {
         return;
       } else if ((int) checksum.getValue() != item.checksum()) {
         throw SnapshotStore.corrupt(item.name());
       }
-      file++;
+      fileIndex++;
       fileOffset = 0;
       checksum = new CRC32C();
     }
@@ -70,7 +73,7 @@ public final class SnapshotReceiver {
       return null;
     }
     int length = ByteBuffer.wrap(head).getInt();
-    if (length < 0 || length > MAX_MANIFEST) {
+    if (length < 0 || length > MAX_MANIFEST_BYTES) {
       throw new CorruptionException("the manifest of a snapshot has " + length + " bytes");
     }
     int end = Integer.BYTES + length;
@@ -121,7 +124,7 @@ public final class SnapshotReceiver {
    * @throws CorruptionException if bytes are missing
    */
   public Snapshot complete() throws IOException {
-    if (manifest == null || file < manifest.files().size()) {
+    if (manifest == null || fileIndex < manifest.files().size()) {
       throw new CorruptionException("a received snapshot is not complete");
     }
     return store.complete(state, manifest);

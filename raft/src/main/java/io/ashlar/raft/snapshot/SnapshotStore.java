@@ -56,7 +56,7 @@ public final class SnapshotStore {
     this.directory = directory;
     try {
       if (!Files.isDirectory(directory)) {
-        forceName(Files.createDirectories(directory, StoreDirectory.ownerOnly(directory)));
+        syncNameOrDelete(Files.createDirectories(directory, StoreDirectory.ownerOnly(directory)));
       }
     } catch (IOException e) {
       throw new StorageException("cannot create " + directory, e);
@@ -75,7 +75,7 @@ public final class SnapshotStore {
     Path folder = folder(index);
     try {
       Manifest manifest = Manifest.decode(Files.readAllBytes(folder.resolve(MANIFEST)));
-      Snapshot snapshot = new Snapshot(folder, manifest, 0);
+      Snapshot snapshot = new Snapshot(folder, manifest, /* cost= */ 0);
       if (manifest.index() != index) {
         throw new CorruptionException(folder + " has the snapshot of entry " + manifest.index());
       }
@@ -170,10 +170,13 @@ public final class SnapshotStore {
     Path unfinished = Objects.requireNonNull(state.getParent(), "state");
     return discardIfDuplicate(unfinished, manifest.index())
         ? verify(manifest.index())
-        : new Snapshot(publish(unfinished, manifest, new KnownFiles()), manifest, 0);
+        : new Snapshot(publish(unfinished, manifest, new KnownFiles()), manifest, /* cost= */ 0);
   }
 
-  /** Prefers an existing snapshot of the same entry: the log may name it, and it may be in use. */
+  /**
+   * Deletes the unfinished folder and returns true if a snapshot of the same entry exists. The
+   * existing one is kept, because the log may refer to it and it may be in use.
+   */
   private boolean discardIfDuplicate(Path unfinished, long index) throws IOException {
     if (!Files.isDirectory(folder(index))) {
       return false;
@@ -189,7 +192,7 @@ public final class SnapshotStore {
       if (NUMBER.matcher(folder.getFileName().toString()).matches()) {
         try {
           Manifest manifest = Manifest.decode(Files.readAllBytes(folder.resolve(MANIFEST)));
-          known.add(new Snapshot(folder, manifest, 0));
+          known.add(new Snapshot(folder, manifest, /* cost= */ 0));
         } catch (CorruptionException | NoSuchFileException e) {
           // A corrupt or partly deleted snapshot must not prevent its successor.
         }
@@ -199,13 +202,14 @@ public final class SnapshotStore {
   }
 
   /**
-   * Returns the size of the files that were written for a snapshot. A new table of a store is read
-   * once for its checksum however rare snapshots are, so a link to it does not count.
+   * Returns the size of the files that were written for a snapshot. Hard links do not count. A
+   * newly linked file must be read once for its checksum, but taking fewer snapshots would not save
+   * that work.
    */
   private static long cost(Path folder, KnownFiles known) throws IOException {
     boolean hasLinkCount = folder.getFileSystem().supportedFileAttributeViews().contains("unix");
     long bytes = 0;
-    for (Path path : inside(folder)) {
+    for (Path path : walkDeepestFirst(folder)) {
       if (Files.isRegularFile(path)) {
         boolean isLink =
             hasLinkCount
@@ -220,7 +224,7 @@ public final class SnapshotStore {
   /** Describes all files of a snapshot except for its manifest, and lists its empty folders. */
   private static List<Manifest.Item> items(Path folder, KnownFiles known) throws IOException {
     List<Manifest.Item> files = new ArrayList<>();
-    for (Path path : inside(folder)) {
+    for (Path path : walkDeepestFirst(folder)) {
       String name = name(folder, path);
       if (!Files.isDirectory(path)) {
         if (!name.equals(MANIFEST)) {
@@ -228,7 +232,7 @@ public final class SnapshotStore {
           files.add(linked != null ? linked : read(path, name));
         }
       } else if (name.startsWith(STATE + "/") && isEmpty(path)) {
-        files.add(new Manifest.Item(name + "/", 0, 0));
+        files.add(new Manifest.Item(name + "/", /* size= */ 0, /* checksum= */ 0));
       }
     }
     return List.copyOf(files);
@@ -252,13 +256,13 @@ public final class SnapshotStore {
   private Path publish(Path unfinished, Manifest manifest, KnownFiles durable) throws IOException {
     Path folder = folder(manifest.index());
     Files.write(unfinished.resolve(MANIFEST), manifest.encode());
-    for (Path path : inside(unfinished)) {
+    for (Path path : walkDeepestFirst(unfinished)) {
       if (durable.find(path, name(unfinished, path)) == null) {
         fsync(path);
       }
     }
     Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
-    forceName(folder);
+    syncNameOrDelete(folder);
     return folder;
   }
 
@@ -266,7 +270,7 @@ public final class SnapshotStore {
    * Makes the name of a new folder durable, or deletes the folder. A file system may drop a name
    * whose fsync failed from its dirty state, and a second fsync would then prove nothing.
    */
-  private static void forceName(Path folder) throws IOException {
+  private static void syncNameOrDelete(Path folder) throws IOException {
     try {
       fsync(folder.toAbsolutePath().getParent());
     } catch (IOException e) {
@@ -280,7 +284,7 @@ public final class SnapshotStore {
   }
 
   /** Returns a folder and everything in it, the deepest first. */
-  private static List<Path> inside(Path folder) throws IOException {
+  private static List<Path> walkDeepestFirst(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       return all.sorted(Comparator.reverseOrder()).toList();
     }
@@ -370,7 +374,7 @@ public final class SnapshotStore {
   /** Deletes a folder with its content, if it exists. */
   public static void delete(@Nullable Path folder) throws IOException {
     if (folder != null && Files.exists(folder)) {
-      for (Path path : inside(folder)) {
+      for (Path path : walkDeepestFirst(folder)) {
         Files.delete(path);
       }
     }

@@ -70,7 +70,10 @@ final class LogIndex {
     isLastExtentOpen = true;
   }
 
-  /** An extent lies in one segment, so that the release of another one leaves it readable. */
+  /**
+   * Returns whether a record can be added to an extent. An extent never spans segments, so that
+   * deleting one segment leaves the extents of the others readable.
+   */
   private boolean continues(Extent extent, long position) {
     return isLastExtentOpen
         && extent.bytes < maxExtentBytes

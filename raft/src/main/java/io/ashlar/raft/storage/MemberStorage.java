@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberStorage implements AutoCloseable {
 
-  /** A record of entries is not much longer, unless a single entry is. */
+  /** A soft limit on the size of a record of entries, which its last entry may exceed. */
   private static final int RECORD_BYTES = 1 << 18;
 
   private static final int MAX_EXTENT_BYTES = 1 << 19;
@@ -61,9 +61,14 @@ public final class MemberStorage implements AutoCloseable {
   private RecordFormat.Vote vote;
   private RecordFormat.Base base;
   private byte[] buffer = new byte[1 << 12];
-  private long written;
 
-  /** Some segments, as one for those of earlier runs, and the greatest valid index in them. */
+  /** The log position after the last record, or 0 if nothing was written since the start. */
+  private long writePosition;
+
+  /**
+   * A segment and the greatest valid index in it. All segments from before this start share a
+   * single part.
+   */
   private static final class Part {
     final long segment;
     long greatestIndex;
@@ -81,10 +86,11 @@ public final class MemberStorage implements AutoCloseable {
     this.segmentBytes = segmentBytes;
     member = recovery.member();
     vote = recovery.vote();
-    // Each new segment repeats the base. It must not replace the entries that follow it again.
+    // Each new segment repeats the base record. We clear isWholeLog, because the repeated record
+    // would otherwise discard the entries that were appended since the snapshot.
     base = new RecordFormat.Base(recovery.base().index(), recovery.base().term(), false);
     stored = recovery.state();
-    parts.add(new Part(0, stored.lastIndex()));
+    parts.add(new Part(/* segment= */ 0, stored.lastIndex()));
   }
 
   /**
@@ -98,10 +104,11 @@ public final class MemberStorage implements AutoCloseable {
     LogIndex index =
         new LogIndex(Math.min(MAX_EXTENT_BYTES, segmentBytes / MIN_EXTENTS_PER_SEGMENT));
     Recovery recovery = new Recovery(index);
-    LogOptions usual = LogOptions.synced().withSegmentBytes(LogOptions.NO_ROLLING);
-    LogOptions options = usual.withStepBytes(Math.min(usual.stepBytes(), segmentBytes));
+    LogOptions defaults = LogOptions.synced().withSegmentBytes(LogOptions.NO_ROLLING);
+    LogOptions options = defaults.withStepBytes(Math.min(defaults.stepBytes(), segmentBytes));
     WriteAheadLog log =
-        WriteAheadLog.open(directory, options, 0, RecoveryMode.POINT_IN_TIME, recovery::accept);
+        WriteAheadLog.open(
+            directory, options, /* from= */ 0, RecoveryMode.POINT_IN_TIME, recovery::accept);
     try {
       return new MemberStorage(log, segmentBytes, index, recovery);
     } catch (Throwable e) {
@@ -113,7 +120,7 @@ public final class MemberStorage implements AutoCloseable {
   /** Returns an empty storage that discards all writes, and notes only the sizes of entries. */
   public static MemberStorage none() {
     LogIndex index = new LogIndex(MAX_EXTENT_BYTES);
-    return new MemberStorage(null, 0, index, new Recovery(index));
+    return new MemberStorage(/* log= */ null, /* segmentBytes= */ 0, index, new Recovery(index));
   }
 
   /**
@@ -139,8 +146,8 @@ public final class MemberStorage implements AutoCloseable {
    *
    * @param first an entry that was written and not released
    * @param last the last entry that may be returned
-   * @param maxBytes the result ends with the entry that reaches this {@linkplain Entry#heapBytes
-   *     size}, or earlier
+   * @param maxBytes a soft limit on the total {@linkplain Entry#heapBytes size}, which the last
+   *     entry may exceed
    * @return consecutive entries, at least the first one
    * @throws StorageException if they cannot be read, or the log does not hold the first one
    */
@@ -191,13 +198,13 @@ public final class MemberStorage implements AutoCloseable {
    */
   public void write(SnapshotMark snapshot) {
     if (snapshot.index() > base.index()) {
-      startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), false));
+      startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), /* isWholeLog= */ false));
     }
   }
 
   private void startAfter(RecordFormat.Base next) {
     append(RecordFormat.encode(next));
-    base = new RecordFormat.Base(next.index(), next.term(), false);
+    base = new RecordFormat.Base(next.index(), next.term(), /* isWholeLog= */ false);
   }
 
   /**
@@ -213,7 +220,7 @@ public final class MemberStorage implements AutoCloseable {
     }
     SnapshotMark snapshot = persist.snapshot();
     if (snapshot != null) {
-      startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), true));
+      startAfter(new RecordFormat.Base(snapshot.index(), snapshot.term(), /* isWholeLog= */ true));
       index.forget(Long.MAX_VALUE);
       discardAfter(0);
     }
@@ -250,7 +257,10 @@ public final class MemberStorage implements AutoCloseable {
     parts.getLast().greatestIndex = entries.get(entries.size() - 1).index();
   }
 
-  /** Replaced entries must not keep their segments until a snapshot reaches their indexes. */
+  /**
+   * Marks the entries after an index as replaced, so that they do not delay the deletion of their
+   * segments.
+   */
   private void discardAfter(long last) {
     parts.forEach(part -> part.greatestIndex = Math.min(part.greatestIndex, last));
   }
@@ -263,25 +273,28 @@ public final class MemberStorage implements AutoCloseable {
   private long append(byte[] record, int length) {
     if (log == null) {
       return 0;
-    } else if (written == 0) {
+    } else if (writePosition == 0) {
       begin(log, log.segment()); // the log has begun it when it was opened
-    } else if (LogPosition.offset(written) > segmentBytes) {
+    } else if (LogPosition.offset(writePosition) > segmentBytes) {
       begin(log, log.roll());
     }
-    long position = written;
-    written = log.append(record, 0, length);
+    long position = writePosition;
+    writePosition = log.append(record, 0, length);
     return position;
   }
 
-  /** Begins a segment with all that would be lost with the ones before. */
+  /**
+   * Starts a segment with the member record, the vote and the snapshot mark, so that earlier
+   * segments can be deleted.
+   */
   private void begin(WriteAheadLog log, long segment) {
-    parts.add(new Part(segment, 0));
+    parts.add(new Part(segment, /* greatestIndex= */ 0));
     if (member != null) {
-      written = log.append(RecordFormat.encode(member));
+      writePosition = log.append(RecordFormat.encode(member));
     }
-    written = log.append(RecordFormat.encode(vote));
+    writePosition = log.append(RecordFormat.encode(vote));
     if (base.index() > 0) {
-      written = log.append(RecordFormat.encode(base));
+      writePosition = log.append(RecordFormat.encode(base));
     }
   }
 
@@ -293,7 +306,7 @@ public final class MemberStorage implements AutoCloseable {
    */
   public void sync() {
     if (log != null) {
-      log.sync(written);
+      log.sync(writePosition);
     }
   }
 
@@ -302,7 +315,7 @@ public final class MemberStorage implements AutoCloseable {
    * newest snapshot covers.
    */
   public void checkpoint() {
-    sync(); // before that, the segments to skip can have the only durable vote
+    sync(); // Until this fsync, the segments to skip may hold the only durable vote.
     if (log != null) {
       Part needed =
           parts.stream()
@@ -322,7 +335,7 @@ public final class MemberStorage implements AutoCloseable {
    * @return whether another call would delete further segments
    */
   public boolean release(long last) {
-    sync(); // before that, the segments to delete can have the only durable vote
+    sync(); // Until this fsync, the segments to delete may hold the only durable vote.
     long covered = Math.min(last, base.index());
     index.forget(covered);
     int released = 0;

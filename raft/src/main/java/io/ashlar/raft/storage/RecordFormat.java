@@ -30,6 +30,9 @@ final class RecordFormat {
   /** The size of a record of entries without the entries: kind and first index. */
   private static final int ENTRIES_HEADER = 1 + Long.BYTES;
 
+  /** The size of the kind and the version, with which a member record begins. */
+  private static final int MEMBER_HEADER = 2;
+
   private static final int VOTE_SIZE = 1 + Long.BYTES + Integer.BYTES;
   private static final int BASE_SIZE = 1 + Long.BYTES + Long.BYTES + 1;
 
@@ -106,7 +109,7 @@ final class RecordFormat {
   }
 
   static MemberRecord member(byte[] bytes, int offset, int length) {
-    ByteBuffer record = body(bytes, offset, length, 2);
+    ByteBuffer record = body(bytes, offset, length, MEMBER_HEADER);
     int version = record.get();
     if (version != VERSION) {
       throw new StorageException(
@@ -117,7 +120,7 @@ final class RecordFormat {
           null);
     }
     try {
-      ByteInput in = new ByteInput(bytes, offset + 2, length - 2);
+      ByteInput in = new ByteInput(bytes, offset + MEMBER_HEADER, length - MEMBER_HEADER);
       String cluster = Fields.text(in);
       String name = Fields.text(in);
       int id = in.readInt();
@@ -145,7 +148,7 @@ final class RecordFormat {
    * A term and the vote in it.
    *
    * @param term the newest term that the member has seen
-   * @param member the number of the member that got the vote, or 0
+   * @param member the id of the member that got the vote, or {@code NO_MEMBER}
    */
   record Vote(long term, int member) {}
 
@@ -154,8 +157,8 @@ final class RecordFormat {
    *
    * @param index the last entry that the snapshot covers, 0 without a snapshot
    * @param term the term of that entry
-   * @param isWholeLog whether the entries stored before this record are not valid, not even those
-   *     after the snapshot
+   * @param isWholeLog whether the snapshot replaces all entries stored before this record,
+   *     including those after the snapshot's index
    */
   record Base(long index, long term, boolean isWholeLog) {}
 }

@@ -2,6 +2,7 @@ package io.ashlar.raft.storage;
 
 import io.ashlar.raft.core.StoredState;
 import io.ashlar.raft.protocol.Entry;
+import io.ashlar.raft.protocol.Member;
 import io.ashlar.storage.log.CorruptionException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,8 +27,9 @@ final class Recovery {
   /** The position at which the next record begins. */
   private long position;
 
-  private RecordFormat.Vote vote = new RecordFormat.Vote(0, 0);
-  private RecordFormat.Base base = new RecordFormat.Base(0, 0, false);
+  private RecordFormat.Vote vote = new RecordFormat.Vote(/* term= */ 0, Member.NO_MEMBER);
+  private RecordFormat.Base base =
+      new RecordFormat.Base(/* index= */ 0, /* term= */ 0, /* isWholeLog= */ false);
   private @Nullable MemberRecord member;
 
   Recovery(LogIndex index) {

@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
  * @param term the member's term
  * @param leader the name of a leader that the member can reach, or empty
  * @param summary who leads, or why no member does
- * @param clusterId the id of the group, or 0
+ * @param clusterId the id of the group, or 0 if the member belongs to none yet
  */
 public record Announcement(long term, String leader, String summary, long clusterId)
     implements EngineMessage {

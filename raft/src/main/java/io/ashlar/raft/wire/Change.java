@@ -15,11 +15,14 @@ import io.ashlar.network.name.Names;
  * @param name the member that is added, removed or made the leader
  * @param address the address of a member that is added, otherwise empty
  * @param replaces the member that leaves in exchange, or empty
- * @param basis the index of the membership to which the change applies; 0 asks the leader for it
+ * @param basis the index of the membership to which the change applies, or {@link #NO_BASIS}
  * @param isRetry whether an earlier attempt may have had an effect
  */
 public record Change(
     Type type, String name, String address, String replaces, long basis, boolean isRetry) {
+  /** The basis of a first attempt, which asks the leader for the current membership index. */
+  public static final long NO_BASIS = 0;
+
   /** The order of the constants is part of the format. */
   public enum Type {
     ADD_VOTER,
@@ -42,7 +45,8 @@ public record Change(
 
   /** Returns this change for a further attempt. */
   public Change retried(long knownBasis, boolean mayHaveBegun) {
-    return new Change(type, name, address, replaces, knownBasis, knownBasis != 0 && mayHaveBegun);
+    return new Change(
+        type, name, address, replaces, knownBasis, knownBasis != NO_BASIS && mayHaveBegun);
   }
 
   /** Decodes a request, or throws a {@link CodecException}. */

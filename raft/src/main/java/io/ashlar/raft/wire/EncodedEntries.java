@@ -42,9 +42,9 @@ public final class EncodedEntries {
     return new EncodedEntries(entries, bytes.array(), offsets);
   }
 
-  /** Returns whether the same objects are among these entries. */
+  /** Returns whether these entries include all the given consecutive entries, by identity. */
   @SuppressWarnings("ReferenceEquality") // an entry that was replaced is another object
-  boolean contain(List<Entry> others) {
+  boolean containsAll(List<Entry> others) {
     if (others.isEmpty()) {
       return true;
     } else if (entries.isEmpty()) {
@@ -52,7 +52,7 @@ public final class EncodedEntries {
     }
     long begin = others.get(0).index() - entries.get(0).index();
     long last = begin + others.size() - 1;
-    // Two entries with the same index and term follow the same entries.
+    // If the last entry matches, so do all earlier ones (Log Matching Property).
     return begin >= 0
         && last < entries.size()
         && others.get(others.size() - 1) == entries.get((int) last);

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class Fields {
   private Fields() {}
 
-  /** Returns the body if it has at least some bytes left. */
+  /**
+   * Returns the body, or throws a {@link CodecException} if fewer than {@code bytes} bytes remain.
+   */
   static ByteBuffer need(ByteBuffer body, int bytes) {
     if (body.remaining() < bytes) {
       throw new CodecException("a message has " + body.remaining() + " bytes left, needs " + bytes);

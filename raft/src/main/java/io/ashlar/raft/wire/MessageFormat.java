@@ -31,6 +31,9 @@ public final class MessageFormat {
   static final byte READ_INDEX_RESPONSE = 22;
   static final byte TIMEOUT_NOW = 23;
 
+  /** An upper bound for the fixed-size fields of any message. */
+  private static final int MAX_FIXED_FIELDS_BYTES = 6 * Long.BYTES + 1;
+
   private static final VoteDecision[] DECISIONS = {
     VoteDecision.GRANTED,
     VoteDecision.OLD_TERM,
@@ -62,7 +65,7 @@ public final class MessageFormat {
   }
 
   public static void encode(Message message, MessageWriter out) {
-    ByteBuffer body = out.buffer(6 * Long.BYTES + 1).putLong(message.term());
+    ByteBuffer body = out.buffer(MAX_FIXED_FIELDS_BYTES).putLong(message.term());
     if (message instanceof AppendRequest append) {
       body.putLong(append.previousIndex())
           .putLong(append.previousTerm())
@@ -186,7 +189,7 @@ public final class MessageFormat {
     return DECISIONS[number];
   }
 
-  /** Decodes the body of a message that is not one of the algorithm. The message keeps copies. */
+  /** Decodes the body of an {@link EngineMessage}. The result does not refer to the buffer. */
   public static EngineMessage decodeOther(byte kind, ByteBuffer body) {
     return switch (kind) {
       case MessageKind.FETCH -> SnapshotFetch.decode(body);
@@ -200,7 +203,7 @@ public final class MessageFormat {
     };
   }
 
-  /** Decodes such a message that begins with its kind. */
+  /** Decodes an {@link EngineMessage} whose first byte is its kind. */
   public static EngineMessage decodeOther(ByteBuffer message) {
     return decodeOther(Fields.need(message, 1).get(), message);
   }

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageWriter {
   /** A larger buffer is not kept for the next message, because no heap budget counts it. */
-  private static final int MAX_KEPT = 1 << 17;
+  private static final int MAX_KEPT_BYTES = 1 << 17;
+
+  private static final int INITIAL_BYTES = 1 << 12;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  private ByteBuffer buffer = ByteBuffer.allocate(1 << 12);
+  private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
 
   /** The entries with which the message ends. */
   private ByteBuffer tail = NOTHING;
@@ -57,7 +59,7 @@ public final class MessageWriter {
   }
 
   /**
-   * Encodes a message that is not one of the algorithm.
+   * Encodes a message that the engine handles without the Raft core.
    *
    * @param message the message
    * @return this writer
@@ -98,13 +100,13 @@ public final class MessageWriter {
   private void begin(byte kind) {
     request = null;
     tail = NOTHING;
-    if (buffer.capacity() > MAX_KEPT) {
-      buffer = ByteBuffer.allocate(1 << 12);
+    if (buffer.capacity() > MAX_KEPT_BYTES) {
+      buffer = ByteBuffer.allocate(INITIAL_BYTES);
     }
     buffer.clear().put(kind);
   }
 
-  /** Returns the buffer with room for some more bytes. */
+  /** Returns the buffer, after growing it if fewer than {@code bytes} bytes remain. */
   ByteBuffer buffer(int bytes) {
     if (buffer.remaining() < bytes) {
       int needed = buffer.position() + bytes;
@@ -116,7 +118,7 @@ public final class MessageWriter {
 
   /** Ends the message with entries. */
   void entries(List<Entry> entries) {
-    EncodedEntries all = encoded.contain(entries) ? encoded : EncodedEntries.of(entries);
+    EncodedEntries all = encoded.containsAll(entries) ? encoded : EncodedEntries.of(entries);
     tail = all.part(entries);
   }
 }

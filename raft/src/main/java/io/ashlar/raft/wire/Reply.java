@@ -6,7 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * The outcome of one attempt at a {@link Request}.
  *
  * @param status what has happened
- * @param index the index of a committed entry, or the basis for a {@link Change}; otherwise 0
+ * @param index the index of a committed entry, or the basis for a {@link Change}; otherwise {@link
+ *     #NO_INDEX}
  * @param bytes the result, or the reason in UTF-8
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -31,6 +32,9 @@ public record Reply(Status status, long index, byte[] bytes) {
     PENDING
   }
 
+  /** The index of a reply that refers to no log entry. */
+  public static final long NO_INDEX = 0;
+
   /** Takes the place of a large result for which a member has no memory at the moment. */
   public static final Reply WITHHELD =
       of(Status.UNKNOWN, "too many results are waiting to be sent");
@@ -49,7 +53,7 @@ public record Reply(Status status, long index, byte[] bytes) {
 
   /** Returns a reply without a result. */
   public static Reply of(Status status, String reason) {
-    return new Reply(status, 0, reason.getBytes(UTF_8));
+    return new Reply(status, NO_INDEX, reason.getBytes(UTF_8));
   }
 
   /** Returns the bytes as a string. */

@@ -15,7 +15,10 @@ public record Request(long number, Kind type, byte[] bytes) implements EngineMes
   /** The longest command, query or result between members. */
   public static final int MAX_BYTES = 8 << 20;
 
-  /** The same between a member and an outside client, whose messages have at most 1 MiB. */
+  /**
+   * The longest command, query or result for an outside client, whose messages are limited to 1
+   * MiB.
+   */
   public static final int MAX_CLIENT_BYTES = 1_000_000;
 
   /** The order of the constants is part of the format. */
@@ -30,7 +33,7 @@ public record Request(long number, Kind type, byte[] bytes) implements EngineMes
     MEMBERS,
     /** A {@link Change}. */
     CHANGE,
-    /** A {@link SnapshotFetch}; id 0 requests a new snapshot. */
+    /** A {@link SnapshotFetch}. {@link SnapshotFetch#FIRST} requests a new snapshot. */
     BACKUP;
 
     /** Returns whether an outside client must be an administrator. */

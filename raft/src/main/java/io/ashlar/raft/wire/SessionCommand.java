@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /**
  * The content of a session entry.
  *
- * @param session the index of the entry that opened the session; 0 opens one
+ * @param session the index of the entry that opened the session, or {@link #NO_SESSION} to open one
  * @param sequence the number of the command in its session, from 1 on
  * @param firstOpen the smallest number whose result the client still needs
  * @param isVoid whether the entry only uses up its number, in place of a command that was rejected
@@ -17,8 +17,13 @@ import java.nio.ByteBuffer;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record SessionCommand(
     long session, long sequence, long firstOpen, boolean isVoid, byte[] bytes) {
+  /** The session id of a client that has not opened a session yet. */
+  public static final long NO_SESSION = 0;
+
   /** Opens a session. */
-  public static final SessionCommand OPEN = new SessionCommand(0, 0, 0, true, new byte[0]);
+  public static final SessionCommand OPEN =
+      new SessionCommand(
+          NO_SESSION, /* sequence= */ 0, /* firstOpen= */ 0, /* isVoid= */ true, new byte[0]);
 
   /** The maximum number of open commands in a session. */
   public static final int WINDOW = 1_024;
@@ -27,7 +32,8 @@ public record SessionCommand(
 
   /** Returns the entry that takes the place of this command. */
   public SessionCommand voided(String reason) {
-    return new SessionCommand(session, sequence, firstOpen, true, reason.getBytes(UTF_8));
+    return new SessionCommand(
+        session, sequence, firstOpen, /* isVoid= */ true, reason.getBytes(UTF_8));
   }
 
   /** Returns the content of the entry. */

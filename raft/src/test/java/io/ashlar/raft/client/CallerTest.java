@@ -98,7 +98,7 @@ class CallerTest {
     assertThatThrownBy(() ->
             Backup.write(request -> piece(ids.incrementAndGet()), directory.resolve("backup")))
         .isInstanceOf(NoLeaderException.class)
-        .hasMessageContaining("each of 5 downloads");
+        .hasMessageContaining("backup failed after 5 attempts");
     assertThat(directory).isEmptyDirectory();
   }
 

@@ -19,13 +19,13 @@ class LogLimitsTest {
     List<LogLimits> others = Stream.generate(this::busyGroup).limit(31).toList();
     assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE / 8);
 
-    others.forEach(group -> group.use(0));
+    others.forEach(group -> group.reportHeapUsage(0));
     assertThat(first.pieceBytes()).isEqualTo(MEBIBYTE);
   }
 
   private LogLimits busyGroup() {
     LogLimits limits = new LogLimits(MEBIBYTE, Tuning.DEFAULTS, heap, false);
-    limits.use(MEBIBYTE);
+    limits.reportHeapUsage(MEBIBYTE);
     return limits;
   }
 }
