@@ -37,15 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Bucket<K, V> {
   /**
-   * Returns a view of this bucket that uses the given quorums.
+   * Returns a view of this bucket that uses the given quorums. The default implementation ignores
+   * them, and returns this bucket.
    *
    * <pre>{@code
    * prices.withQuorums(1, 2).get("tea"); // fast, but perhaps an old value, if the last write wins
    * }</pre>
    *
-   * <p>A linearizable bucket rejects quorums below a majority, and a conditional one any. In other
-   * buckets, a write acknowledged by fewer than a majority can be lost when a node loses its data
-   * or leaves.
+   * <p>A linearizable bucket rejects quorums below a majority, and a conditional bucket rejects all
+   * explicit quorums. In other buckets, a write acknowledged by fewer than a majority can be lost
+   * when a node loses its data or leaves.
    *
    * @param read how many replicas a read compares, from 1 to the number of replicas
    * @param write how many replicas must acknowledge a write, from 1 to the number of replicas
@@ -200,7 +201,7 @@ public interface Bucket<K, V> {
 
   /**
    * Deletes all entries, by scanning the bucket and deleting each key that it finds. <b>This is not
-   * atomic</b>: readers can see a part of the entries, a concurrent write may survive, and after an
+   * atomic</b>: readers can see some of the entries, a concurrent write may survive, and after an
    * exception some entries remain. Unlike {@link #drop}, it leaves the bucket usable.
    *
    * @throws KvException as {@link #scan} and {@link #delete} do
@@ -245,8 +246,8 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Later calls through this object fail, and
-   * so do those through others that have used the bucket. Opening the name again creates an empty
+   * Deletes the bucket with all its data, on all nodes. Later calls through this object fail, as do
+   * calls through other handles that have used the bucket. Opening the name again creates an empty
    * bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority

@@ -78,7 +78,8 @@ public final class ClusterChange {
   public ClusterChange withPlacement(String zone, double weight) {
     Host host = request.joins();
     if (host == null) {
-      throw new IllegalStateException("no node joins in " + this);
+      throw new IllegalStateException(
+          "cannot set a zone and a weight, because no node joins in " + this);
     }
     return new ClusterChange(
         new Request.Change(

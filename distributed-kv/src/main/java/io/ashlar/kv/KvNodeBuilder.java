@@ -25,9 +25,14 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
 
   KvNodeBuilder(Cluster cluster, @Nullable Peers peers) {
     super(cluster, peers);
-    if (cluster.isClient() || cluster.members().size() > TopologyBuilder.MAX_MEMBERS) {
+    if (cluster.isClient()) {
       throw new IllegalArgumentException(
-          cluster + " must describe one of at most " + TopologyBuilder.MAX_MEMBERS + " members");
+          "cannot start a node from the client configuration " + cluster + ": use KvClient");
+    }
+    if (cluster.members().size() > TopologyBuilder.MAX_MEMBERS) {
+      throw new IllegalArgumentException(
+          "the cluster has %d members, but at most %d are supported"
+              .formatted(cluster.members().size(), TopologyBuilder.MAX_MEMBERS));
     }
     cluster.members().keySet().forEach(name -> hosts.put(name, Host.of(name)));
   }
@@ -39,7 +44,7 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
 
   /**
    * Sets the zone and the weight of an initial member. Default: those of {@link Host#of(String)}.
-   * Has no effect once the cluster has formed; a later node gets them from {@link
+   * Has no effect once the cluster has formed; a node that joins later gets them from {@link
    * ClusterChange#withPlacement}.
    *
    * @param host a member's name, zone and weight, which must be the same on all initial members
@@ -64,7 +69,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    */
   public KvNodeBuilder partitions(int count) {
     if (count < 1 || count > KeyLayout.MAX_PARTITIONS) {
-      throw new IllegalArgumentException("partitions=" + count + ", must be from 1 to 65535");
+      throw new IllegalArgumentException(
+          "partitions=" + count + ", must be from 1 to " + KeyLayout.MAX_PARTITIONS);
     }
     this.partitions = count;
     return this;
@@ -109,9 +115,9 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
   }
 
   /**
-   * Sets the certificates of clients that may change the members. Once there is a list, only the
-   * list counts, even over loopback. Default: no list, which admits the clients that connect over
-   * loopback.
+   * Sets which clients may change the cluster's membership or recover its metadata, by certificate
+   * name. By default, any client that connects over loopback may do so. Once names are set,
+   * loopback clients must be listed too.
    *
    * @param names the common names or DNS names in the certificates
    * @return this builder
@@ -120,7 +126,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    */
   public KvNodeBuilder administrators(String... names) {
     if (peers != null) {
-      throw new IllegalStateException(peers + " have their administrators already");
+      throw new IllegalStateException(
+          "cannot set administrators on a node that shares its connections: set them on the Peers builder");
     }
     this.administrators = List.of(names);
     return this;
@@ -130,8 +137,8 @@ public final class KvNodeBuilder extends KvStoreBuilder<KvNodeBuilder> {
    * Starts the node. It accepts calls immediately, see {@link #startupWait}.
    *
    * @return the node, which must be closed
-   * @throws IllegalArgumentException if the transport has several threads, or no member has a
-   *     weight
+   * @throws IllegalArgumentException if the transport has several threads, or all members have
+   *     weight 0
    * @throws IllegalStateException if the directory is empty and the cluster lists only this node,
    *     without {@link Cluster#withBootstrap}
    * @throws KvException if the directory belongs to another node, or cannot be read

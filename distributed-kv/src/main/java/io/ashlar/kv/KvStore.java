@@ -34,8 +34,10 @@ import java.util.function.LongSupplier;
  * interrupted. All threads are daemons.
  */
 public abstract sealed class KvStore implements AutoCloseable permits KvNode, KvClient {
-  /** A move is given up on by its caller if a node that it needs is away for so long. */
+  /** {@link #change} stops waiting for a move that has made no progress for this long. */
   private static final Duration MOVE_STALL_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final int MAX_BUCKET_NAME_LENGTH = 200;
 
   final KvRuntime runtime;
 
@@ -232,8 +234,9 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   private <K, V> BucketAccess<K, V> open(
       String name, Model model, DataType<K> keys, DataType<V> values, BucketOptions options) {
     Cluster cluster = runtime.settings.cluster();
-    if (name.isEmpty() || name.length() > 200) {
-      throw new IllegalArgumentException("name=" + name + ", must have from 1 to 200 characters");
+    if (name.isEmpty() || name.length() > MAX_BUCKET_NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          "name=" + name + ", must have from 1 to " + MAX_BUCKET_NAME_LENGTH + " characters");
     } else if (options.storage != null
         && options.storage != BucketStorage.MEMORY
         && !cluster.isClient()

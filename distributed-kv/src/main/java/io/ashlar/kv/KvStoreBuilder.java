@@ -144,7 +144,8 @@ public abstract sealed class KvStoreBuilder<B extends KvStoreBuilder<B>>
    */
   public final B transport(Transport transport) {
     if (peers != null) {
-      throw new IllegalStateException("a node on " + peers + " uses their transport");
+      throw new IllegalStateException(
+          "cannot set a transport on a node that shares its connections: set it on the Peers builder");
     }
     this.transport = Objects.requireNonNull(transport, "transport");
     return self();

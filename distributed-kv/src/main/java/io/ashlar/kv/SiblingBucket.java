@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * KvStoreBuilder#timeout timeout}, or until the caller's {@link io.ashlar.resilience.Deadline}.
  * Thread-safe.
  *
- * <p>Keys are compared by their encoded bytes, and the same keys and values can be stored, as in a
- * {@link Bucket}.
+ * <p>As in a {@link Bucket}, keys are compared by their encoded bytes. The same key and value types
+ * are supported.
  *
  * <p>In tests, use a single {@link KvNode} without a directory.
  *
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SiblingBucket<K, V> {
   /**
-   * Returns a view of this bucket that uses the given quorums.
+   * Returns a view of this bucket that uses the given quorums. The default implementation ignores
+   * them, and returns this bucket.
    *
    * <p>A write acknowledged by fewer than a majority can be lost when a node loses its data or
    * leaves.
@@ -144,15 +145,15 @@ public interface SiblingBucket<K, V> {
    * @throws KvException as {@link #get} and {@link #put} do
    */
   default V merge(K key, Function<? super List<V>, ? extends V> merger) {
-    Versions<V> present = get(key);
-    V merged = merger.apply(present.values());
-    put(key, merged, present.context());
+    Versions<V> current = get(key);
+    V merged = merger.apply(current.values());
+    put(key, merged, current.context());
     return merged;
   }
 
   /**
    * Deletes all entries, by scanning the bucket and deleting each key that it finds. <b>This is not
-   * atomic</b>: readers can see a part of the entries, a concurrent write may survive, and after an
+   * atomic</b>: readers can see some of the entries, a concurrent write may survive, and after an
    * exception some entries remain. Unlike {@link #drop}, it leaves the bucket usable.
    *
    * @throws KvException as {@link #scan} and {@link #delete} do
@@ -197,8 +198,8 @@ public interface SiblingBucket<K, V> {
   }
 
   /**
-   * Deletes the bucket with all its data, on all nodes. Later calls through this object fail, and
-   * so do those through others that have used the bucket. Opening the name again creates an empty
+   * Deletes the bucket with all its data, on all nodes. Later calls through this object fail, as do
+   * calls through other handles that have used the bucket. Opening the name again creates an empty
    * bucket. Idempotent.
    *
    * @throws NotEnoughReplicasException if the metadata group has no majority

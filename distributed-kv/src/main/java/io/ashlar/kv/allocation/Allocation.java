@@ -18,22 +18,30 @@ import java.util.Arrays;
  * swaps through other hosts.
  */
 public final class Allocation {
-  /** In place of a host: the slot is free. */
-  public static final int NOBODY = -1;
+  /** Marks a free slot, or a search that has found no host. */
+  public static final int NO_HOST = -1;
+
+  /** Lets {@link #findNeediest} consider all hosts, whichever slots they can take. */
+  private static final int ANY_SLOT = -1;
+
+  private static final int SWAPS_PER_SLOT = 4;
 
   private final int replicas;
   private final int[] zones;
   private final int zoneLimit;
   private final int[] slots;
   private final int[] quotas;
+
+  /** The number of slots that each host holds. */
   private final int[] held;
 
   /** Returns the host of each slot in a new table. The slots of a partition are adjacent. */
   public static int[] create(Quotas shares) {
     int[] slots = new int[shares.partitions * shares.replicas];
-    Arrays.fill(slots, NOBODY);
+    Arrays.fill(slots, NO_HOST);
     Allocation allocation = new Allocation(shares, slots);
     allocation.fill();
+    allocation.shuffle();
     allocation.orderRows();
     return slots;
   }
@@ -42,11 +50,11 @@ public final class Allocation {
    * Returns the host of each slot in a table that differs as little as possible from an earlier
    * one.
    *
-   * @param earlier the host of each slot, or {@link #NOBODY} if that host has left
+   * @param earlier the host of each slot, or {@link #NO_HOST} if that host has left
    */
   public static int[] adapt(Quotas shares, int[] earlier) {
     Allocation allocation = new Allocation(shares, earlier.clone());
-    if (!allocation.rebalance()) {
+    if (!allocation.tryRebalance()) {
       return create(shares);
     }
     allocation.orderRows();
@@ -61,7 +69,7 @@ public final class Allocation {
     freeSlotsAboveZoneLimit();
     held = new int[zones.length];
     for (int host : slots) {
-      if (host != NOBODY) {
+      if (host != NO_HOST) {
         held[host]++;
       }
     }
@@ -72,34 +80,43 @@ public final class Allocation {
   private void freeSlotsAboveZoneLimit() {
     for (int slot = 0; slot < slots.length; slot++) {
       int host = slots[slot];
-      slots[slot] = NOBODY;
-      if (host != NOBODY && canTake(host, slot)) {
+      slots[slot] = NO_HOST;
+      if (host != NO_HOST && canTake(host, slot)) {
         slots[slot] = host;
       }
     }
   }
 
-  /** Fills all slots from nothing. */
+  /** Fills an empty table. */
   private void fill() {
     int partitions = slots.length / replicas;
     int next = 0;
     int lastZone = Arrays.stream(zones).max().orElse(0);
     for (int zone = 0; zone <= lastZone; zone++) {
       for (int host = 0; host < zones.length; host++) {
-        for (int i = 0; zones[host] == zone && i < quotas[host]; i++) {
+        if (zones[host] != zone) {
+          continue;
+        }
+        for (int i = 0; i < quotas[host]; i++) {
           slots[next % partitions * replicas + next / partitions] = host;
           next++;
         }
       }
     }
     System.arraycopy(quotas, 0, held, 0, held.length);
-    for (int i = 0; i < 4 * slots.length; i++) {
-      long luck = Murmur3.hash64((long) i);
-      exchange((int) (luck >>> 33) % slots.length, (int) (luck & 0x7FFFFFFF) % slots.length);
+  }
+
+  /** Swaps pseudorandom pairs of slots. Every process computes the same sequence. */
+  private void shuffle() {
+    for (int i = 0; i < SWAPS_PER_SLOT * slots.length; i++) {
+      long randomBits = Murmur3.hash64((long) i);
+      int high31Bits = (int) (randomBits >>> 33);
+      int low31Bits = (int) (randomBits & Integer.MAX_VALUE);
+      maybeSwap(high31Bits % slots.length, low31Bits % slots.length);
     }
   }
 
-  private void exchange(int one, int other) {
+  private void maybeSwap(int one, int other) {
     int first = slots[one];
     int second = slots[other];
     if (one / replicas != other / replicas && canTake(first, other) && canTake(second, one)) {
@@ -109,28 +126,28 @@ public final class Allocation {
   }
 
   /**
-   * Moves copies until each host holds its quota.
+   * Moves replicas until each host holds its quota.
    *
-   * @return false if no way was found; the slots are useless then
+   * @return false if no valid assignment was found, in which case the table must be discarded
    */
-  private boolean rebalance() {
+  private boolean tryRebalance() {
     int missing = 0;
     for (int host = 0; host < held.length; host++) {
       missing += Math.max(0, quotas[host] - held[host]);
     }
     for (int slot = 0; slot < slots.length && missing > 0; slot++) {
-      int taker = isSurplus(slots[slot]) ? neediest(slot) : NOBODY;
-      if (taker != NOBODY) {
+      int taker = isSurplus(slots[slot]) ? findNeediest(slot) : NO_HOST;
+      if (taker != NO_HOST) {
         put(taker, slot);
         missing--;
       }
     }
     for (int attempt = 0; attempt < slots.length; attempt++) {
-      int poorest = neediest(NOBODY);
-      if (poorest == NOBODY) {
+      int neediest = findNeediest(ANY_SLOT);
+      if (neediest == NO_HOST) {
         return true;
       }
-      if (!exchangeInChain(poorest)) {
+      if (!tryMoveAlongChain(neediest)) {
         return false;
       }
     }
@@ -138,18 +155,21 @@ public final class Allocation {
   }
 
   private boolean isSurplus(int host) {
-    return host == NOBODY || held[host] > quotas[host];
+    return host == NO_HOST || held[host] > quotas[host];
   }
 
-  /** Returns the host that lacks the most replicas and can take a slot, or any if none is given. */
-  private int neediest(int slot) {
-    int neediest = NOBODY;
-    int most = 0;
+  /**
+   * Returns the host that is furthest below its quota among those that can take the slot, or {@link
+   * #NO_HOST}.
+   */
+  private int findNeediest(int slot) {
+    int neediest = NO_HOST;
+    int maxLacking = 0;
     for (int host = 0; host < held.length; host++) {
       int lacking = quotas[host] - held[host];
-      if (lacking > most && (slot == NOBODY || canTake(host, slot))) {
+      if (lacking > maxLacking && (slot == ANY_SLOT || canTake(host, slot))) {
         neediest = host;
-        most = lacking;
+        maxLacking = lacking;
       }
     }
     return neediest;
@@ -163,13 +183,15 @@ public final class Allocation {
       if (other == host) {
         return false;
       }
-      inZone += i != slot && other != NOBODY && zones[other] == zones[host] ? 1 : 0;
+      if (i != slot && other != NO_HOST && zones[other] == zones[host]) {
+        inZone++;
+      }
     }
     return inZone < zoneLimit;
   }
 
   private void put(int host, int slot) {
-    if (slots[slot] != NOBODY) {
+    if (slots[slot] != NO_HOST) {
       held[slots[slot]]--;
     }
     slots[slot] = host;
@@ -177,26 +199,27 @@ public final class Allocation {
   }
 
   /**
-   * Searches breadth-first for hosts of which each can take a slot of the next one, up to one with
-   * a surplus, and moves these slots.
+   * Searches breadth-first for a chain in which each host takes a slot from the next, and the last
+   * slot is free or belongs to a host with a surplus. Applies these moves, or returns false if
+   * there is no such chain.
    */
-  private boolean exchangeInChain(int poorest) {
+  private boolean tryMoveAlongChain(int neediest) {
     int[] lostSlot = new int[held.length];
     int[] taker = new int[held.length];
-    Arrays.fill(taker, NOBODY);
-    taker[poorest] = poorest;
+    Arrays.fill(taker, NO_HOST);
+    taker[neediest] = neediest;
     int[] queue = new int[held.length];
-    queue[0] = poorest;
+    queue[0] = neediest;
     int size = 1;
     for (int i = 0; i < size; i++) {
       int host = queue[i];
       for (int slot = 0; slot < slots.length; slot++) {
         int holder = slots[slot];
-        if ((holder != NOBODY && taker[holder] != NOBODY) || !canTake(host, slot)) {
+        if ((holder != NO_HOST && taker[holder] != NO_HOST) || !canTake(host, slot)) {
           continue;
         }
         if (isSurplus(holder)) {
-          move(host, slot, taker, lostSlot);
+          applyChain(host, slot, taker, lostSlot);
           return true;
         }
         taker[holder] = host;
@@ -207,23 +230,28 @@ public final class Allocation {
     return false;
   }
 
-  /** Moves slots from the end of a chain, as far as the moves before it have left them possible. */
-  private void move(int last, int lastSlot, int[] taker, int[] lostSlot) {
+  /**
+   * Applies the chain's moves in reverse order, and stops if an earlier move has made the next one
+   * invalid.
+   */
+  private void applyChain(int last, int lastSlot, int[] taker, int[] lostSlot) {
     put(last, lastSlot);
-    for (int host = last; taker[host] != host && canTake(taker[host], lostSlot[host]); ) {
+    int host = last;
+    // The first host of the chain is marked as its own taker.
+    while (taker[host] != host && canTake(taker[host], lostSlot[host])) {
       put(taker[host], lostSlot[host]);
       host = taker[host];
     }
   }
 
   /**
-   * Orders the replicas of each partition so that each host has its part of the first ones, which
-   * are asked first. No copy moves.
+   * Reorders each partition's replicas so that every host is the preferred (first) replica for a
+   * fair share of partitions. No data moves.
    */
   private void orderRows() {
-    int[] first = new int[held.length];
+    int[] timesPreferred = new int[held.length];
     for (int start = 0; start < slots.length; start += replicas) {
-      first[slots[start]]++;
+      timesPreferred[slots[start]]++;
     }
     boolean changed = true;
     for (int round = 0; changed && round < slots.length; round++) {
@@ -231,23 +259,27 @@ public final class Allocation {
       for (int start = 0; start < slots.length; start += replicas) {
         int least = start;
         for (int i = start + 1; i < start + replicas; i++) {
-          least = excess(slots[i], first) < excess(slots[least], first) ? i : least;
+          least =
+              excess(slots[i], timesPreferred) < excess(slots[least], timesPreferred) ? i : least;
         }
-        int leader = slots[start];
-        // A host takes over only if the two are closer to their parts afterwards.
-        if (excess(leader, first) - excess(slots[least], first) > replicas) {
-          first[leader]--;
-          first[slots[least]]++;
+        int preferred = slots[start];
+        // A host takes over only if the two are closer to their fair shares afterwards.
+        if (excess(preferred, timesPreferred) - excess(slots[least], timesPreferred) > replicas) {
+          timesPreferred[preferred]--;
+          timesPreferred[slots[least]]++;
           slots[start] = slots[least];
-          slots[least] = leader;
+          slots[least] = preferred;
           changed = true;
         }
       }
     }
   }
 
-  /** How far the host is above its part of the first copies, times the number of replicas. */
-  private int excess(int host, int[] first) {
-    return first[host] * replicas - held[host];
+  /**
+   * Returns how far a host exceeds its fair share of preferred replicas. The result is multiplied
+   * by the replication factor, so that it is an integer.
+   */
+  private int excess(int host, int[] timesPreferred) {
+    return timesPreferred[host] * replicas - held[host];
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 public final class Quotas {
   private static final int BISECTIONS = 100;
-  private static final double ROUNDING = 1e-6;
+  private static final double ROUNDING_TOLERANCE = 1e-6;
 
   private final double[] weights;
   final int partitions;
@@ -66,7 +66,8 @@ public final class Quotas {
   /**
    * Returns the quotas, which add up to all replicas.
    *
-   * @param held how many replicas each host holds now: where rounding leaves a choice, it stays
+   * @param held how many replicas each host holds now. Shares are rounded in favor of the current
+   *     holders, so that fewer replicas move
    */
   int[] compute(int[] held) {
     int[] caps = zoneCaps(zoneLimit);
@@ -96,7 +97,10 @@ public final class Quotas {
     return Math.min(partitions, level * weights[host]);
   }
 
-  /** Returns the replicas per weight at which the hosts hold the given number of them. */
+  /**
+   * Returns the <i>level</i>, in replicas per unit of weight, at which the hosts together hold
+   * {@code total} replicas.
+   */
   private double level(int[] hosts, int total) {
     return bisect(total, level -> IntStream.of(hosts).mapToDouble(i -> share(i, level)).sum());
   }
@@ -133,7 +137,8 @@ public final class Quotas {
 
   /** Rounds shares to whole numbers with a given sum. */
   private static int[] round(double[] shares, int total, int[] caps, int[] held) {
-    int[] rounded = Arrays.stream(shares).mapToInt(share -> (int) (share + ROUNDING)).toArray();
+    int[] rounded =
+        Arrays.stream(shares).mapToInt(share -> (int) (share + ROUNDING_TOLERANCE)).toArray();
     int left = total - IntStream.of(rounded).sum();
     Comparator<Integer> order =
         Comparator.<Integer>comparingInt(i -> held[i] > rounded[i] ? 0 : 1)

@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
 import io.ashlar.kv.coordinator.ConditionalWrite;
@@ -54,7 +56,7 @@ public final class Backup {
   private static final long MAGIC = 0x4153_484b_5642_0001L; // "ASHKVB", version 1
   private static final int MAX_RECORD_BYTES = 1 << 25;
 
-  /** The order is that of the format. */
+  /** The order of the constants is part of the format. */
   private enum Kind {
     BUCKET,
     VALUE,
@@ -67,14 +69,14 @@ public final class Backup {
     this.runtime = runtime;
   }
 
-  private static Binding binding(BucketDefinition bucket, StoredType value, boolean isExact) {
+  private static Binding binding(BucketDefinition bucket, StoredType value, boolean keepsOptions) {
     return new Binding(
         new Request.Define(
             bucket.name(),
             bucket.model(),
-            isExact ? bucket.storage() : null,
+            keepsOptions ? bucket.storage() : null,
             // The default also suits a smaller cluster, which adds replicas as it grows.
-            isExact && bucket.replicas() != TopologyBuilder.DEFAULT_REPLICAS
+            keepsOptions && bucket.replicas() != TopologyBuilder.DEFAULT_REPLICAS
                 ? bucket.replicas()
                 : 0,
             bucket.key(),
@@ -83,10 +85,10 @@ public final class Backup {
 
   /** Writes a file, and returns the number of values in it. */
   public long write(Path file) throws IOException {
-    // Only the owner can read a temporary file, and a backup has all data of the cluster.
-    Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".tmp");
+    // A backup contains all data, so we rely on createTempFile's owner-only permissions.
+    Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".tmp");
     long values = 0;
-    try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
       out.writeLong(MAGIC);
@@ -97,16 +99,17 @@ public final class Backup {
       writeRecord(out, Kind.END, body -> {});
       out.flush();
       channel.force(true);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      fsyncNames(file.toAbsolutePath().getParent());
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      fsyncDirectory(file.toAbsolutePath().getParent());
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(temporary);
     }
     return values;
   }
 
   /** Makes a rename survive a power loss. Windows cannot open a directory for that. */
-  private static void fsyncNames(@Nullable Path directory) throws IOException {
+  private static void fsyncDirectory(@Nullable Path directory) throws IOException {
     if (directory != null && !directory.getFileSystem().getSeparator().equals("\\")) {
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
         names.force(true);
@@ -116,7 +119,7 @@ public final class Backup {
 
   private long writeBucket(DataOutputStream out, Topology topology, BucketDefinition bucket)
       throws IOException {
-    Binding binding = binding(bucket, bucket.values().get(0), false);
+    Binding binding = binding(bucket, bucket.values().get(0), /* keepsOptions= */ false);
     // An unresolved binding would create the bucket again if it has been dropped meanwhile.
     binding.resolve(topology);
     if (binding.isOfEarlierBucket(runtime.topology())) {
@@ -126,11 +129,11 @@ public final class Backup {
     BucketDefinition written = null;
     long values = 0;
     for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-      Scanner.Cells page = scanner.next(cursor.get(), 0);
-      BucketDefinition present = scanner.bound().bucket();
-      if (!present.equals(written)) { // also if a release has added a version of the type meanwhile
-        writeRecord(out, Kind.BUCKET, present::write);
-        written = present;
+      Scanner.Cells page = scanner.next(cursor.get(), MAJORITY);
+      BucketDefinition current = scanner.bound().bucket();
+      if (!current.equals(written)) { // also if a release has added a version of the type meanwhile
+        writeRecord(out, Kind.BUCKET, current::write);
+        written = current;
       }
       for (Map.Entry<byte[], Cell> entry : page.cells().entrySet()) {
         Cell cell = entry.getValue();
@@ -140,6 +143,7 @@ public final class Backup {
               Kind.VALUE,
               body -> {
                 body.writeArray(KeyLayout.encoded(entry.getKey()));
+                // Counting down from NEVER lets a value without an expiry use a single byte.
                 body.writeVarint(Cell.NEVER - cell.expiresAt());
                 body.writeBytes(payload, 0, payload.length);
               });
@@ -180,7 +184,10 @@ public final class Backup {
     read(file, bucket -> buckets.put(bucket.name(), bucket), this::requireSendable);
     for (BucketDefinition bucket : buckets.values()) {
       if (topology.bucket(bucket.name()) != null
-          && new Scanner(runtime, binding(bucket, bucket.values().get(0), false)).size() > 0) {
+          && new Scanner(
+                      runtime, binding(bucket, bucket.values().get(0), /* keepsOptions= */ false))
+                  .size()
+              > 0) {
         throw new KvException(
             "the bucket "
                 + bucket.name()
@@ -249,12 +256,17 @@ public final class Backup {
       Binding binding, byte[] key, byte[] value, long expiresAt) {
     if (binding.request.model() == Model.SIBLINGS) {
       KeyContext nothing = KeyContext.of(binding.request.name(), key, null, SiblingSet.EMPTY);
-      return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, 0);
+      return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, MAJORITY);
     } else if (binding.request.model() == Model.CONDITIONAL) {
       return new ConditionalWrite(
-          runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
+          runtime.coordinator(),
+          binding,
+          key,
+          Cell.value(value, expiresAt),
+          /* timeToLiveMillis= */ 0);
     }
-    return new WriteOperation(runtime.coordinator(), binding, key, Cell.value(value, expiresAt), 0);
+    return new WriteOperation(
+        runtime.coordinator(), binding, key, Cell.value(value, expiresAt), MAJORITY);
   }
 
   private static void read(

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketAccess<K, V> {
 
-  private static final int MAX_VALUE = 8 << 20;
-  private static final int MAX_CLIENT_VALUE = 1_000_000;
+  private static final int MAX_VALUE_BYTES = 8 << 20;
+  private static final int MAX_CLIENT_VALUE_BYTES = 1_000_000;
 
   final KvRuntime runtime;
   final Binding binding;
@@ -99,7 +99,7 @@ public final class BucketAccess<K, V> {
     return binding.request.name();
   }
 
-  /** Returns bytes of the call's own. */
+  /** Encodes and validates a key. The result is never the caller's array, so a call may keep it. */
   byte[] key(K key) {
     byte[] encoded = keys.encode(Objects.requireNonNull(key, "key"));
     keys.requireFaithfulKey(key, encoded);
@@ -107,7 +107,7 @@ public final class BucketAccess<K, V> {
     return key instanceof byte[] ? encoded.clone() : encoded;
   }
 
-  /** Returns bytes that may be the caller's own array. */
+  /** Encodes and validates a value. The result may be the caller's own array. */
   byte[] value(V value) {
     byte[] encoded = values.encode(Objects.requireNonNull(value, "value"));
     if (value instanceof String text) {
@@ -116,7 +116,7 @@ public final class BucketAccess<K, V> {
     requireSize(
         "value",
         encoded.length,
-        runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE : MAX_VALUE);
+        runtime.settings.cluster().isClient() ? MAX_CLIENT_VALUE_BYTES : MAX_VALUE_BYTES);
     return encoded;
   }
 
@@ -159,7 +159,7 @@ public final class BucketAccess<K, V> {
     return new ReadOperation(runtime.coordinator(), binding, key, quorum);
   }
 
-  /** Checks a quorum of a call, which is 0 for a majority. */
+  /** Returns an explicitly chosen quorum, or throws if this bucket does not allow it. */
   int requireQuorum(String name, int quorum) {
     Binding.Bound bound = binding.resolve(runtime.topology());
     int replicas = bound != null ? bound.bucket().replicas() : binding.request.replicas();

@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.coordinator.ConditionalWrite;
@@ -25,7 +27,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
   public PaxosBucket(BucketAccess<K, V> access, @Nullable Duration timeToLive) {
-    super(access, 0, 0, timeToLive);
+    super(access, MAJORITY, MAJORITY, timeToLive);
   }
 
   @Override
@@ -56,39 +58,40 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
 
   @Override
   public boolean compareAndSet(K key, V expected, V value) {
-    return replacing(key, expected, present(value), timeToLive).run();
+    return replacing(key, expected, requireValue(value), timeToLive).run();
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndSetAsync(K key, V expected, V value) {
-    return begin(() -> replacing(key, expected, present(value), timeToLive).runAsync());
+    return begin(() -> replacing(key, expected, requireValue(value), timeToLive).runAsync());
   }
 
   @Override
   public boolean compareAndSet(K key, V expected, V value, Duration duration) {
-    return replacing(key, expected, present(value), checked(duration)).run();
+    return replacing(key, expected, requireValue(value), checked(duration)).run();
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndSetAsync(
       K key, V expected, V value, Duration duration) {
-    return begin(() -> replacing(key, expected, present(value), checked(duration)).runAsync());
+    return begin(() -> replacing(key, expected, requireValue(value), checked(duration)).runAsync());
   }
 
   @Override
   public boolean compareAndDelete(K key, V expected) {
-    return replacing(key, expected, null, null).run();
+    return replacing(key, expected, /* value= */ null, /* duration= */ null).run();
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndDeleteAsync(K key, V expected) {
-    return begin(() -> replacing(key, expected, null, null).runAsync());
+    return begin(
+        () -> replacing(key, expected, /* value= */ null, /* duration= */ null).runAsync());
   }
 
   @Override
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     Change change = new Change(key, function);
-    change.after(access.runtime.call(change.reading()).whole()).run();
+    change.prepareNextWrite(access.runtime.call(change.reading()).whole()).run();
     return change.value;
   }
 
@@ -100,7 +103,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
       return access
           .runtime
           .begin(change.reading())
-          .thenCompose(read -> change.after(read.whole()).runAsync())
+          .thenCompose(read -> change.prepareNextWrite(read.whole()).runAsync())
           .<@Nullable V>thenApply(isWritten -> change.value);
     });
   }
@@ -111,17 +114,17 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     return CompletableFuture.completedFuture(call).thenCompose(Supplier::get);
   }
 
-  private V present(V value) {
+  private V requireValue(V value) {
     return Objects.requireNonNull(value, "value");
   }
 
   private Change inserting(K key, V value, @Nullable Duration duration) {
     return new Change(key, Objects::isNull, found -> value, duration)
-        .writing(Cell.tombstone(), present(value));
+        .writing(Cell.tombstone(), requireValue(value));
   }
 
   private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
-    Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), 0);
+    Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), NO_TIME_TO_LIVE);
     // Matching values can differ in their stored bytes, so a conflict is compared again. A value of
     // an older type matches after it is encoded again, even if its class has no equals by content.
     Predicate<@Nullable V> matches =
@@ -167,11 +170,11 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     }
 
     ReadOperation reading() {
-      return access.read(key, 0);
+      return access.read(key, MAJORITY);
     }
 
     Change writing(Cell expected, @Nullable V next) {
-      long millis = next == null ? 0 : timeToLiveMillis;
+      long millis = next == null ? NO_TIME_TO_LIVE : timeToLiveMillis;
       Cell cell = next == null ? Cell.tombstone() : cellOf(next, millis);
       value = next;
       write =
@@ -179,8 +182,8 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
       return this;
     }
 
-    /** Prepares the next write for what the key holds. */
-    Change after(Cell cell) {
+    /** Prepares a write that expects the given cell, or none if its value fails the condition. */
+    Change prepareNextWrite(Cell cell) {
       V found = cell.isTombstone() ? null : access.decodeValue(cell.payload());
       write = null;
       if (!condition.test(found)) {
@@ -204,7 +207,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
         if (conflict == null) {
           return true;
         }
-        after(conflict);
+        prepareNextWrite(conflict);
       }
       return false;
     }
@@ -221,7 +224,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
             Cell conflict = next.conflict();
             return conflict == null
                 ? CompletableFuture.completedFuture(true)
-                : after(conflict).runAsync();
+                : prepareNextWrite(conflict).runAsync();
           });
     }
   }

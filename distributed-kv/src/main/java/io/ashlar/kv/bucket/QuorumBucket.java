@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
@@ -21,17 +23,27 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the values
  */
 public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBucket {
+  static final long NO_TIME_TO_LIVE = 0;
+
+  /**
+   * From this length on, a time to live counts as unlimited, so that its expiry in milliseconds
+   * cannot overflow.
+   */
+  private static final long UNLIMITED_SECONDS = Long.MAX_VALUE / 2_000;
+
   final BucketAccess<K, V> access;
   private final int readQuorum;
   private final int writeQuorum;
   final @Nullable Duration timeToLive;
 
-  /** Creates a bucket. A quorum of 0 is a majority. */
+  /** Creates a bucket. Each quorum may be {@code ReplicaSet.MAJORITY}. */
   public QuorumBucket(
       BucketAccess<K, V> access, int readQuorum, int writeQuorum, @Nullable Duration timeToLive) {
     this.access = access;
-    this.readQuorum = readQuorum == 0 ? 0 : access.requireQuorum("readQuorum", readQuorum);
-    this.writeQuorum = writeQuorum == 0 ? 0 : access.requireQuorum("writeQuorum", writeQuorum);
+    this.readQuorum =
+        readQuorum == MAJORITY ? MAJORITY : access.requireQuorum("readQuorum", readQuorum);
+    this.writeQuorum =
+        writeQuorum == MAJORITY ? MAJORITY : access.requireQuorum("writeQuorum", writeQuorum);
     this.timeToLive = timeToLive;
   }
 
@@ -124,16 +136,19 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
     return writing(access.key(key), cellOf(value, millis), millis);
   }
 
-  /** Returns a time to live, or 0 if it is unlimited. */
+  /** Returns a time to live in milliseconds, or {@link #NO_TIME_TO_LIVE} if it is unlimited. */
   static long millisOf(@Nullable Duration duration) {
-    return duration == null || duration.toSeconds() >= Long.MAX_VALUE / 2_000
-        ? 0
+    return duration == null || duration.toSeconds() >= UNLIMITED_SECONDS
+        ? NO_TIME_TO_LIVE
         : duration.toMillis();
   }
 
-  /** Returns a cell without a tag, with room for an expiry if it needs one. */
+  /**
+   * Returns a cell without a tag. With a time to live, its expiry is a placeholder that the write
+   * replaces.
+   */
   final Cell cellOf(V value, long timeToLiveMillis) {
-    return Cell.value(access.value(value), timeToLiveMillis == 0 ? Cell.NEVER : 0);
+    return Cell.value(access.value(value), timeToLiveMillis == NO_TIME_TO_LIVE ? Cell.NEVER : 0);
   }
 
   Operation<@Nullable Void> writing(byte[] key, Cell cell, long timeToLiveMillis) {
@@ -143,17 +158,18 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void delete(K key) {
-    access.runtime.call(writing(access.key(key), Cell.tombstone(), 0));
+    access.runtime.call(writing(access.key(key), Cell.tombstone(), NO_TIME_TO_LIVE));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key) {
-    return access.<@Nullable Void>begin(() -> writing(access.key(key), Cell.tombstone(), 0));
+    return access.<@Nullable Void>begin(
+        () -> writing(access.key(key), Cell.tombstone(), NO_TIME_TO_LIVE));
   }
 
   @Override
   public void clear() {
-    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), 0));
+    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), NO_TIME_TO_LIVE));
   }
 
   @Override

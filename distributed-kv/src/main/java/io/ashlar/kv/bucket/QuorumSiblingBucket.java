@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.Context;
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
@@ -27,11 +29,13 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   private final int readQuorum;
   private final int writeQuorum;
 
-  /** Creates a bucket. A quorum of 0 is a majority. */
+  /** Creates a bucket. Each quorum may be {@code ReplicaSet.MAJORITY}. */
   public QuorumSiblingBucket(BucketAccess<K, V> access, int readQuorum, int writeQuorum) {
     this.access = access;
-    this.readQuorum = readQuorum == 0 ? 0 : access.requireQuorum("readQuorum", readQuorum);
-    this.writeQuorum = writeQuorum == 0 ? 0 : access.requireQuorum("writeQuorum", writeQuorum);
+    this.readQuorum =
+        readQuorum == MAJORITY ? MAJORITY : access.requireQuorum("readQuorum", readQuorum);
+    this.writeQuorum =
+        writeQuorum == MAJORITY ? MAJORITY : access.requireQuorum("writeQuorum", writeQuorum);
   }
 
   @Override

@@ -17,7 +17,7 @@ public final class Quorums {
     int actual = replicas == 0 ? TopologyBuilder.DEFAULT_REPLICAS : replicas;
     if (quorum < 1 || quorum > actual) {
       throw new IllegalArgumentException(
-          name + "=" + quorum + ", must be from 1 to " + actual + ", the replicas");
+          name + "=" + quorum + ", must be from 1 to " + actual + ", the replication factor");
     } else if (model == Model.CONDITIONAL) {
       throw new IllegalArgumentException(
           name + "=" + quorum + ", but a conditional bucket always uses majorities: set no quorum");

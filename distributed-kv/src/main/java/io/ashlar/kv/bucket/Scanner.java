@@ -1,5 +1,7 @@
 package io.ashlar.kv.bucket;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
 import io.ashlar.kv.coordinator.CountOperation;
@@ -47,7 +49,10 @@ final class Scanner {
     return bound;
   }
 
-  /** A cursor is a partition, and after a dot the last key that was read in it. */
+  /**
+   * Returns the page at a cursor. A cursor is empty at the start. Later it is a partition number,
+   * optionally followed by a dot and the last key read, in Base64.
+   */
   Cells next(String cursor, int quorum) {
     if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
@@ -88,7 +93,8 @@ final class Scanner {
     try (CallWindow window = new CallWindow(runtime)) {
       for (byte[] key : page.undecided()) {
         window.add(
-            () -> new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), 0),
+            () ->
+                new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), MAJORITY),
             read ->
                 page.cells().compute(key, (unused, old) -> read.isLive() ? read.whole() : null));
       }
@@ -118,10 +124,10 @@ final class Scanner {
     if (counted.isPresent()) {
       return counted.getAsLong();
     }
-    ScanOperation.Result page = read(partition, null, 0);
+    ScanOperation.Result page = read(partition, null, MAJORITY);
     long size = page.cells().size();
     while (!page.isLast()) {
-      page = read(partition, KeyLayout.encoded(page.last()), 0);
+      page = read(partition, KeyLayout.encoded(page.last()), MAJORITY);
       size += page.cells().size();
     }
     return size;

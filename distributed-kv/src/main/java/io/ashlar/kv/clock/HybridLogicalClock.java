@@ -32,7 +32,10 @@ import java.util.Objects;
  */
 public final class HybridLogicalClock {
   private static final int COUNTER_BITS = 16;
-  private static final long LAST_MILLIS = (1L << (Long.SIZE - COUNTER_BITS)) - 1;
+  private static final long MAX_MILLIS = (1L << (Long.SIZE - COUNTER_BITS)) - 1;
+
+  /** The greatest unsigned {@code long}. */
+  private static final long MAX_TIMESTAMP = -1L;
 
   private final InstantSource clock;
   private final long maxSkewMillis;
@@ -65,7 +68,7 @@ public final class HybridLogicalClock {
     long now = timestamp(clock.millis(), 0);
     if (Long.compareUnsigned(now, last) > 0) {
       last = now;
-    } else if (last == -1) {
+    } else if (last == MAX_TIMESTAMP) {
       throw new IllegalStateException("no timestamp is left after " + toString(last));
     } else {
       last++;
@@ -124,7 +127,7 @@ public final class HybridLogicalClock {
     if (counter < 0 || counter >= 1 << COUNTER_BITS) {
       throw new IllegalArgumentException("counter=" + counter + ", must be from 0 to 65535");
     }
-    return Math.min(Math.max(millis, 0), LAST_MILLIS) << COUNTER_BITS | counter;
+    return Math.min(Math.max(millis, 0), MAX_MILLIS) << COUNTER_BITS | counter;
   }
 
   /**

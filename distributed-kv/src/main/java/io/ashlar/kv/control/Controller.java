@@ -112,7 +112,7 @@ public final class Controller {
       return null;
     } else if (hasLeader()) {
       return "the metadata group has a leader, so there is nothing to recover";
-    } else if (!topology.exists() || !doAllFollow(topology)) {
+    } else if (!topology.exists() || !haveAllAdopted(topology)) {
       return "recovery needs all of %s to be connected. If a node cannot return, start an empty one under its name"
           .formatted(topology.members().stream().map(Member::name).toList());
     }
@@ -135,7 +135,10 @@ public final class Controller {
     return null;
   }
 
-  /** Catching up would treat such a partition as complete and empty. */
+  /**
+   * Returns whether all replicas of any partition have lost their directories. Catch-up would treat
+   * such a partition as complete and empty.
+   */
   private boolean hasLostPartitions(Topology topology, BucketDefinition bucket) {
     return bucket.storage() != BucketStorage.MEMORY
         && topology.tableOf(bucket).stream()
@@ -173,7 +176,7 @@ public final class Controller {
     return topology.exists()
         && !topology.hasDirectories()
         && topology.members().get(0).name().equals(links.self().name)
-        && doAllFollow(topology)
+        && haveAllAdopted(topology)
         && !hasLeader();
   }
 
@@ -196,7 +199,7 @@ public final class Controller {
     environment.adopt(TopologyBuilder.nextGeneration(topology));
   }
 
-  private boolean doAllFollow(Topology topology) {
+  private boolean haveAllAdopted(Topology topology) {
     return topology.members().stream()
         .map(member -> links.heartbeatOf(member.name()))
         .allMatch(heartbeat ->
@@ -216,7 +219,7 @@ public final class Controller {
     RaftNode member = leadingMember();
     if (member == null) {
       requests.clear();
-    } else if (!isProposing && (topology.founders().isEmpty() || doAllFollow(topology))) {
+    } else if (!isProposing && (topology.founders().isEmpty() || haveAllAdopted(topology))) {
       TopologyBuilder draft = topology.exists() ? next(member, topology) : first();
       if (draft != null && draft.isChanged()) {
         propose(member, draft.proposedBy(environment.run()).build());
@@ -238,7 +241,10 @@ public final class Controller {
                 }));
   }
 
-  /** A member that is absent may have data, so all must be present and new. */
+  /**
+   * Returns the first topology of a new cluster, or null unless all configured members are
+   * connected and have no topology. An absent member might hold the data of an existing cluster.
+   */
   private @Nullable TopologyBuilder first() {
     boolean areAllNew =
         configured.stream()
@@ -260,7 +266,7 @@ public final class Controller {
       if (heartbeat.run() != member.run()) {
         draft.register(member, heartbeat.run(), heartbeat.address());
       } else if (!member.isServing()
-          && isAbout(heartbeat, member, topology)
+          && isProgressCurrent(heartbeat, member, topology)
           && heartbeat.progress().toCatchUp() == 0
           // Otherwise a rolling restart would stop the next voter before this one has healed.
           && VoterSelector.hasHealed(leader, member.name(), heartbeat)) {
@@ -273,7 +279,7 @@ public final class Controller {
     return draft.isChanged() ? draft : nextRequest(topology);
   }
 
-  private static boolean isAbout(Heartbeat heartbeat, Member member, Topology topology) {
+  private static boolean isProgressCurrent(Heartbeat heartbeat, Member member, Topology topology) {
     Progress progress = heartbeat.progress();
     return progress.incarnation() == member.incarnation() && progress.layout() == topology.layout();
   }
@@ -288,7 +294,7 @@ public final class Controller {
       boolean isDone =
           member.isServing()
               && heartbeat != null
-              && isAbout(heartbeat, member, topology)
+              && isProgressCurrent(heartbeat, member, topology)
               && heartbeat.progress().toCopy() == 0;
       if (member.isLeaving()
           ? VoterSelector.includes(leader, member.name())

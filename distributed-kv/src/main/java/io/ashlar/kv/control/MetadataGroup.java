@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataGroup {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataGroup.class);
   private static final long MAX_LOG_BYTES = 1 << 20;
-  private static final String FOLDER = "kv-group-";
+  private static final String GROUP_PREFIX = "kv-group-";
 
   private final Peers peers;
   private final UnaryOperator<RaftNodeBuilder> options;
@@ -76,7 +76,7 @@ public final class MetadataGroup {
             : peers.cluster().members().keySet().stream().limit(Topology.MAX_VOTERS);
     RaftNodeBuilder builder =
         RaftNode.builder(peers)
-            .group(FOLDER + topology.generation())
+            .group(GROUP_PREFIX + topology.generation())
             .stateMachine(new TopologyRegister(onCommit))
             .maxLogBytes(MAX_LOG_BYTES);
     // Naming a single node as the initial member would bypass the check of Cluster.withBootstrap.
@@ -95,10 +95,10 @@ public final class MetadataGroup {
 
   /** Replaces a member that has failed, or that belongs to another generation. Does not block. */
   void follow(Topology topology) {
-    RaftNode present = node;
-    boolean isFit =
-        present != null && present.failure().isEmpty() && generation == topology.generation();
-    if (!isFit && isReopening.compareAndSet(false, true)) {
+    RaftNode current = node;
+    boolean isUsable =
+        current != null && current.failure().isEmpty() && generation == topology.generation();
+    if (!isUsable && isReopening.compareAndSet(false, true)) {
       blocking.execute(() -> reopen(topology));
     }
   }
@@ -123,17 +123,17 @@ public final class MetadataGroup {
 
   @GuardedBy("lock")
   private void closeMember() {
-    RaftNode present = node;
+    RaftNode current = node;
     node = null;
-    if (present != null) {
-      present.close();
+    if (current != null) {
+      current.close();
     }
   }
 
   /** Returns the member if it belongs to the generation of a topology, otherwise null. */
   @Nullable RaftNode member(Topology topology) {
-    RaftNode present = node;
-    return generation == topology.generation() ? present : null;
+    RaftNode current = node;
+    return generation == topology.generation() ? current : null;
   }
 
   /** Returns this node's heartbeat. */
@@ -146,8 +146,8 @@ public final class MetadataGroup {
       boolean isEmpty,
       Heartbeat.Memory memory,
       Progress progress) {
-    RaftNode present = member(topology);
-    NodeStatus status = present == null ? null : present.status();
+    RaftNode current = member(topology);
+    NodeStatus status = current == null ? null : current.status();
     boolean votes = status != null && status.isVoter() && status.leader().isPresent();
     Cluster cluster = peers.cluster();
     return new Heartbeat(
@@ -156,7 +156,7 @@ public final class MetadataGroup {
         run,
         Addresses.format(Objects.requireNonNull(cluster.members().get(cluster.self()))),
         topology.version(),
-        status == null ? -1 : topology.generation(),
+        status == null ? Heartbeat.NO_GENERATION : topology.generation(),
         status != null && status.isLeader(),
         votes,
         health,
@@ -167,10 +167,10 @@ public final class MetadataGroup {
 
   /** Returns the first line of the member's description. Called in the event loop. */
   public String describe() {
-    RaftNode present = node;
-    return present == null
+    RaftNode current = node;
+    return current == null
         ? "its member is starting"
-        : present.describe().lines().findFirst().orElse("");
+        : current.describe().lines().findFirst().orElse("");
   }
 
   /** Stops the member, after a handover if it leads. */

@@ -1,5 +1,7 @@
 package io.ashlar.kv.control;
 
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.link.Links;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataRequests {
   private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The number of random bits in the first call number. */
+  private static final int FIRST_CALL_BITS = 34;
+
   private static final class Pending {
     final Request request;
     final long deadlineNanos;
@@ -44,12 +49,14 @@ public final class MetadataRequests {
   private final Links links;
   private final Supplier<String> situation;
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
+
+  /** Starts at random, so that a response to an earlier start of the process matches no request. */
   private long lastCall;
 
   public MetadataRequests(Links links, long run, Supplier<String> situation) {
     this.links = links;
     this.situation = situation;
-    this.lastCall = run >>> 30;
+    this.lastCall = run >>> (Long.SIZE - FIRST_CALL_BITS);
   }
 
   /**
@@ -89,7 +96,9 @@ public final class MetadataRequests {
             ? "the list of buckets. The call had no effect: retry later. "
             : "a change, which may still take effect: retry it. ";
     return new NotEnoughReplicasException(
-        1, 0, "the metadata group has not confirmed " + subject + situation.get());
+        /* required= */ 1,
+        /* available= */ 0,
+        "the metadata group has not confirmed " + subject + situation.get());
   }
 
   private void send(long call, Pending request, long now) {
@@ -101,9 +110,10 @@ public final class MetadataRequests {
     }
     byte[] bytes = Fields.encode(request.request::write);
     List<Neighbor> nodes = new ArrayList<>(links.all());
-    Collections.rotate(nodes, -nodes.indexOf(last) - 1); // Another node may respond.
+    // Start after the previous receiver, so that a retry prefers another node.
+    Collections.rotate(nodes, -nodes.indexOf(last) - 1);
     for (Neighbor node : nodes) {
-      if (isReceiver(node, request.request) && sendTo(node, call, request.request, bytes)) {
+      if (isReceiver(node, request.request) && trySendTo(node, call, request.request, bytes)) {
         request.receiver = node;
         request.sentNanos = now;
         return;
@@ -119,19 +129,25 @@ public final class MetadataRequests {
             || (request instanceof Request.Recover ? node.isSelf : heartbeat.leads()));
   }
 
-  private boolean sendTo(Neighbor node, long call, Request request, byte[] bytes) {
+  private boolean trySendTo(Neighbor node, long call, Request request, byte[] bytes) {
     if (links.self().isClient() && request.needsAdministrator()) {
       return links.sendAsAdministrator(node, call, bytes);
     }
     Message.write(
-        links.to(node, Lane.CONTROL, bytes.length), MessageType.REQUEST, call, null, 0, bytes);
+        links.to(node, Lane.CONTROL, bytes.length),
+        MessageType.REQUEST,
+        call,
+        null,
+        NO_NUMBER,
+        bytes);
     return true;
   }
 
-  /** Responds to a request; with a problem if it was not valid. */
+  /** Responds to a request. The {@code problem} explains a rejection, and is null on success. */
   public static void respond(Links links, Neighbor peer, long call, @Nullable String problem) {
     byte[] body = Fields.encode(out -> out.writeText(problem));
-    Message.write(links.to(peer, Lane.CONTROL, body.length), MessageType.OK, call, null, 0, body);
+    Message.write(
+        links.to(peer, Lane.CONTROL, body.length), MessageType.OK, call, null, NO_NUMBER, body);
   }
 
   public void onResponse(Message response) {

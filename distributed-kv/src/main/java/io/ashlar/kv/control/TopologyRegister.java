@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of the metadata group: a register with compare-and-set. Each command is a whole
- * topology, and takes effect unless another one of its version came first. The leader computes it,
- * so nodes of different releases cannot disagree on the result of a command.
+ * topology, and takes effect only if it is newer than the current topology. The leader computes
+ * each topology, so nodes of different releases cannot disagree on the result of a command.
  */
 final class TopologyRegister implements StateMachine {
   private static final String FILE = "topology";
@@ -42,8 +42,8 @@ final class TopologyRegister implements StateMachine {
 
   @Override
   public SnapshotTask snapshot(Path folder) {
-    Topology present = topology;
-    return () -> Files.write(folder.resolve(FILE), present.encode());
+    Topology current = topology;
+    return () -> Files.write(folder.resolve(FILE), current.encode());
   }
 
   @Override

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * the event loop.
  */
 final class VoterSelector {
-  /** The group's list of members is half a second old, so changes keep this distance. */
+  /**
+   * The minimum interval between changes, because the group's member list can be half a second out
+   * of date.
+   */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
   /** A request that lingered could remove a voter long after the reason for that has passed. */

@@ -26,14 +26,17 @@ public final class Admission {
     if (!calls.tryAcquire()) {
       return overloaded(calls.limit() + " calls in progress (maxCalls)");
     }
-    OverloadedException rejection = tryGrow(0, bytes);
+    OverloadedException rejection = tryGrow(/* held= */ 0, bytes);
     if (rejection != null) {
       calls.release();
     }
     return rejection;
   }
 
-  /** Reserves more memory for a call that holds some. */
+  /**
+   * Reserves {@code bytes} more for a call that already holds {@code held} bytes. Returns null on
+   * success, and otherwise the rejection.
+   */
   @Nullable OverloadedException tryGrow(long held, long bytes) {
     return budget.tryReserve(held, bytes)
         ? null

@@ -81,8 +81,9 @@ public final class Binding {
   }
 
   /**
-   * Ties this to the bucket of its name in a topology, so that it never creates or uses a later
-   * one. If there is no such bucket, it counts as dropped.
+   * Pins this binding to the bucket that has its name in the given topology, so that it never
+   * creates or uses a later bucket with the same name. If there is no such bucket, it counts as
+   * dropped.
    */
   public void pin(Topology topology) {
     pinned = topology;

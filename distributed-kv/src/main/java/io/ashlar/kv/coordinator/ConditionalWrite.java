@@ -34,17 +34,20 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
    * Makes the write depend on the current value.
    *
    * @param value a cell that was read, a new one without a tag, or a tombstone for an absent key
-   * @param lost as {@link Swap#retries}
+   * @param retries as {@link Swap#retries}
    * @param keepsExpiry as {@link Swap#keepsExpiry}
    */
-  public ConditionalWrite expecting(Cell value, int lost, boolean keepsExpiry) {
+  public ConditionalWrite expecting(Cell value, int retries, boolean keepsExpiry) {
     expected = value;
-    retries = lost;
+    this.retries = retries;
     this.keepsExpiry = keepsExpiry;
     return this;
   }
 
-  /** Returns what the key held instead of the expected value, or null if it has been written. */
+  /**
+   * Returns the cell that the key held instead of the expected value, or null if the write was
+   * applied.
+   */
   public @Nullable Cell conflict() {
     return conflict;
   }
@@ -61,12 +64,12 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void send(Neighbor proposer) {
-    cell.stamp(0, 0, bound.type());
+    cell.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
     if (timeToLiveMillis > 0) {
       cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
     }
     if (expected != null && expected.counter() == 0) {
-      expected.stamp(0, 0, bound.type());
+      expected.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
     }
     byte[] fingerprint = expected == null ? null : Swap.fingerprint(expected);
     long deadline = proposer.earliestTickerAt(deadlineNanos);
@@ -75,7 +78,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void accept(int position, Message response) {
-    if (!response.isApplied() && reserve(response.cell().length)) {
+    if (!response.isApplied() && tryReserve(response.cell().length)) {
       conflict = response.cell().copy();
     }
   }

@@ -35,6 +35,9 @@ public final class Coordinator {
   private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
   private static final int NANOS_PER_MILLI = 1_000_000;
 
+  /** The number of random bits in the first round number. */
+  private static final int FIRST_ROUND_BITS = 20;
+
   /** The surroundings of a coordinator. */
   public interface Environment {
     /** Asks the cluster to define a bucket. The future completes in the event loop. */
@@ -70,7 +73,7 @@ public final class Coordinator {
   final MemberView members;
   final ShardCounters counters = new ShardCounters();
 
-  /** The time at the start of the turn. */
+  /** The ticker's reading at the start of the current event loop iteration (a <i>turn</i>). */
   long now;
 
   private final Settings settings;
@@ -84,7 +87,7 @@ public final class Coordinator {
   private final List<@Nullable Operation<?>> slots = new ArrayList<>();
 
   private int[] freeSlots = new int[16];
-  private int free;
+  private int freeSlotCount;
 
   /** Starts at random, so that a response to an earlier start of the process matches no call. */
   private long rounds;
@@ -93,7 +96,10 @@ public final class Coordinator {
 
   private long writer;
 
-  /** The only time that the hybrid clock sees, because it would keep one wrong reading for good. */
+  /**
+   * The last wall-clock reading that the cluster did not contradict. The hybrid clock sees only
+   * these readings, because it never moves back after a reading that is too far ahead.
+   */
   private Instant checkedInstant = Instant.EPOCH;
 
   /** Read at most once in a turn. */
@@ -112,7 +118,7 @@ public final class Coordinator {
     this.clock = new HybridLogicalClock(() -> checkedInstant, settings.maxClockSkew());
     this.clusterClock =
         new ClusterClock(links, settings.clock(), settings.ticker(), settings.maxClockSkew());
-    this.rounds = settings.run() >>> 44;
+    this.rounds = settings.run() >>> (Long.SIZE - FIRST_ROUND_BITS);
   }
 
   /** Reads the clocks. */
@@ -127,7 +133,7 @@ public final class Coordinator {
   }
 
   public boolean isBusy() {
-    return free < slots.size();
+    return freeSlotCount < slots.size();
   }
 
   /** Returns whether no quorum has formed yet, and calls still wait for one. For any thread. */
@@ -137,7 +143,8 @@ public final class Coordinator {
 
   /**
    * Returns how long a proposal may take, which usually leaves its callers time to try another
-   * proposer. A caller's own deadline has no say, because it would then disturb the others.
+   * proposer. The callers' deadlines are ignored, because one short deadline would fail the whole
+   * batch.
    */
   long proposalNanos() {
     return settings.timeout().toNanos() / 4 * 3;
@@ -162,20 +169,20 @@ public final class Coordinator {
   }
 
   private void register(Operation<?> operation) {
-    if (free == 0) {
+    if (freeSlotCount == 0) {
       slots.add(null);
       release(slots.size() - 1);
     }
-    int slot = freeSlots[--free];
+    int slot = freeSlots[--freeSlotCount];
     slots.set(slot, operation);
     operation.number = slot;
   }
 
   private void release(int slot) {
-    if (free == freeSlots.length) {
-      freeSlots = Arrays.copyOf(freeSlots, 2 * free);
+    if (freeSlotCount == freeSlots.length) {
+      freeSlots = Arrays.copyOf(freeSlots, 2 * freeSlotCount);
     }
-    freeSlots[free++] = slot;
+    freeSlots[freeSlotCount++] = slot;
     slots.set(slot, null);
   }
 
@@ -300,7 +307,7 @@ public final class Coordinator {
     });
   }
 
-  /** Fails a call whose deadline has passed, and returns whether it has. */
+  /** Fails a call whose deadline has passed, and returns true if it did so. */
   boolean expireIfOverdue(Operation<?> operation) {
     if (now - operation.deadlineNanos < 0) {
       return false;
@@ -312,8 +319,8 @@ public final class Coordinator {
     } else {
       operation.fail(
           new NotEnoughReplicasException(
-              1,
-              0,
+              /* required= */ 1,
+              /* available= */ 0,
               "the bucket %s could not be opened%s. The call had no effect: retry later. %s"
                   .formatted(operation.binding.request.name(), elapsed, environment.situation())));
     }
@@ -353,7 +360,7 @@ public final class Coordinator {
   /**
    * Reads the clock for {@link #nextTimestamp}, and returns false if the cluster contradicts it.
    */
-  boolean readClock() {
+  boolean tryReadClock() {
     Instant reading = settings.clock().instant();
     if (!isPlausible(reading)) {
       time = null; // The process may have been suspended since the turn began.
@@ -374,7 +381,8 @@ public final class Coordinator {
   }
 
   /**
-   * The counter begins at the fraction of the millisecond, which orders writers that share a clock.
+   * Returns a new hybrid timestamp. Its counter starts at the elapsed fraction of the millisecond,
+   * so that writers that share a clock are ordered within a millisecond too.
    */
   long nextTimestamp() {
     Instant instant = checkedInstant;
@@ -394,7 +402,7 @@ public final class Coordinator {
   void observe(Binding.Bound bound, Cell cell) {
     if (bound.bucket().model() == Model.LAST_WRITE_WINS
         && cell.counter() > clock.latest()
-        && readClock()) {
+        && tryReadClock()) {
       clock.observe(cell.counter());
     }
   }

@@ -45,7 +45,7 @@ public final class CountOperation extends QuorumOperation<OptionalLong> {
 
   @Override
   void send(Neighbor replica) {
-    Message.count(to(replica, 0), number, key, coordinator.time().earliestMillis());
+    Message.count(to(replica, /* size= */ 0), number, key, coordinator.time().earliestMillis());
   }
 
   @Override

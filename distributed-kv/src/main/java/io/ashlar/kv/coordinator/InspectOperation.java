@@ -1,5 +1,7 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
+
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.link.Neighbor;
@@ -67,10 +69,10 @@ public final class InspectOperation extends Operation<Explanation> {
         awaited.add(replica.name);
         ByteOutput batch =
             coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
-        Message.fetch(batch, number, key, true);
+        Message.fetch(batch, number, key, /* wantsCell= */ true);
       }
     }
-    tick(0);
+    tick(/* now= */ 0);
   }
 
   @Override
@@ -86,7 +88,7 @@ public final class InspectOperation extends Operation<Explanation> {
     } else {
       cells.put(from.name, response.hasBody() ? response.cell().copy() : null);
     }
-    tick(0);
+    tick(/* now= */ 0);
   }
 
   @Override
@@ -94,6 +96,7 @@ public final class InspectOperation extends Operation<Explanation> {
     awaited.remove(neighbor.name);
   }
 
+  /** Ends the call once no response is outstanding. The time is not used. */
   @Override
   void tick(long now) {
     if (awaited.isEmpty()) {
@@ -101,25 +104,30 @@ public final class InspectOperation extends Operation<Explanation> {
     }
   }
 
+  /** Succeeds with the responses so far, because a missing response is part of the explanation. */
   @Override
   void abort(String circumstance) {
-    Binding.Bound present = Objects.requireNonNull(bound);
+    Binding.Bound definition = Objects.requireNonNull(bound);
     Cell newest = null;
     for (Cell cell : cells.values()) {
-      newest = Merge.of(newest, 0, cell, 0);
+      newest = Merge.of(newest, NO_FLOOR, cell, NO_FLOOR);
     }
-    ReplicaSet replicas = present.table().get(partition);
+    ReplicaSet replicas = definition.table().get(partition);
     List<Explanation.ReplicaState> states = new ArrayList<>();
     for (int member : replicas.current()) {
-      String name = present.topology().nameOf(member);
+      String name = definition.topology().nameOf(member);
       Cell cell = cells.get(name);
       String state =
           cells.containsKey(name)
-              ? Merge.changes(cell, Merge.of(cell, 0, newest, 0)) ? "is behind" : "is current"
+              ? Merge.changes(cell, Merge.of(cell, NO_FLOOR, newest, NO_FLOOR))
+                  ? "is behind"
+                  : "is current"
               : problems.getOrDefault(
                   name, awaited.contains(name) ? "has not responded" : "is not connected");
       String version =
-          cell != null ? version(present, cell) : cells.containsKey(name) ? "nothing" : "unknown";
+          cell != null
+              ? version(definition, cell)
+              : cells.containsKey(name) ? "nothing" : "unknown";
       states.add(new Explanation.ReplicaState(name, state, version));
     }
     succeed(
@@ -129,7 +137,7 @@ public final class InspectOperation extends Operation<Explanation> {
             partition,
             replicas.required(readQuorum),
             states,
-            newest == null ? "" : reason(present, newest)));
+            newest == null ? "" : reason(definition, newest)));
   }
 
   private static String version(Binding.Bound bound, Cell cell) {
@@ -154,12 +162,12 @@ public final class InspectOperation extends Operation<Explanation> {
     return bound.topology().nameOf((int) (writer >>> Cell.MEMBER_SHIFT));
   }
 
-  private String reason(Binding.Bound present, Cell newest) {
+  private String reason(Binding.Bound definition, Cell newest) {
     if (newest.hasSiblings()) {
       return SiblingSet.of(newest).values().size() + " siblings, which no writer has replaced";
     }
     return (coordinator.isLive(newest) ? "the value of " : "no value, because of ")
-        + version(present, newest)
+        + version(definition, newest)
         + (newest.isTombstone() || coordinator.isLive(newest) ? "" : ", which has expired");
   }
 }

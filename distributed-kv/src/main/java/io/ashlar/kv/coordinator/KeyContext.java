@@ -31,7 +31,7 @@ public final class KeyContext {
   }
 
   /**
-   * Returns the context of a read; without a definition, that of a writer that has read nothing.
+   * Returns the context of a read. Pass a null {@code bound} for a writer that has read nothing.
    */
   public static KeyContext of(
       String bucket, byte[] encodedKey, Binding.@Nullable Bound bound, SiblingSet read) {
@@ -48,7 +48,8 @@ public final class KeyContext {
   }
 
   /**
-   * Returns what was seen in a bucket. A read of an earlier bucket of its name has seen nothing.
+   * Returns the versions that the read has seen, or none if it read an earlier bucket with the same
+   * name.
    */
   SiblingSet seenIn(Binding.Bound bound) {
     return origin == originOf(bound) ? seen : SiblingSet.EMPTY;

@@ -25,7 +25,7 @@ public final class KvStats {
     CLOCK_SKEW(4),
     OTHER(5);
 
-    /** The place among the constants. */
+    /** The ordinal, which is used to index the counters. */
     final int index;
 
     Outcome(int index) {
@@ -46,10 +46,11 @@ public final class KvStats {
     }
   }
 
-  private static final int SIZE = Outcome.values().length;
+  private static final int OUTCOME_COUNT = Outcome.values().length;
 
   private final List<ObjLongConsumer<OperationKind>> timers = new CopyOnWriteArrayList<>();
-  private final AtomicLongArray counts = new AtomicLongArray(SIZE * OperationKind.values().length);
+  private final AtomicLongArray counts =
+      new AtomicLongArray(OUTCOME_COUNT * OperationKind.values().length);
 
   /** The calls of each kind that were rejected before they reached the node's thread. */
   private final AtomicLongArray rejected = new AtomicLongArray(OperationKind.values().length);
@@ -71,7 +72,7 @@ public final class KvStats {
   }
 
   void add(OperationKind kind, @Nullable Throwable failure) {
-    int index = kind.index * SIZE + Outcome.of(failure).index;
+    int index = kind.index * OUTCOME_COUNT + Outcome.of(failure).index;
     counts.setRelease(index, counts.getPlain(index) + 1);
   }
 
@@ -92,7 +93,7 @@ public final class KvStats {
   }
 
   public long count(OperationKind kind, Outcome outcome) {
-    long ended = counts.get(kind.index * SIZE + outcome.index);
+    long ended = counts.get(kind.index * OUTCOME_COUNT + outcome.index);
     return outcome == Outcome.OVERLOADED ? ended + rejected.get(kind.index) : ended;
   }
 }

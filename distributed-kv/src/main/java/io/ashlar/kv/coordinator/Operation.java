@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of its result
  */
 public abstract class Operation<T extends @Nullable Object> implements Runnable {
-  /** About the memory of a call apart from its key and value. */
-  static final int OVERHEAD = 400;
+  /** The estimated memory of a call, excluding its key and value. */
+  static final int OVERHEAD_BYTES = 400;
 
   /** How the caller receives the result. */
   public enum Delivery {
@@ -64,7 +64,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
 
   abstract void onDisconnected(Neighbor neighbor);
 
-  /** Sends what is due. */
+  /** Sends the requests and retries that are due. */
   abstract void tick(long now);
 
   /** Ends the call before it has a result. */
@@ -75,7 +75,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     this.delivery = delivery;
     startNanos = start;
     deadlineNanos = deadline;
-    reservedBytes = (long) OVERHEAD + size();
+    reservedBytes = (long) OVERHEAD_BYTES + size();
     return coordinator.admission.tryAcquire(reservedBytes);
   }
 
@@ -83,9 +83,12 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     return delivery;
   }
 
-  /** Reserves memory for a response, or fails the call. */
-  final boolean reserve(int bytes) {
-    if (bytes < OVERHEAD) {
+  /**
+   * Reserves memory for a response. If the budget is exhausted, fails the call and returns false.
+   * Small responses count as part of the call's overhead.
+   */
+  final boolean tryReserve(int bytes) {
+    if (bytes < OVERHEAD_BYTES) {
       return true;
     }
     OverloadedException rejection = coordinator.admission.tryGrow(reservedBytes, bytes);

@@ -6,7 +6,7 @@ public enum OperationKind {
   WRITE(1),
   SCAN(2);
 
-  /** The place among the constants. */
+  /** The ordinal, which is used to index the counters. */
   final int index;
 
   OperationKind(int index) {

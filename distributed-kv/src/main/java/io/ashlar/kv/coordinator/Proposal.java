@@ -1,6 +1,8 @@
 package io.ashlar.kv.coordinator;
 
 import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+import static io.ashlar.kv.version.Cell.NO_TYPE;
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
 
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
@@ -38,16 +40,29 @@ import org.jspecify.annotations.Nullable;
  * if its deadline has not passed <i>after</i> the prepare round. A write that begins after the
  * deadline then needs a greater ballot than this one, however long the accept round is delayed.
  *
- * <p>A batch of reads prepares only if it finds a promise. Otherwise it writes the newest cell back
- * with its tag, because a promise of its own would send further reads here, and a key that is only
- * read would be rewritten indefinitely.
+ * <p>A read-only batch skips the prepare round unless it finds an outstanding promise. It writes
+ * the newest cell back under its existing tag. Preparing would leave a promise that forces later
+ * reads through a proposal too, so the key would be rewritten indefinitely.
  */
 final class Proposal extends QuorumOperation<@Nullable Void> {
   /** A forwarded call, and the memory that it holds. */
   record Call(Neighbor sender, long number, Swap swap, int bytes) {}
 
-  /** The cell that a call has found, and whether the call has replaced it or came too late. */
-  record Verdict(Cell found, boolean isApplied, boolean isOverdue) {}
+  /** The effect of a call on its key. */
+  enum Outcome {
+    APPLIED,
+    /** The call is a read, or its condition does not hold. */
+    NOT_APPLIED,
+    /** The call is a write whose deadline has passed. */
+    OVERDUE
+  }
+
+  /** The cell that a call has found, and the call's outcome. */
+  record Verdict(Cell found, Outcome outcome) {
+    boolean isApplied() {
+      return outcome == Outcome.APPLIED;
+    }
+  }
 
   /** A cell that was sent for acceptance, with a verdict for each call. */
   private record Attempt(Cell cell, List<Verdict> verdicts) {}
@@ -64,8 +79,8 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   private Cell ballot = Cell.tombstone();
   private boolean isAccepting;
   private @Nullable Cell merged;
-  private long floor;
-  private long high;
+  private long purgeFloor;
+  private long highestSeenCounter;
   private boolean isPreempted;
   private long restartNanos;
 
@@ -83,21 +98,22 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   }
 
   /**
-   * Adds the waiting calls to the batch, but no new value unless the replicas have confirmed that
-   * they have room. A caller that has often lost goes first, so that it does not starve.
+   * Moves waiting calls into the batch. Replicas check their capacity for a value during the
+   * prepare round only if the batch contains a new value. Otherwise, waiting calls that add a value
+   * stay queued. Calls with the most retries go first, so that they do not starve.
    */
   private void admitWaiting() {
-    boolean hasRoom = growthBytes() > 0;
-    Predicate<Call> fits = call -> hasRoom || call.swap.growthBytes() == 0;
-    waiting.stream().filter(fits).forEach(batch::add);
-    waiting.removeIf(fits);
+    boolean wasCapacityChecked = growthBytes() > 0;
+    Predicate<Call> mayJoin = call -> wasCapacityChecked || call.swap.growthBytes() == 0;
+    waiting.stream().filter(mayJoin).forEach(batch::add);
+    waiting.removeIf(mayJoin);
     batch.sort(Comparator.comparingInt(call -> -call.swap.retries()));
   }
 
   /** Returns whether a replica may hold the effect of a call of the batch. */
   boolean mayHaveApplied(int index) {
     return mayHaveWritten()
-        && attempts.stream().anyMatch(each -> each.verdicts.get(index).isApplied);
+        && attempts.stream().anyMatch(each -> each.verdicts.get(index).isApplied());
   }
 
   @Override
@@ -139,12 +155,14 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   }
 
   private void beginBallot() {
-    long counter = coordinator.counters.next(key, Math.max(high, bound.topology().counterBase()));
-    ballot = Cell.tombstone().stamp(counter, coordinator.writer(), 0);
+    long counter =
+        coordinator.counters.next(
+            key, Math.max(highestSeenCounter, bound.topology().counterBase()));
+    ballot = Cell.tombstone().stamp(counter, coordinator.writer(), NO_TYPE);
     isAccepting = false;
     isPreempted = false;
     merged = null;
-    floor = 0;
+    purgeFloor = NO_FLOOR;
   }
 
   @Override
@@ -155,9 +173,9 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
       Priority priority = growth > 0 ? Priority.ADMITTED : Priority.URGENT;
       Message.store(to(replica, cell.length), number, key, priority, cell);
     } else if (isQuerying()) {
-      Message.fetch(to(replica, 0), number, key, true);
+      Message.fetch(to(replica, /* size= */ 0), number, key, /* wantsCell= */ true);
     } else {
-      Message.write(to(replica, 0), MessageType.PREPARE, number, key, growth, ballot);
+      Message.write(to(replica, /* size= */ 0), MessageType.PREPARE, number, key, growth, ballot);
     }
   }
 
@@ -166,11 +184,15 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   void accept(int position, Message response) {
     if (!isAccepting && position < replicas.current().size()) {
       Cell cell = response.hasBody() ? response.cell() : null;
-      Cell next = Merge.of(merged, floor, cell, response.purgeFloor());
-      if (Merge.changes(merged, next) && (next == null || reserve(next.length))) {
-        merged = next == null ? null : next.copy();
+      Cell next = Merge.of(merged, purgeFloor, cell, response.purgeFloor());
+      if (Merge.changes(merged, next)) {
+        if (next == null) {
+          merged = null;
+        } else if (tryReserve(next.length)) {
+          merged = next.copy();
+        }
       }
-      floor = Math.max(floor, response.purgeFloor());
+      purgeFloor = Math.max(purgeFloor, response.purgeFloor());
     }
   }
 
@@ -183,7 +205,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
       beginAccepting(newest);
     } else if (newest.hasPromise()) {
       prepare();
-    } else if (newest.counter() <= floor) {
+    } else if (newest.counter() <= purgeFloor) {
       verdicts = evaluate(newest).verdicts;
       succeed(null); // The key is absent, or all replicas have its cell.
     } else {
@@ -212,9 +234,12 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     resume();
   }
 
-  /** Up to the purge floor, a later deletion may have vanished without a trace. */
+  /**
+   * Returns whether a rival may have written the key after this proposal's first attempt. If the
+   * purge floor has reached that attempt, a rival's tombstone may already have been purged.
+   */
   private boolean mayBeOvertaken(Cell first, Cell newest) {
-    return newest.compareTags(first) > 0 || floor >= first.counter();
+    return newest.compareTags(first) > 0 || purgeFloor >= first.counter();
   }
 
   private Attempt evaluate(Cell newest) {
@@ -224,10 +249,12 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     List<Verdict> results = new ArrayList<>();
     long nanos = coordinator.readTicker();
     for (Call call : batch) {
-      boolean isOverdue = call.swap.isOverdue(nanos);
-      boolean isApplied = !isOverdue && call.swap.appliesTo(fingerprint);
-      results.add(new Verdict(found, isApplied, isOverdue));
-      if (isApplied) {
+      if (call.swap.isOverdue(nanos)) {
+        results.add(new Verdict(found, Outcome.OVERDUE));
+      } else if (!call.swap.appliesTo(fingerprint)) {
+        results.add(new Verdict(found, Outcome.NOT_APPLIED));
+      } else {
+        results.add(new Verdict(found, Outcome.APPLIED));
         cell = call.swap.replacementOf(found).acceptedAt(ballot);
         found = cell;
         fingerprint = Swap.fingerprint(found);
@@ -236,10 +263,10 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     return new Attempt(cell, results);
   }
 
-  /** Backs off for a random share of the time so far, so that one of two rivals can finish. */
+  /** Backs off for a random fraction of the elapsed time, so that one of two rivals can finish. */
   @Override
   void onOutdated(long counter) {
-    high = Math.max(high, counter);
+    highestSeenCounter = Math.max(highestSeenCounter, counter);
     isPreempted = true;
     restartNanos =
         coordinator.now + Math.floorMod(ballot.digest(), coordinator.now - startNanos + 1);

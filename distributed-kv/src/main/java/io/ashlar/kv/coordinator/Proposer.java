@@ -50,7 +50,12 @@ final class Proposer {
         Binding binding =
             new Binding(
                 new Request.Define(
-                    bucket.name(), bucket.model(), null, 0, bucket.key(), bucket.values().get(0)));
+                    bucket.name(),
+                    bucket.model(),
+                    /* storage= */ null,
+                    /* replicas= */ 0,
+                    bucket.key(),
+                    bucket.values().get(0)));
         binding.pin(next);
         bindings.put(bucket.id(), binding);
       }
@@ -62,21 +67,21 @@ final class Proposer {
     byte[] key = request.key;
     Swap swap = swapOf(request);
     if (epoch != topology.epoch()) {
-      reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
+      reject(sender, request.call, Rejection.OTHER_EPOCH, Message.NO_CULPRIT);
       return;
     } else if (swap == null || !KeyLayout.isValid(key, topology.partitions())) {
-      reject(sender, request.call, Rejection.MALFORMED, 0);
+      reject(sender, request.call, Rejection.MALFORMED, Message.NO_CULPRIT);
       return;
     }
     Binding binding = bindings.get(KeyLayout.bucket(key));
-    int bytes = Operation.OVERHEAD + key.length + swap.growthBytes();
+    int bytes = Operation.OVERHEAD_BYTES + key.length + swap.growthBytes();
     if (binding == null) {
-      reject(sender, request.call, Rejection.OTHER_EPOCH, 0);
+      reject(sender, request.call, Rejection.OTHER_EPOCH, Message.NO_CULPRIT);
     } else if (swap.isOverdue(coordinator.now)) {
       // Its prepare round would only disturb the proposer to which the caller has turned.
-      reject(sender, request.call, Rejection.OVERDUE, 0);
-    } else if (coordinator.admission.tryGrow(0, bytes) != null) {
-      reject(sender, request.call, Rejection.BUSY, 0);
+      reject(sender, request.call, Rejection.OVERDUE, Message.NO_CULPRIT);
+    } else if (coordinator.admission.tryGrow(/* held= */ 0, bytes) != null) {
+      reject(sender, request.call, Rejection.BUSY, Message.NO_CULPRIT);
     } else {
       Proposal.Call call = new Proposal.Call(sender, request.call, swap, bytes);
       Proposal running = proposals.get(ByteBuffer.wrap(key));
@@ -112,26 +117,26 @@ final class Proposer {
   void ended(Proposal proposal, @Nullable Throwable failure) {
     proposals.remove(ByteBuffer.wrap(proposal.key));
     coordinator.admission.shrink(proposal.reservedBytes);
-    boolean lacksRoom = failure instanceof OverloadedException && proposal.growthBytes() > 0;
-    List<Proposal.Call> again = new ArrayList<>();
+    boolean lacksCapacity = failure instanceof OverloadedException && proposal.growthBytes() > 0;
+    List<Proposal.Call> toRetry = new ArrayList<>();
     for (int i = 0; i < proposal.batch.size(); i++) {
       Proposal.Call call = proposal.batch.get(i);
-      if (failure == null && proposal.verdicts.get(i).isOverdue()) {
-        reject(call, Rejection.OVERDUE, 0);
+      if (failure == null && proposal.verdicts.get(i).outcome() == Proposal.Outcome.OVERDUE) {
+        reject(call, Rejection.OVERDUE, Message.NO_CULPRIT);
       } else if (failure == null) {
         respond(call, proposal.verdicts.get(i));
       } else if (proposal.mayHaveApplied(i)) {
-        reject(call, Rejection.UNDECIDED, 0);
-      } else if (lacksRoom && call.swap().growthBytes() == 0) {
-        again.add(call);
+        reject(call, Rejection.UNDECIDED, Message.NO_CULPRIT);
+      } else if (lacksCapacity && call.swap().growthBytes() == 0) {
+        toRetry.add(call);
       } else {
         reject(call, proposal, failure);
       }
     }
     if (failure instanceof NotEnoughReplicasException) {
       proposal.waiting.forEach(call -> reject(call, proposal, failure));
-    } else if (!again.isEmpty()) {
-      begin(proposal.binding, proposal.key, again, proposal.waiting);
+    } else if (!toRetry.isEmpty()) {
+      begin(proposal.binding, proposal.key, toRetry, proposal.waiting);
     } else if (!proposal.waiting.isEmpty()) {
       begin(proposal.binding, proposal.key, proposal.waiting, List.of());
     }
@@ -139,8 +144,9 @@ final class Proposer {
 
   private void respond(Proposal.Call call, Proposal.Verdict verdict) {
     Cell found = verdict.isApplied() ? Cell.tombstone() : verdict.found();
-    if (found.length > Operation.OVERHEAD && coordinator.links.isCongested(call.sender().name)) {
-      reject(call, Rejection.BUSY, 0);
+    if (found.length > Operation.OVERHEAD_BYTES
+        && coordinator.links.isCongested(call.sender().name)) {
+      reject(call, Rejection.BUSY, Message.NO_CULPRIT);
       return;
     }
     coordinator.admission.shrink(call.bytes());
@@ -155,10 +161,12 @@ final class Proposer {
     if (reason == Rejection.FULL
         || reason == Rejection.DISK_FULL
         || reason == Rejection.PREEMPTED) {
-      reject(call, reason, culprit == null ? 0 : culprit.id());
+      reject(call, reason, culprit == null ? Message.NO_CULPRIT : culprit.id());
     } else {
       reject(
-          call, failure instanceof OverloadedException ? Rejection.BUSY : Rejection.NO_QUORUM, 0);
+          call,
+          failure instanceof OverloadedException ? Rejection.BUSY : Rejection.NO_QUORUM,
+          Message.NO_CULPRIT);
     }
   }
 
@@ -168,6 +176,7 @@ final class Proposer {
   }
 
   private void reject(Neighbor sender, long call, Rejection reason, int culprit) {
-    Message.reject(coordinator.links.to(sender, Lane.COORDINATOR, 0), call, culprit, reason);
+    Message.reject(
+        coordinator.links.to(sender, Lane.COORDINATOR, /* size= */ 0), call, culprit, reason);
   }
 }

@@ -5,6 +5,7 @@ import static io.ashlar.kv.coordinator.Positions.contains;
 import static io.ashlar.kv.coordinator.Positions.count;
 import static io.ashlar.kv.coordinator.Positions.intersection;
 import static io.ashlar.kv.coordinator.Positions.union;
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
 import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 
 import io.ashlar.kv.ClockSkewException;
@@ -104,10 +105,13 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     return !isQuerying() && kind() == OperationKind.WRITE;
   }
 
-  /** A replica has rejected a tag as too old, and would accept one above a counter. */
+  /**
+   * Called when a replica has rejected a tag as too old. It would accept a tag above {@code
+   * counter}.
+   */
   void onOutdated(long counter) {}
 
-  /** A replica has no room for the cell on its disk. */
+  /** Called when a replica has rejected the cell because its disk is full. */
   void onDiskFull() {}
 
   /** Returns whether the call will start again, so that a hopeless round does not end it. */
@@ -211,7 +215,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     if (coordinator.links.isCongested(replica)) {
       return false;
     } else if (onlyConfirmsEpoch(position)) {
-      Message.probe(to(replica, 0), number, key, 0);
+      Message.probe(to(replica, /* size= */ 0), number, key, /* growthBytes= */ 0);
     } else {
       send(replica);
     }
@@ -236,7 +240,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   final void propose(Neighbor proposer, Swap swap) {
     byte[] body = swap.encode();
     ByteOutput batch = coordinator.links.to(proposer, Lane.COORDINATOR, key.length + body.length);
-    Message.write(batch, MessageType.PROPOSE, number, key, 0, body);
+    Message.write(batch, MessageType.PROPOSE, number, key, NO_NUMBER, body);
   }
 
   // Receiving
@@ -275,7 +279,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     round.onRejection(position, reason);
     if (rejection == null || rejection.isTransient || !reason.isTransient) {
       rejection = reason;
-      boolean isRelayed = isForwarding() && response.culprit() != 0;
+      boolean isRelayed = isForwarding() && response.culprit() != Message.NO_CULPRIT;
       rejecter = isRelayed ? bound.topology().nameOf(response.culprit()) : from.name;
     }
     if (hasEffect() && !round.mayHaveStored(reason)) {
@@ -331,7 +335,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
 
   /** Fails the call for a reason that the state of the replicas or their rejection explains. */
   final void giveUp() {
-    abort("");
+    abort(/* circumstance= */ "");
   }
 
   @Override

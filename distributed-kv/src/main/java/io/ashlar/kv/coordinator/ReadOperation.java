@@ -7,7 +7,9 @@ import static io.ashlar.kv.coordinator.Positions.intersection;
 import static io.ashlar.kv.coordinator.Positions.only;
 import static io.ashlar.kv.coordinator.Positions.union;
 import static io.ashlar.kv.coordinator.Positions.without;
+import static io.ashlar.kv.protocol.Message.NO_CALL;
 import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
 
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
@@ -50,6 +52,9 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   private static final byte[] NO_VALUE = {};
 
+  /** The digest of an absent cell. */
+  private static final long NO_DIGEST = 0;
+
   private final int readQuorum;
 
   /** If false, only one replica sends a large cell, and the others send its digest. */
@@ -62,18 +67,18 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;
 
-  /** The digest of the merged cell including its value, or 0. */
+  /** The digest of the merged cell including its value, or {@link #NO_DIGEST}. */
   private long mergedDigest;
 
-  private long floor;
+  private long purgeFloor;
 
-  /** The digest of each replica's cell, or 0. */
+  /** The digest of each replica's cell, or {@link #NO_DIGEST}. */
   private long[] digests = {};
 
   /** The replicas that have sent only a digest. */
   private int digestOnly;
 
-  /** Creates a read; a quorum of 0 is a majority. */
+  /** Creates a read. The quorum may be {@code ReplicaSet.MAJORITY}. */
   public ReadOperation(
       Coordinator coordinator, Binding binding, byte[] encodedKey, int readQuorum) {
     super(coordinator, binding, OperationKind.READ, encodedKey);
@@ -89,8 +94,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   void resume() {
     merged = null;
     value = NO_VALUE;
-    mergedDigest = 0;
-    floor = 0;
+    mergedDigest = NO_DIGEST;
+    purgeFloor = NO_FLOOR;
     digests = new long[replicas.size()];
     digestOnly = NONE;
     hasRequestedCell = false;
@@ -103,13 +108,13 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
    */
   @Override
   boolean tryPrepareRequests() {
-    return reserveUpTo(binding.cellBytes);
+    return tryReserveUpTo(binding.cellBytes);
   }
 
-  private boolean reserveUpTo(int bytes) {
+  private boolean tryReserveUpTo(int bytes) {
     int more = bytes - reservedResponseBytes;
     reservedResponseBytes = Math.max(reservedResponseBytes, bytes);
-    return reserve(more);
+    return tryReserve(more);
   }
 
   @Override
@@ -119,7 +124,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     } else if (isForwarding()) {
       propose(replica, Swap.READ);
     } else {
-      Message.fetch(to(replica, 0), number, key, wantsAllCells || !hasRequestedCell);
+      Message.fetch(to(replica, /* size= */ 0), number, key, wantsAllCells || !hasRequestedCell);
       hasRequestedCell = true;
     }
   }
@@ -141,24 +146,24 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     }
     Cell cell = response.hasBody() ? response.cell() : null;
     if (isForwarding()) {
-      keep(reserveUpTo(response.cell().length) ? cell : null);
+      keep(tryReserveUpTo(response.cell().length) ? cell : null);
       return;
     }
     digests[position] = digestOf(cell);
     binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
     if (digests[position] != mergedDigest) {
       Cell known = merged == null ? null : merged.withValue(value);
-      Cell next = Merge.of(known, floor, cell, response.purgeFloor());
-      if (Merge.changes(known, next) && (next == null || reserveUpTo(next.length))) {
+      Cell next = Merge.of(known, purgeFloor, cell, response.purgeFloor());
+      if (Merge.changes(known, next) && (next == null || tryReserveUpTo(next.length))) {
         keep(next);
         mergedDigest = Merge.changes(cell, next) ? digestOf(next) : digests[position];
       }
     }
-    floor = Math.max(floor, response.purgeFloor());
+    purgeFloor = Math.max(purgeFloor, response.purgeFloor());
   }
 
   private static long digestOf(@Nullable Cell cell) {
-    return cell == null ? 0 : cell.digest();
+    return cell == null ? NO_DIGEST : cell.digest();
   }
 
   /** Copies a cell, because the bytes of its message will be reused. */
@@ -193,7 +198,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     if (without(digestOnly, holders) != NONE) {
       wantsAllCells = true;
       resume();
-    } else if (cell == null || cell.counter() <= floor) {
+    } else if (cell == null || cell.counter() <= purgeFloor) {
       finish(cell); // All replicas have everything up to the purge floor.
     } else if (bound.bucket().model().isLinearizable() && !replicas.isQuorum(holders, MAJORITY)) {
       if (canSend(cell)) {
@@ -228,7 +233,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
       Neighbor replica = coordinator.members.neighbor(replicas.member(first(left)));
       if (replica != null && !coordinator.links.isCongested(replica)) {
         coordinator.stats.addRepair();
-        store(replica, 0);
+        store(replica, NO_CALL);
       }
     }
   }
@@ -249,8 +254,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   /**
    * Repeats the read with a write-back that may use the reserved disk space, unless the other
-   * replicas complete it first. If every write-back could, reads would fill the disk of a lagging
-   * replica.
+   * replicas complete it first. If every write-back could use that space, reads would fill the disk
+   * of a lagging replica.
    */
   @Override
   void onDiskFull() {

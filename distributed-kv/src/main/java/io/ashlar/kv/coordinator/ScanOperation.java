@@ -1,5 +1,8 @@
 package io.ashlar.kv.coordinator;
 
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
+
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
@@ -96,7 +99,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   @Override
   void send(Neighbor replica) {
-    Message.write(to(replica, 0), MessageType.SCAN, number, key, 0);
+    Message.write(to(replica, /* size= */ 0), MessageType.SCAN, number, key, NO_NUMBER);
   }
 
   @Override
@@ -118,7 +121,8 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     for (Part part : parts) {
       for (Entries.Entry entry : part.entries) {
         if (end.isEmpty() || Arrays.compareUnsigned(entry.key(), end.get()) <= 0) {
-          cells.compute(entry.key(), (unused, known) -> Merge.of(known, 0, entry.cell(), 0));
+          cells.compute(
+              entry.key(), (unused, known) -> Merge.of(known, NO_FLOOR, entry.cell(), NO_FLOOR));
         }
       }
     }
@@ -131,7 +135,11 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             cells, undecided, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
   }
 
-  /** During a move, the future replicas must have a cell too, and a scan cannot see them. */
+  /**
+   * Returns the keys whose newest cell has a promise or is missing from a response. During a move,
+   * it returns all keys, because a decided cell must also be on the target replicas, which a scan
+   * does not read.
+   */
   private List<byte[]> undecidedAmong(SortedMap<byte[], Cell> cells) {
     Map<byte[], Integer> holders = new TreeMap<>(Arrays::compareUnsigned);
     for (Part part : parts) {

@@ -5,22 +5,37 @@ import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Message.Priority;
-import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.version.Cell;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the siblings of a context. One replica creates the new sibling, because a dot needs an
- * actor that knows the key. The resulting cell then goes to a quorum.
+ * Replaces the siblings that an earlier read returned. One replica creates the new sibling, because
+ * only a replica of the key can assign its version (its dot). The resulting cell is then written to
+ * a quorum.
  */
 public final class SiblingWrite extends KeyOperation<@Nullable Void> {
+  private static final int TYPE_OFFSET = 0;
+  private static final int VALUE_OFFSET = 1;
+  private static final int BYTES_PER_MB = 1_000_000;
+
   private final KeyContext context;
+
+  /**
+   * One byte for the type version, which is set when the write is sent, followed by the value. Null
+   * for a deletion.
+   */
   private final byte @Nullable [] payload;
+
   private final int writeQuorum;
+
+  /** The cell that the first replica has created, or null until it responds. */
   private @Nullable Cell cell;
 
-  /** Creates a write, or a deletion if the value is null; a quorum of 0 is a majority. */
+  /**
+   * Creates a write, or a deletion if the value is null. The quorum may be {@code
+   * ReplicaSet.MAJORITY}.
+   */
   public SiblingWrite(
       Coordinator coordinator,
       Binding binding,
@@ -31,12 +46,15 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
     super(coordinator, binding, OperationKind.WRITE, encodedKey);
     this.context = context;
     this.payload =
-        value == null ? null : ByteBuffer.allocate(1 + value.length).put(1, value).array();
+        value == null
+            ? null
+            : ByteBuffer.allocate(VALUE_OFFSET + value.length).put(VALUE_OFFSET, value).array();
     this.writeQuorum = writeQuorum;
   }
 
   @Override
   int size() {
+    // The value is held twice: in the payload and in the returned cell.
     return encodedKey.length + (payload == null ? 0 : 2 * payload.length);
   }
 
@@ -49,7 +67,10 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
     }
   }
 
-  /** A message above the limit of a client's connection would fail the other calls of its batch. */
+  /**
+   * Rejects a write that exceeds the client message limit, because sending it would also fail the
+   * other calls in its batch.
+   */
   @Override
   boolean tryPrepareRequests() {
     if (cell == null
@@ -61,7 +82,9 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
           new KvException(
               "a write to "
                   + binding.request.name()
-                  + " had no effect, because its value and its context exceed 1 MB together: write it through a node"));
+                  + " had no effect, because its value and its context exceed "
+                  + (Message.MAX_CLIENT_BODY / BYTES_PER_MB)
+                  + " MB together: write it through a node"));
       return false;
     }
     return true;
@@ -74,14 +97,14 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
       return;
     }
     if (payload != null) {
-      payload[0] = (byte) bound.type();
+      payload[TYPE_OFFSET] = (byte) bound.type();
     }
     byte[] body =
         Fields.encode(out -> {
           context.seenIn(bound).write(out);
           out.writeArray(payload);
         });
-    Message.write(to(replica, body.length), MessageType.WRITE, number, key, 0, body);
+    Message.writeSibling(to(replica, body.length), number, key, body);
   }
 
   @Override
@@ -93,10 +116,10 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void onQuorum() {
-    if (!isUpdating()) {
-      resume();
-    } else {
+    if (isUpdating()) {
       succeed(null);
+    } else {
+      resume();
     }
   }
 }

@@ -32,7 +32,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   /** The greatest counter that the query round has seen. */
   private long high;
 
-  /** Creates the write of a cell without a tag; a quorum of 0 is a majority. */
+  /** Creates the write of a cell without a tag. The quorum may be {@code ReplicaSet.MAJORITY}. */
   public WriteOperation(
       Coordinator coordinator, Binding binding, byte[] encodedKey, Cell cell, int writeQuorum) {
     super(coordinator, binding, OperationKind.WRITE, encodedKey);
@@ -74,7 +74,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
     if (!isLinearizable() && !isStamped) {
       if (coordinator.expireIfOverdue(this)) {
         return false;
-      } else if (!coordinator.readClock()) {
+      } else if (!coordinator.tryReadClock()) {
         fail(
             new ClockSkewException(
                 "a write to %s had no effect, because the time of day of %s differs too much from that of the other nodes: correct the clock"
@@ -99,7 +99,8 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   void send(Neighbor replica) {
     if (isQuerying()) {
       long growth = cell.isTombstone() ? 0 : cell.length;
-      Message.probe(to(replica, 0), number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
+      Message.probe(
+          to(replica, /* size= */ 0), number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
     } else {
       Priority priority = isLinearizable() ? Priority.ADMITTED : Priority.NEW_VALUE;
       Message.store(to(replica, cell.length), number, key, priority, cell);

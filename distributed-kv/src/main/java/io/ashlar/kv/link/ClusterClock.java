@@ -47,6 +47,7 @@ public final class ClusterClock {
     long[] times = new long[topology.members().size()];
     int voters = 0;
     int heard = 0;
+    // The clocks that agree with the local one, including itself, minus those that disagree.
     int agreement = 1;
     for (Member member : topology.members()) {
       if (member.role() != Member.Role.JOINING) {
@@ -71,8 +72,8 @@ public final class ClusterClock {
         new ClusterTime(
             times[heard - majority],
             agree(own, latest) ? Math.max(own, latest) : latest,
-            true,
-            agreement <= 0);
+            /* hasMajority= */ true,
+            /* isOwnClockWrong= */ agreement <= 0);
     confirmedNanos = nanos;
     return confirmed;
   }
@@ -89,7 +90,11 @@ public final class ClusterClock {
       range.accept(latest);
       votes += agree(own, earliest) && agree(own, latest) ? 1 : -1;
     }
-    return new ClusterTime(range.getMin(), range.getMax(), false, votes <= 0);
+    return new ClusterTime(
+        range.getMin(),
+        range.getMax(),
+        /* hasMajority= */ false,
+        /* isOwnClockWrong= */ votes <= 0);
   }
 
   private boolean agree(long oneMillis, long otherMillis) {

@@ -1,5 +1,7 @@
 package io.ashlar.kv.link;
 
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.coordinator.Admission;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.Fields;
@@ -45,7 +47,7 @@ public final class Links implements Outbox, PeerHandler {
   private static final int MAX_SPARES = 12;
   private static final int FIRST_CAPACITY = 1 << 10;
 
-  /** The connection of a client is closed at 4 MiB. */
+  /** A client's connection counts as congested above 1.5 MiB, well before it is closed at 4 MiB. */
   private static final long MAX_CLIENT_QUEUE_BYTES = 3 << 19;
 
   /** Receives the events of the channel. */
@@ -64,7 +66,7 @@ public final class Links implements Outbox, PeerHandler {
 
     void endTurn();
 
-    /** The connections were closed before their user. */
+    /** Called if the peer connections are closed while the listener still uses them. */
     void closed();
   }
 
@@ -91,7 +93,7 @@ public final class Links implements Outbox, PeerHandler {
     this.peers = peers;
     this.budget = budget;
     this.listener = listener;
-    this.self = new Neighbor(peers.cluster().self(), true);
+    this.self = new Neighbor(peers.cluster().self(), /* isSelf= */ true);
     if (!self.isClient()) {
       neighbors.put(self.name, self);
     }
@@ -165,7 +167,7 @@ public final class Links implements Outbox, PeerHandler {
 
   @Override
   public void onConnected(PeerId peer) {
-    Neighbor neighbor = new Neighbor(peer.name(), false);
+    Neighbor neighbor = new Neighbor(peer.name(), /* isSelf= */ false);
     neighbors.put(neighbor.name, neighbor);
     listener.connected(neighbor);
     listener.endTurn();
@@ -202,7 +204,8 @@ public final class Links implements Outbox, PeerHandler {
       adminChannel = peers.register(ADMIN_CHANNEL, Audience.CLIENTS, this::onAdminMessage);
     }
     byte[] message =
-        Fields.encode(out -> Message.write(out, MessageType.REQUEST, call, null, 0, request));
+        Fields.encode(
+            out -> Message.write(out, MessageType.REQUEST, call, null, NO_NUMBER, request));
     return peers.send(node.name, adminChannel, ByteBuffer.wrap(message));
   }
 
@@ -278,7 +281,7 @@ public final class Links implements Outbox, PeerHandler {
         && unsent
             > (self.isClient() || neighbor.isClient()
                 ? MAX_CLIENT_QUEUE_BYTES
-                : budget.queueBytes());
+                : budget.maxQueueBytes());
   }
 
   private void send(Neighbor neighbor, ByteOutput batch) {

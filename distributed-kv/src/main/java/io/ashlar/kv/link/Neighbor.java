@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * bound, so a delay can only make a deadline pass earlier there than here.
  */
 public final class Neighbor {
-  /** At this suspicion, one silence in a hundred million is innocent. */
-  private static final double SUSPICIOUS = 8;
+  /**
+   * At this phi, the probability that a healthy peer is merely late is one in a hundred million.
+   */
+  private static final double PHI_THRESHOLD = 8;
 
   private static final Duration GRACE = Duration.ofMillis(500);
   private static final int HEARTBEATS_PER_WINDOW = 20;
@@ -52,10 +54,13 @@ public final class Neighbor {
   private int heartbeats;
   private long detectedNanos;
 
-  /** The latest time of day minus the ticker, in this window and the one before. */
-  private long lead = Long.MIN_VALUE;
+  /**
+   * The greatest difference between the neighbor's wall clock and the local ticker, in the current
+   * window of heartbeats.
+   */
+  private long clockOffsetMillis = Long.MIN_VALUE;
 
-  private long earlierLead = Long.MIN_VALUE;
+  private long previousClockOffsetMillis = Long.MIN_VALUE;
 
   /** The least delayed recent reading of its ticker, and the local ticker when that arrived. */
   private long tickerNanos;
@@ -68,7 +73,7 @@ public final class Neighbor {
   }
 
   public boolean isClient() {
-    return name.startsWith("#");
+    return name.startsWith("#"); // Only the generated names of clients have this prefix.
   }
 
   /** Returns the last heartbeat of this connection, or null. */
@@ -95,10 +100,11 @@ public final class Neighbor {
     heartbeat = next;
     isSuspected = next.health() == Heartbeat.Health.STALLED;
     if (++heartbeats % HEARTBEATS_PER_WINDOW == 0) {
-      earlierLead = lead;
-      lead = Long.MIN_VALUE;
+      previousClockOffsetMillis = clockOffsetMillis;
+      clockOffsetMillis = Long.MIN_VALUE;
     }
-    lead = Math.max(lead, next.millis() - TimeUnit.NANOSECONDS.toMillis(nanos));
+    clockOffsetMillis =
+        Math.max(clockOffsetMillis, next.millis() - TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
   void updateSuspicion(long nanos) {
@@ -106,10 +112,10 @@ public final class Neighbor {
   }
 
   private boolean isOverdue(long nanos) {
-    return detector.phi(nanos) > SUSPICIOUS;
+    return detector.phi(nanos) > PHI_THRESHOLD;
   }
 
-  /** Returns whether it is connected and has introduced itself. */
+  /** Returns whether it is connected and has sent a heartbeat. */
   public boolean isReachable() {
     return isSelf || (isConnected && heartbeat != null);
   }
@@ -131,7 +137,8 @@ public final class Neighbor {
 
   /** Returns its time of day at a reading of the local ticker. Requires a heartbeat. */
   long estimateMillis(long nanos) {
-    return Math.max(lead, earlierLead) + TimeUnit.NANOSECONDS.toMillis(nanos);
+    return Math.max(clockOffsetMillis, previousClockOffsetMillis)
+        + TimeUnit.NANOSECONDS.toMillis(nanos);
   }
 
   /**

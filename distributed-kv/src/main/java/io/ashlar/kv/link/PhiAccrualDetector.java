@@ -23,7 +23,13 @@ import java.time.Duration;
 final class PhiAccrualDetector {
   private static final int SAMPLES = 100;
 
-  private final double leastDeviation;
+  private static final long NO_HEARTBEAT = Long.MIN_VALUE;
+
+  // The coefficients of Bowling's approximation.
+  private static final double LINEAR_COEFFICIENT = 1.5976;
+  private static final double CUBIC_COEFFICIENT = 0.070566;
+
+  private final double minDeviation;
   private final double grace;
 
   /** The latest intervals in nanoseconds, as a ring buffer. */
@@ -31,7 +37,7 @@ final class PhiAccrualDetector {
 
   private int count;
   private double sum;
-  private double squares;
+  private double sumOfSquares;
   private long lastHeartbeat;
 
   /**
@@ -47,11 +53,11 @@ final class PhiAccrualDetector {
       throw new IllegalArgumentException("expected=" + expected + ", grace=" + grace);
     }
     this.grace = grace.toNanos();
-    this.leastDeviation = expected.toNanos() / 10.0;
+    this.minDeviation = expected.toNanos() / 10.0;
     // Two intervals around the expected one give an initial mean and deviation.
     add(expected.toNanos() * 0.75);
     add(expected.toNanos() * 1.25);
-    this.lastHeartbeat = Long.MIN_VALUE;
+    this.lastHeartbeat = NO_HEARTBEAT;
   }
 
   /**
@@ -60,7 +66,7 @@ final class PhiAccrualDetector {
    * @param nowNanos the current monotonic time in nanoseconds
    */
   void heartbeat(long nowNanos) {
-    if (lastHeartbeat != Long.MIN_VALUE) {
+    if (lastHeartbeat != NO_HEARTBEAT) {
       add((double) (nowNanos - lastHeartbeat));
     }
     lastHeartbeat = nowNanos;
@@ -80,11 +86,11 @@ final class PhiAccrualDetector {
     int slot = count % SAMPLES;
     if (count >= SAMPLES) {
       sum -= intervals[slot];
-      squares -= intervals[slot] * intervals[slot];
+      sumOfSquares -= intervals[slot] * intervals[slot];
     }
     intervals[slot] = interval;
     sum += interval;
-    squares += interval * interval;
+    sumOfSquares += interval * interval;
     count++;
   }
 
@@ -95,17 +101,17 @@ final class PhiAccrualDetector {
    * @return at least 0; 0 before the first heartbeat
    */
   double phi(long nowNanos) {
-    if (lastHeartbeat == Long.MIN_VALUE) {
+    if (lastHeartbeat == NO_HEARTBEAT) {
       return 0;
     }
     int samples = Math.min(count, SAMPLES);
     double mean = sum / samples;
     double deviation =
-        Math.max(leastDeviation, Math.sqrt(Math.max(0, squares / samples - mean * mean)));
+        Math.max(minDeviation, Math.sqrt(Math.max(0, sumOfSquares / samples - mean * mean)));
     double y = (nowNanos - lastHeartbeat - mean - grace) / deviation;
-    double odds =
-        y * (1.5976 + 0.070566 * y * y); // the logarithm of the odds that the process is dead
-    // ln(1 + e^odds), which equals odds long before e^odds is infinite.
-    return (Math.max(0, odds) + Math.log1p(Math.exp(-Math.abs(odds)))) / Math.log(10);
+    // The logarithm of the odds that the process is dead.
+    double logOdds = y * (LINEAR_COEFFICIENT + CUBIC_COEFFICIENT * y * y);
+    // ln(1 + e^logOdds), in a form that cannot overflow.
+    return (Math.max(0, logOdds) + Math.log1p(Math.exp(-Math.abs(logOdds)))) / Math.log(10);
   }
 }

@@ -37,8 +37,9 @@ public final class MemoryBudget {
   }
 
   /**
-   * Reserves memory for a call that holds some already. The only call may be larger than the
-   * budget. Calls get half of what is free, because their values are copied into messages.
+   * Reserves {@code bytes} more for a call that already holds {@code held} bytes. Calls may use
+   * half of the free memory, because their values are also copied into messages. A call may exceed
+   * the budget if no other call holds any memory.
    */
   public boolean tryReserve(long held, long bytes) {
     long before = calls.getAndAdd(bytes);
@@ -64,8 +65,11 @@ public final class MemoryBudget {
     return queued.get() > limit / 2;
   }
 
-  /** Returns how much may wait for one peer, or for the disk. Stalled peers share a quarter. */
-  public long queueBytes() {
+  /**
+   * Returns the maximum size of the queue for one peer or for the disk. It drops to the minimum
+   * once all queues together hold more than a quarter of the budget.
+   */
+  public long maxQueueBytes() {
     long share = queued.get() > limit / 4 ? 0 : limit / 16;
     return Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
   }
@@ -75,7 +79,9 @@ public final class MemoryBudget {
     stored.setRelease(stored.getPlain() + bytes);
   }
 
-  /** Returns whether buckets in memory may grow by some bytes. */
+  /**
+   * Returns whether buckets in memory may grow by {@code bytes} without exceeding the watermark.
+   */
   public boolean fits(long bytes, Watermark watermark) {
     return stored.get() + bytes <= limit / 16 * watermark.sixteenths;
   }

@@ -15,8 +15,9 @@ public enum Watermark {
   PULLED(15),
 
   /**
-   * A tombstone in a shard that cannot hold all values of the other replicas. It is the way out. On
-   * disk, also a value that a read must write back although the disks are full.
+   * A tombstone in a shard that cannot hold all values of the other replicas. Deleting values is
+   * how such a shard recovers. On disk, also a value that a read must write back although the disks
+   * are full.
    */
   RECOVERY(16);
 

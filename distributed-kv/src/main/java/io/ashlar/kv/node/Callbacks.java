@@ -24,12 +24,20 @@ final class Callbacks {
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final Executor threads;
 
-  /** In place of a worker that has not begun yet. It is not replaced, however long that takes. */
+  /**
+   * Marks a worker that was submitted but is not running yet. It is never replaced, however long it
+   * takes to start.
+   */
   private static final long STARTING = -1;
+
+  private static final long NO_WORKER = 0;
 
   private final AtomicLong numbers = new AtomicLong();
 
-  /** The number of the worker that is in charge, or 0. A worker that was replaced ends. */
+  /**
+   * The number of the worker that is in charge, {@link #STARTING} or {@link #NO_WORKER}. A worker
+   * that was replaced ends.
+   */
   private final AtomicLong worker = new AtomicLong();
 
   /** Confined to the event loop. */
@@ -70,12 +78,12 @@ final class Callbacks {
   }
 
   boolean isIdle() {
-    return worker.get() == 0 && queue.isEmpty();
+    return worker.get() == NO_WORKER && queue.isEmpty();
   }
 
   /** Starts a worker if callbacks wait without one. */
   void wake() {
-    if (worker.get() == 0 && !queue.isEmpty()) {
+    if (worker.get() == NO_WORKER && !queue.isEmpty()) {
       replaceWorker();
     }
   }
@@ -95,7 +103,7 @@ final class Callbacks {
     try {
       threads.execute(this::drain);
     } catch (RejectedExecutionException e) {
-      worker.set(0); // All threads are blocked. The next check tries again.
+      worker.set(NO_WORKER); // All threads are blocked. The next check tries again.
     }
   }
 
@@ -104,18 +112,19 @@ final class Callbacks {
     worker.set(number);
     while (worker.get() == number) {
       thread = Thread.currentThread();
-      for (int left = CALLBACKS_PER_PAUSE; left > 0 && worker.get() == number && runNext(); ) {
+      for (int left = CALLBACKS_PER_PAUSE; left > 0 && worker.get() == number && tryRunNext(); ) {
         left--;
       }
       thread = null;
       onPause.run();
-      if (queue.isEmpty() && worker.compareAndSet(number, 0) && !queue.isEmpty()) {
-        worker.compareAndSet(0, number);
+      // Check the queue again after resigning: a callback added in between has woken no worker.
+      if (queue.isEmpty() && worker.compareAndSet(number, NO_WORKER) && !queue.isEmpty()) {
+        worker.compareAndSet(NO_WORKER, number);
       }
     }
   }
 
-  private boolean runNext() {
+  private boolean tryRunNext() {
     Runnable next = queue.poll();
     if (next == null) {
       return false;

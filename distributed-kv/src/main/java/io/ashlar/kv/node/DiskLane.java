@@ -14,6 +14,7 @@ import io.ashlar.kv.replica.ReplicaSettings;
 import io.ashlar.kv.storage.DiskSpace;
 import io.ashlar.kv.storage.DiskStore;
 import io.ashlar.kv.storage.Shard;
+import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
@@ -162,7 +163,7 @@ final class DiskLane implements Outbox {
       throw e;
     }
     lsm = opened;
-    state = new State(Progress.NONE, 0, isEmpty(), null);
+    state = new State(Progress.NONE, /* tombstones= */ 0, isEmpty(), /* failure= */ null);
     compactions = settings.machine().occasional(name, "kv-compaction");
     replica = new Replica(replicaSettings, Lane.DISK, store, this);
 
@@ -182,7 +183,7 @@ final class DiskLane implements Outbox {
 
   /** Returns whether this directory has never held the complete data of its node. */
   private boolean isEmpty() {
-    return store.completeSince(BucketStorage.SYNC) == 0;
+    return store.lastCompleteIncarnation(BucketStorage.SYNC) == ShardStore.NO_INCARNATION;
   }
 
   State state() {
@@ -194,18 +195,18 @@ final class DiskLane implements Outbox {
    */
   void receive(String peer, long epoch, ByteInput batch) {
     int size = batch.remaining();
-    if (queuedBytes.get() > 2 * budget.queueBytes()) {
+    if (queuedBytes.get() > 2 * budget.maxQueueBytes()) {
       return;
     }
     byte[] copy = Arrays.copyOfRange(batch.array(), batch.position(), batch.position() + size);
-    count(size);
+    addQueuedBytes(size);
     submit(() -> {
-      count(-size);
+      addQueuedBytes(-size);
       replica.receive(peer, epoch, Fields.input(copy));
     });
   }
 
-  private void count(long bytes) {
+  private void addQueuedBytes(long bytes) {
     queuedBytes.addAndGet(bytes);
     budget.addQueued(bytes);
   }
@@ -280,13 +281,13 @@ final class DiskLane implements Outbox {
         store.uncommittedBytes() < commitLimit
             && outputBytes < MAX_COMMIT_BYTES
             && (event = events.poll()) != null; ) {
-      guarded(event);
+      runLoggingFailure(event);
     }
     if (isSweeping) {
       isSweeping = false;
       // Calls wait for the sweep, so it is short. It grows with their writes, to keep up with them.
       int leaves = Math.min(MIN_SWEPT_LEAVES + store.uncommittedCells(), Shard.MAX_SWEPT_LEAVES);
-      guarded(() -> isSweeping = replica.sweep(leaves));
+      runLoggingFailure(() -> isSweeping = replica.sweep(leaves));
     }
     commit();
     if (isSweeping || !events.isEmpty()) {
@@ -294,7 +295,7 @@ final class DiskLane implements Outbox {
     }
   }
 
-  private void guarded(Runnable event) {
+  private void runLoggingFailure(Runnable event) {
     try {
       event.run();
     } catch (RuntimeException e) {
@@ -380,16 +381,13 @@ final class DiskLane implements Outbox {
     return outputBytes > MAX_COMMIT_BYTES || links.isCongested(peer) || budget.hasLongQueues();
   }
 
-  /**
-   * Syncs and closes the directory. Waits for that, also in an interrupted thread, but not for
-   * long.
-   */
+  /** Syncs and closes the directory. Waits uninterruptibly, for at most {@link #CLOSE_SECONDS}. */
   void close() {
     CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(this::end, thread);
     ownThread.shutdown();
     if (!done.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
       LOG.warn(
-          "{} was closed before its data was synced. Its next start is like one after a crash",
+          "{} was closed before its data was synced. It will run crash recovery at its next start",
           name);
     }
   }

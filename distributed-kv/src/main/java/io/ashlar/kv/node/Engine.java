@@ -1,5 +1,8 @@
 package io.ashlar.kv.node;
 
+import static io.ashlar.kv.protocol.Message.NO_CALL;
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.control.MetadataRequests;
@@ -46,9 +49,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The event loop of a node or a client, which carries out all its work in iterations.
  *
- * <p>An iteration is triggered by messages, application calls or a timer. At its end, all output is
- * sent as one batch per peer, so the cost per call falls as the load rises. An iteration never
- * blocks, reads the disk or runs application code.
+ * <p>An iteration, or <i>turn</i>, is triggered by messages, application calls or a timer. At its
+ * end, all output is sent as one batch per peer, so the cost per call falls as the load rises. An
+ * iteration never blocks, reads the disk or runs application code.
  */
 public final class Engine implements Links.Listener, Coordinator.Environment, Server.Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -57,11 +60,14 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   /** The most calls that one turn begins. The replicas work on these while the next ones begin. */
   private static final int CALLS_PER_TURN = 64;
 
-  /** A node that has left stays connected for so long, to learn that and to finish its calls. */
-  private static final long FAREWELL_SECONDS = 5;
+  /**
+   * How long a removed node stays connected, so that it can learn of its removal and finish its
+   * calls.
+   */
+  private static final long DISCONNECT_DELAY_SECONDS = 5;
 
   /** A change of the topology may have to wait for an election. */
-  static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** The name under which nodes advertise their cluster to clients. */
   static final String SERVICE = "kv";
@@ -92,7 +98,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private @Nullable String fork;
 
   /** Connected nodes that are not members here, and have the metadata of another side of a fork. */
-  private final Set<String> forkedStrangers = new HashSet<>();
+  private final Set<String> forkedNonMembers = new HashSet<>();
 
   private boolean isInTurn;
   private @Nullable Future<?> heartbeats;
@@ -108,7 +114,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     this.peers = peers;
     this.budget = budget;
     this.executor = peers.executor();
-    long run = settings.random().nextLong() | 1;
+    long run = settings.random().nextLong() | 1; // Never 0, which marks an unregistered member.
     callbacks =
         new Callbacks(
             settings.cluster().isClient() ? "client" : settings.name(),
@@ -189,7 +195,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       endTurn();
     } catch (RuntimeException | OutOfMemoryError e) {
       isInTurn = false;
-      LOG.error("{} has failed in a task, and continues", settings.name(), e);
+      LOG.error("{}: an event loop task failed, and the event loop continues", settings.name(), e);
     }
   }
 
@@ -304,7 +310,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   @Override
   public CompletableFuture<?> define(Request.Define request) {
-    return requests.submit(request, settings.nanos(), REQUEST_NANOS);
+    return requests.submit(request, settings.nanos(), REQUEST_TIMEOUT_NANOS);
   }
 
   // Topologies
@@ -386,9 +392,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       Message.write(
           links.to(neighbor, Lane.CONTROL, encoded.length),
           MessageType.TOPOLOGY,
-          0,
-          null,
-          0,
+          NO_CALL,
+          /* key= */ null,
+          NO_NUMBER,
           encoded);
     }
   }
@@ -409,7 +415,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       if (next.member(member.name()) == null && settings.sharedPeers() == null) {
         Future<?> unused =
             executor.schedule(
-                () -> turn(() -> forget(member.name())), FAREWELL_SECONDS, TimeUnit.SECONDS);
+                () -> turn(() -> forget(member.name())),
+                DISCONNECT_DELAY_SECONDS,
+                TimeUnit.SECONDS);
       }
     }
   }
@@ -424,7 +432,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   @Override
   public Handshake handshake() {
-    return server == null ? new Handshake(0, false, "") : server.handshake();
+    return server == null
+        ? new Handshake(/* clusterId= */ 0, /* hasDirectory= */ false, /* placement= */ "")
+        : server.handshake();
   }
 
   @Override
@@ -443,7 +453,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   @Override
   public void disconnected(Neighbor neighbor) {
     beginTurn();
-    forkedStrangers.remove(neighbor.name);
+    forkedNonMembers.remove(neighbor.name);
     coordinator.disconnected(neighbor);
     if (server != null) {
       server.connectionChanged(neighbor);
@@ -453,13 +463,13 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   @Override
   public void received(Neighbor from, Lane lane, long epoch, ByteInput batch) {
     beginTurn();
-    if ((fork != null && lane != Lane.CONTROL) || forkedStrangers.contains(from.name)) {
+    if ((fork != null && lane != Lane.CONTROL) || forkedNonMembers.contains(from.name)) {
       return;
     }
     if (lane == Lane.COORDINATOR) {
       coordinator.receive(from, epoch, batch);
     } else if (lane == Lane.CONTROL) {
-      while (!forkedStrangers.contains(from.name) && control.read(batch)) {
+      while (!forkedNonMembers.contains(from.name) && control.read(batch)) {
         onControl(from);
       }
     } else if (server != null) {
@@ -490,7 +500,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     if (topology.hasDirectories()
         && topology.member(from.name) == null
         && theirs.isForkOf(topology)) {
-      forkedStrangers.add(from.name);
+      forkedNonMembers.add(from.name);
     } else {
       adopt(theirs);
     }
@@ -575,7 +585,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     return new IllegalStateException(settings.name() + " is closed");
   }
 
-  /** Fails all calls. Called in the event loop, or in any thread after the end of the loop's. */
+  /**
+   * Fails all calls. Called in the event loop, or in any thread once the event loop has stopped.
+   */
   @Override
   public synchronized void closed() {
     if (!isEnded) {

@@ -60,10 +60,10 @@ public final class KvRuntime {
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A process that has heard one member has dialed the others after this time. */
+  /** How long a process needs to dial the other members after it has heard from the first one. */
   private static final long DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The nodes that are running have connected to a new node after this time. */
+  /** How long the running nodes need to connect to a node that has just started. */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   public final KvSettings settings;
@@ -227,7 +227,10 @@ public final class KvRuntime {
     }
   }
 
-  /** The exception gets the stack of the caller, which is the one that helps. */
+  /**
+   * Waits for a future. A failure is rethrown with the caller's stack trace, which is more useful
+   * than the event loop's.
+   */
   private <T extends @Nullable Object> T await(
       CompletableFuture<T> future, long nanos, OperationKind kind) {
     try {
@@ -266,14 +269,14 @@ public final class KvRuntime {
 
   private <T> T query(Supplier<T> task) {
     requireMayBlock();
-    return await(inLoop(task), 0, OperationKind.READ);
+    return await(inLoop(task), /* nanos= */ 0, OperationKind.READ);
   }
 
   // Metadata
 
   /** Asks the cluster for a change of its metadata. The future completes in the event loop. */
   public CompletableFuture<@Nullable Void> requestAsync(Request request) {
-    long left = timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS);
+    long left = timeLeftNanos(settings.nanos(), Engine.REQUEST_TIMEOUT_NANOS);
     requireOpen();
     return CompletableFuture.completedFuture(request)
         .thenComposeAsync(
@@ -285,7 +288,8 @@ public final class KvRuntime {
     requireMayBlock();
     OperationKind kind =
         request instanceof Request.Refresh ? OperationKind.READ : OperationKind.WRITE;
-    await(requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_NANOS), kind);
+    await(
+        requestAsync(request), timeLeftNanos(settings.nanos(), Engine.REQUEST_TIMEOUT_NANOS), kind);
   }
 
   /**
@@ -329,7 +333,8 @@ public final class KvRuntime {
       if (conflict.isPresent()) {
         throw new KvException(conflict.get() + ". " + describe());
       } else if (settings.nanos() - start > left) {
-        throw new NotEnoughReplicasException(1, 0, "the cluster is not available. " + describe());
+        throw new NotEnoughReplicasException(
+            /* required= */ 1, /* available= */ 0, "the cluster is not available. " + describe());
       }
       pause();
     }
@@ -350,7 +355,7 @@ public final class KvRuntime {
     return heard == nodes.size() || (heard > 0 && settings.nanos() - firstHeardNanos > DIAL_NANOS);
   }
 
-  /** Waits for a moment, between two looks at a slow process. */
+  /** Waits briefly between two polls or retries. Throws if the caller's deadline has passed. */
   public void pause() {
     requireOpen();
     requireMayBlock();

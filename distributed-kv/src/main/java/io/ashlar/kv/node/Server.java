@@ -1,5 +1,8 @@
 package io.ashlar.kv.node;
 
+import static io.ashlar.kv.protocol.Message.NO_CALL;
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.NodeState;
 import io.ashlar.kv.control.Controller;
 import io.ashlar.kv.control.MetadataGroup;
@@ -73,8 +76,8 @@ public final class Server implements Controller.Environment {
   private final MetadataGroup group;
   private final Controller controller;
 
-  private @Nullable Heartbeat sent;
-  private @Nullable String mismatch;
+  private @Nullable Heartbeat lastHeartbeat;
+  private @Nullable String fenceReason;
   private boolean isSweeping;
   private long reportedTombstones;
 
@@ -174,8 +177,8 @@ public final class Server implements Controller.Environment {
           host,
           Addresses.format(Objects.requireNonNull(settings.cluster().members().get(host.name()))));
     }
-    return TopologyBuilder.bootstrap(
-        Murmur3.hash64(run) | 1, options.partitions(), disk != null, addresses);
+    long clusterId = Murmur3.hash64(run) | 1; // Never 0, which means "no cluster".
+    return TopologyBuilder.bootstrap(clusterId, options.partitions(), disk != null, addresses);
   }
 
   @Override
@@ -201,15 +204,15 @@ public final class Server implements Controller.Environment {
 
   /** Fails this node until it is restarted. It keeps its data, and adopts no further topology. */
   void fence(String reason) {
-    if (mismatch == null) {
-      mismatch = reason;
+    if (fenceReason == null) {
+      fenceReason = reason;
       LOG.error("{} {}", settings.name(), reason);
     }
   }
 
   @Override
   public boolean isFenced() {
-    return mismatch != null;
+    return fenceReason != null;
   }
 
   @Override
@@ -313,7 +316,7 @@ public final class Server implements Controller.Environment {
 
   /** Reports progress immediately, because a start or a move waits for it. */
   void endTurn() {
-    if (sent != null && !sent.progress().hasSameEffect(progress())) {
+    if (lastHeartbeat != null && !lastHeartbeat.progress().hasSameEffect(progress())) {
       announce();
     }
   }
@@ -324,7 +327,7 @@ public final class Server implements Controller.Environment {
   }
 
   private @Nullable String failure() {
-    return mismatch != null || disk == null ? mismatch : disk.state().failure();
+    return fenceReason != null || disk == null ? fenceReason : disk.state().failure();
   }
 
   private Heartbeat.Health health() {
@@ -348,7 +351,7 @@ public final class Server implements Controller.Environment {
 
   private void announce() {
     Heartbeat heartbeat = heartbeat();
-    sent = heartbeat;
+    lastHeartbeat = heartbeat;
     byte[] bytes = Fields.encode(heartbeat::write);
     links.all().forEach(neighbor -> sendHeartbeat(neighbor, bytes));
     NodeState next = StatusReports.stateOf(topology(), settings.name(), heartbeat);
@@ -362,9 +365,9 @@ public final class Server implements Controller.Environment {
     Message.write(
         links.to(neighbor, Lane.CONTROL, heartbeat.length),
         MessageType.HEARTBEAT,
-        0,
-        null,
-        0,
+        NO_CALL,
+        /* key= */ null,
+        NO_NUMBER,
         heartbeat);
   }
 
@@ -383,7 +386,7 @@ public final class Server implements Controller.Environment {
     return divergedShards;
   }
 
-  /** Returns the rest of a sentence about the state. */
+  /** Describes the state, in words that follow the node's name. */
   String explainState() {
     Progress progress = progress();
     return switch (state) {
@@ -421,7 +424,7 @@ public final class Server implements Controller.Environment {
     return group.describe();
   }
 
-  /** Returns the shards, for checks of a node that stands still. */
+  /** Returns the shards, so that tests can inspect them while the node is paused. */
   public List<Shard> shards() {
     return Stream.concat(
             memory.shards().stream(), disk == null ? Stream.of() : disk.replica.shards().stream())

@@ -1,5 +1,7 @@
 package io.ashlar.kv.node;
 
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvException;
@@ -81,7 +83,7 @@ final class StatusReports {
           unaware.add(name);
         }
       }
-      if (unaware.size() >= replicas.required(0)) {
+      if (unaware.size() >= replicas.required(MAJORITY)) {
         return unaware;
       }
     }

@@ -114,7 +114,7 @@ public final class PartitionTable implements Placement<Host> {
     sorted.forEach(host -> indices.put(host.name(), indices.size()));
     int[] newIndices =
         this.hosts.stream()
-            .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NOBODY))
+            .mapToInt(host -> indices.getOrDefault(host.name(), Allocation.NO_HOST))
             .toArray();
     int[] earlier = IntStream.of(slots).map(host -> newIndices[host]).toArray();
     Quotas quotas = new Quotas(sorted, Host::zone, Host::weight, partitions(), replicas);

@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A page of keys and cells of one shard. It omits what the receiver can derive, so a transfer is
  * hardly larger than the keys and values themselves.
+ *
+ * <p>Each entry consists of the key without its header, a flags byte, the difference from the
+ * previous counter, the writer unless it is unchanged, and the rest of the cell. An {@code ABSENT}
+ * entry ends after the flags, and a {@code TAG_ONLY} entry omits the rest of the cell.
  */
 public final class Entries {
   /** A page is not extended beyond this size. */
   public static final int PAGE_BYTES = 1 << 18;
 
+  // The flags of an entry share one byte with the flags of its cell.
+  private static final int NO_FLAGS = 0;
   private static final int SAME_WRITER = 0x10;
   private static final int TAG_ONLY = 0x20;
   private static final int ABSENT = 0x40;
@@ -30,10 +36,10 @@ public final class Entries {
   public record Entry(byte[] key, @Nullable Cell cell, boolean isWhole) {}
 
   private final ByteOutput out = new ByteOutput(256);
-  private long writer;
-  private long counter;
+  private long previousWriter;
+  private long previousCounter;
 
-  /** Returns whether a cell belongs on this page. The first one always does. */
+  /** Returns whether a cell fits on this page. The first one always does. */
   public boolean fits(@Nullable Cell cell) {
     return out.size() == 0 || out.size() + (cell == null ? 0 : cell.length) <= PAGE_BYTES;
   }
@@ -43,8 +49,8 @@ public final class Entries {
       writeKey(key);
       out.writeByte(ABSENT);
     } else {
-      writeTag(key, cell, 0);
-      out.writeVarint(cell.length - Cell.HEADER_SIZE + 1L);
+      writeTag(key, cell, NO_FLAGS);
+      Fields.writeLength(out, cell.length - Cell.HEADER_SIZE);
       out.writeBytes(cell.array, cell.offset + Cell.HEADER_SIZE, cell.length - Cell.HEADER_SIZE);
     }
   }
@@ -55,23 +61,23 @@ public final class Entries {
   }
 
   private void writeKey(byte[] key) {
-    out.writeVarint(key.length - KeyLayout.HEADER_SIZE + 1L);
+    Fields.writeLength(out, key.length - KeyLayout.HEADER_SIZE);
     out.writeBytes(key, KeyLayout.HEADER_SIZE, key.length - KeyLayout.HEADER_SIZE);
   }
 
   private void writeTag(byte[] key, Cell cell, int flags) {
     writeKey(key);
-    boolean isSame = cell.writer() == writer;
-    out.writeByte(cell.flags() | flags | (isSame ? SAME_WRITER : 0));
-    out.writeSigned(cell.counter() - counter);
-    counter = cell.counter();
-    if (!isSame) {
-      writer = cell.writer();
-      out.writeLong(writer);
+    boolean isSameWriter = cell.writer() == previousWriter;
+    out.writeByte(cell.flags() | flags | (isSameWriter ? SAME_WRITER : 0));
+    out.writeSigned(cell.counter() - previousCounter);
+    previousCounter = cell.counter();
+    if (!isSameWriter) {
+      previousWriter = cell.writer();
+      out.writeLong(previousWriter);
     }
   }
 
-  /** Appends the page to a body, whose last field it is. */
+  /** Appends the page to a message body. It must be the last field. */
   public void writeTo(ByteOutput body) {
     body.writeBytes(out.array(), 0, out.size());
   }
@@ -85,13 +91,13 @@ public final class Entries {
       byte[] key = KeyLayout.of(bucket, partitions, Fields.readArray(in));
       int flags = in.readByte();
       if (flags == ABSENT) {
-        entries.add(new Entry(key, null, true));
+        entries.add(new Entry(key, null, /* isWhole= */ true));
         continue;
       }
       counter += in.readSigned();
       writer = (flags & SAME_WRITER) != 0 ? writer : in.readLong();
       boolean isWhole = (flags & TAG_ONLY) == 0;
-      int rest = isWhole ? Math.max(0, in.readLength()) : 0;
+      int rest = isWhole ? Fields.readLength(in) : 0;
       ByteBuffer bytes = ByteBuffer.allocate(Cell.HEADER_SIZE + rest);
       bytes.put((byte) (flags & ~(SAME_WRITER | TAG_ONLY))).putLong(counter).putLong(writer);
       bytes.put(in.array(), in.position(), rest);

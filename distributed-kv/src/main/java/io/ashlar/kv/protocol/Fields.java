@@ -64,6 +64,19 @@ public final class Fields {
     return present(in.readArray());
   }
 
+  /**
+   * Writes the length prefix of a byte array, as {@link ByteInput#readLength} expects it. The
+   * prefix is the length plus one, because 0 stands for null.
+   */
+  static void writeLength(ByteOutput out, int length) {
+    out.writeVarint(length + 1L);
+  }
+
+  /** Reads the length prefix of a byte array, and treats a null array as empty. */
+  static int readLength(ByteInput in) {
+    return Math.max(0, in.readLength());
+  }
+
   /** Returns a copy of the bytes that are left. */
   public static byte[] rest(ByteInput in) {
     return Arrays.copyOfRange(in.array(), in.position(), in.position() + in.remaining());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param run a random number that identifies this start of its process
  * @param address its configured address
  * @param version of its topology; 0 if it has none
- * @param generation of the metadata group in which it takes part; -1 if it takes part in none
+ * @param generation of the metadata group in which it takes part, or {@link #NO_GENERATION}
  * @param leads whether it leads the metadata group
  * @param votes whether the group counts its vote
  * @param health whether it can serve requests
@@ -47,7 +47,13 @@ public record Heartbeat(
   /** The time between two heartbeats. */
   public static final Duration INTERVAL = Duration.ofMillis(250);
 
-  /** Returns whether the controller and the senders of requests would act alike on both. */
+  /** The generation of a node that currently takes part in no metadata group. */
+  public static final int NO_GENERATION = -1;
+
+  /**
+   * Returns whether two heartbeats agree on the leadership, vote, topology version and progress, so
+   * that the controller and pending metadata requests need not react.
+   */
   public boolean hasSameEffect(@Nullable Heartbeat other) {
     return other != null
         && leads == other.leads

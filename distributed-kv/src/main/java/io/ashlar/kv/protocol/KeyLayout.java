@@ -26,6 +26,11 @@ public final class KeyLayout {
   public static final int MAX_KEY_BYTES = 32_768;
   public static final int MAX_PARTITIONS = 65_535;
 
+  /** The right shift that turns the {@link #hash} of a key into its {@link #leaf}. */
+  public static final int LEAF_SHIFT = 24;
+
+  private static final int PARTITION_OFFSET = 4;
+
   private static final VarHandle INTS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
@@ -50,8 +55,8 @@ public final class KeyLayout {
 
   private static void setPrefix(byte[] key, int bucket, int partition) {
     INTS.set(key, 0, bucket);
-    key[4] = (byte) (partition >>> 8);
-    key[5] = (byte) partition;
+    key[PARTITION_OFFSET] = (byte) (partition >>> 8);
+    key[PARTITION_OFFSET + 1] = (byte) partition;
   }
 
   public static int bucket(byte[] key) {
@@ -59,7 +64,7 @@ public final class KeyLayout {
   }
 
   public static int partition(byte[] key) {
-    return (key[4] & 0xFF) << 8 | (key[5] & 0xFF);
+    return (key[PARTITION_OFFSET] & 0xFF) << 8 | (key[PARTITION_OFFSET + 1] & 0xFF);
   }
 
   /** Returns the leaf of a key, or 0 for a prefix. */

@@ -19,9 +19,21 @@ public final class Message {
   /** The largest cell that a replica keeps. A message between nodes can have 64 MiB. */
   public static final int MAX_CELL = 48 << 20;
 
+  /** The call number of a message that expects no response. */
+  public static final long NO_CALL = 0;
+
+  /** Fills the number field of a message that does not use it. */
+  public static final long NO_NUMBER = 0;
+
+  /** The {@link #culprit} of a rejection that names no member. */
+  public static final int NO_CULPRIT = 0;
+
   private static final MessageType[] TYPES = MessageType.values();
 
-  /** How much of a replica's last free space a {@code STORE} may use. The order is the format's. */
+  /**
+   * How much of a replica's last free space a {@code STORE} may use. The order of the constants is
+   * part of the format.
+   */
   public enum Priority {
     NEW_VALUE,
     /** A replica has admitted the value before. */
@@ -37,7 +49,10 @@ public final class Message {
   public long call;
   public byte[] key = NONE;
 
-  /** Its meaning depends on the type, and each meaning has a method. */
+  /**
+   * A field whose meaning depends on the message type. Each meaning has its own accessor, such as
+   * {@link #purgeFloor}.
+   */
   private long number;
 
   private byte[] array = NONE;
@@ -52,10 +67,10 @@ public final class Message {
     }
     type = Fields.readEnum(batch, TYPES);
     call = batch.readVarint();
-    byte[] present = batch.readArray();
-    key = present == null ? NONE : present;
+    byte[] keyOrNull = batch.readArray();
+    key = keyOrNull == null ? NONE : keyOrNull;
     number = batch.readVarint();
-    length = Math.max(0, batch.readLength());
+    length = Fields.readLength(batch);
     array = batch.array();
     offset = batch.position();
     batch.skip(length);
@@ -97,6 +112,7 @@ public final class Message {
 
   /** Returns the priority of a {@code STORE}. */
   public Priority priority() {
+    // The number is the ordinal of the priority. An unknown one counts as ADMITTED.
     return number == 0 ? Priority.NEW_VALUE : number == 2 ? Priority.URGENT : Priority.ADMITTED;
   }
 
@@ -120,7 +136,10 @@ public final class Message {
     return number != 0;
   }
 
-  /** Returns the id of the member that has caused the rejection of a {@code PROPOSE}, or 0. */
+  /**
+   * Returns the id of the member that has caused the rejection of a {@code PROPOSE}, or {@link
+   * #NO_CULPRIT}.
+   */
   public int culprit() {
     return (int) number;
   }
@@ -156,6 +175,11 @@ public final class Message {
     write(batch, MessageType.STORE, call, key, priority.ordinal(), cell);
   }
 
+  /** Appends a {@code WRITE}, which asks a replica to create a sibling. */
+  public static void writeSibling(ByteOutput batch, long call, byte[] key, byte[] body) {
+    write(batch, MessageType.WRITE, call, key, NO_NUMBER, body);
+  }
+
   /** Appends a {@code COUNT}. */
   public static void count(ByteOutput batch, long call, byte[] prefix, long clusterMillis) {
     write(batch, MessageType.COUNT, call, prefix, clusterMillis);
@@ -165,7 +189,7 @@ public final class Message {
   public static void write(
       ByteOutput batch, MessageType type, long call, byte @Nullable [] key, long number) {
     writeHeader(batch, type, call, key, number);
-    batch.writeByte(0);
+    batch.writeByte(0); // the length prefix of a null body
   }
 
   /** Appends a message with a body. */
@@ -189,14 +213,14 @@ public final class Message {
       long number,
       Cell cell) {
     writeHeader(batch, type, call, key, number);
-    batch.writeVarint(cell.length + 1L);
+    Fields.writeLength(batch, cell.length);
     batch.writeBytes(cell.array, cell.offset, cell.length);
   }
 
   /** Appends a rejection. */
   public static void reject(ByteOutput batch, long call, long number, Rejection reason) {
     writeHeader(batch, MessageType.REJECTED, call, null, number);
-    batch.writeVarint(2);
+    Fields.writeLength(batch, Byte.BYTES);
     Fields.writeEnum(batch, reason);
   }
 

@@ -34,12 +34,12 @@ public record Progress(
         bytes + other.bytes);
   }
 
-  /** Returns how many shards will differ from another replica until somebody intervenes. */
+  /** Returns how many shards will differ from another replica until an operator intervenes. */
   public int unrepairable() {
     return diverged + overBudget;
   }
 
-  /** Returns whether the controller would act alike on both. */
+  /** Returns whether both reports lead the controller to the same decisions. */
   public boolean hasSameEffect(Progress other) {
     return incarnation == other.incarnation
         && layout == other.layout

@@ -38,7 +38,9 @@ public record Swap(
     }
   }
 
-  /** Returns whether this writes to a key that has a fingerprint. */
+  /**
+   * Returns whether this is a write whose condition holds for the value with the given fingerprint.
+   */
   public boolean appliesTo(byte[] fingerprint) {
     return next != null && (expected == null || Arrays.equals(expected, fingerprint));
   }
@@ -47,7 +49,8 @@ public record Swap(
   public Cell replacementOf(Cell found) {
     Cell cell = Fields.present(next);
     return keepsExpiry && !cell.isTombstone() && found.expiresAt() != Cell.NEVER
-        ? Cell.value(cell.copyValue(), found.expiresAt()).stamp(0, 0, cell.payload().readByte())
+        ? Cell.value(cell.copyValue(), found.expiresAt())
+            .stamp(/* counter= */ 0, /* writer= */ 0, cell.payload().readByte())
         : cell;
   }
 

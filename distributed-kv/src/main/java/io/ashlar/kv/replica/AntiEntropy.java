@@ -45,6 +45,9 @@ final class AntiEntropy {
   private static final int MAX_PULLS = 4;
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** The number of random bits in the first call number. */
+  private static final int FIRST_CALL_BITS = 34;
+
   /** A request that awaits its response. */
   private sealed interface Exchange {
     String peer();
@@ -67,8 +70,13 @@ final class AntiEntropy {
   /** The next steps of pulls that wait for the byte rate. */
   private final Deque<Runnable> throttled = new ArrayDeque<>();
 
-  private int pulls;
-  private long allowance;
+  private int activePulls;
+
+  /**
+   * The bytes that pulls may still receive in this tick. A deficit carries over to the next tick.
+   */
+  private long allowanceBytes;
+
   private long ticks;
 
   /** Starts at random, so that a response to an earlier start of the node matches no request. */
@@ -80,8 +88,8 @@ final class AntiEntropy {
     this.local = local;
     this.outbox = outbox;
     this.catchUp = catchUp;
-    this.lastCall = local.settings.run() >>> 30;
-    this.allowance = bytesPerTick();
+    this.lastCall = local.settings.run() >>> (Long.SIZE - FIRST_CALL_BITS);
+    this.allowanceBytes = bytesPerTick();
   }
 
   private long bytesPerTick() {
@@ -93,7 +101,7 @@ final class AntiEntropy {
       exchanges.clear();
       queue.clear();
       throttled.clear();
-      pulls = 0;
+      activePulls = 0;
       local.topology.members().forEach(this::compareWith);
     }
   }
@@ -109,11 +117,11 @@ final class AntiEntropy {
   void tick() {
     long now = local.nanos();
     abandon(exchange -> now - exchange.sentNanos() > RESPONSE_TIMEOUT_NANOS);
-    if (++ticks % TICKS_PER_ROUND == 0 || (catchUp.isBehind() && pulls == 0)) {
+    if (++ticks % TICKS_PER_ROUND == 0 || (catchUp.isBehind() && activePulls == 0)) {
       local.topology.members().forEach(this::compareWith);
     }
-    allowance = Math.min(allowance, 0) + bytesPerTick();
-    while (allowance > 0 && !throttled.isEmpty()) {
+    allowanceBytes = Math.min(allowanceBytes, 0) + bytesPerTick();
+    while (allowanceBytes > 0 && !throttled.isEmpty()) {
       throttled.remove().run();
     }
     startPulls();
@@ -131,7 +139,10 @@ final class AntiEntropy {
     }
   }
 
-  /** A node that catches up is the one that is behind, so others do not pull from it needlessly. */
+  /**
+   * Compares all shards shared with a member. A member that is still catching up is skipped unless
+   * this node is behind too, because it is unlikely to have anything new.
+   */
   private void compareWith(Member member) {
     if (local.registered == null
         || member.id() == local.self
@@ -186,17 +197,17 @@ final class AntiEntropy {
     local.settings.stats().repairBytes.add(body.remaining());
     boolean isOk = response.type == MessageType.OK;
     if (exchange instanceof Transfer transfer) {
-      allowance -= body.remaining();
+      allowanceBytes -= body.remaining();
       advance(transfer, isOk && isFromReporter(transfer.pull, response) ? body : null);
     } else if (isOk) {
-      compared((Comparison) exchange, response.incarnation(), body);
+      onCompared((Comparison) exchange, response.incarnation(), body);
     }
     // After an exception the exchange stays, and is abandoned like one without a response.
     exchanges.remove(response.call);
     startPulls();
   }
 
-  private void compared(Comparison comparison, long incarnation, ByteInput body) {
+  private void onCompared(Comparison comparison, long incarnation, ByteInput body) {
     long epoch = body.readVarint();
     catchUp.heardFrom(comparison.member);
     boolean isComplete = Fields.readBoolean(body);
@@ -212,7 +223,7 @@ final class AntiEntropy {
         held.knowsSeal |= isComplete;
         if (different.isEmpty() || summary.root() == held.shard.tree.root()) {
           source.due = null;
-          pulled(held, source, report);
+          onPulled(held, source, report);
         } else {
           source.due = report;
           schedule(held);
@@ -229,7 +240,7 @@ final class AntiEntropy {
   }
 
   private void startPulls() {
-    while (pulls < MAX_PULLS && allowance > 0 && !queue.isEmpty()) {
+    while (activePulls < MAX_PULLS && allowanceBytes > 0 && !queue.isEmpty()) {
       HeldShard held = queue.remove();
       held.isScheduled = false;
 
@@ -247,12 +258,12 @@ final class AntiEntropy {
     HeldShard.Report report = source.due;
     source.due = null;
     if (report != null && report.summary().root() == held.shard.tree.root()) {
-      pulled(held, source, report);
+      onPulled(held, source, report);
     } else if (report != null) {
       ShardPull pull = new ShardPull(local, held, source, report);
       ShardPull.Step step = pull.first();
       held.isScheduled = true;
-      pulls++;
+      activePulls++;
       send(new Transfer(local.topology.nameOf(source.member), local.nanos(), pull), step);
     }
   }
@@ -270,12 +281,12 @@ final class AntiEntropy {
         pull.source.isOverBudget = true;
         warnOfSpace();
       } else if (pull.divergedKey() != null) {
-        diverged(pull);
+        onDiverged(pull);
       } else {
-        pulled(pull.held, pull.source, pull.report);
+        onPulled(pull.held, pull.source, pull.report);
       }
       end(pull.held);
-    } else if (allowance > 0) {
+    } else if (allowanceBytes > 0) {
       resume(transfer, step);
     } else {
       throttled.add(() -> resume(transfer, step));
@@ -291,33 +302,35 @@ final class AntiEntropy {
     if (!hasWarnedOfSpace) {
       hasWarnedOfSpace = true;
       LOG.warn(
-          "{} cannot copy its buckets in memory: it {}", local.settings.name(), local.full().text);
+          "{} cannot copy all data from the other replicas: it {}",
+          local.settings.name(),
+          local.full().text);
     }
   }
 
   private void end(HeldShard held) {
-    pulls--;
+    activePulls--;
     held.isScheduled = false;
     if (held.sources.stream().anyMatch(source -> source.due != null)) {
       schedule(held);
     }
   }
 
-  private void pulled(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
+  private void onPulled(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
     ShardSummary summary = report.summary();
     held.shard.raisePurgeFloor(summary.purged());
     source.isDiverged = false;
     if (report.epoch() == local.topology.epoch()) {
       source.pulledSealed = Math.max(source.pulledSealed, summary.sealed());
     }
-    copied(held, source, report);
+    markCopied(held, source, report);
   }
 
   /**
    * Raises the alarm. The floor stays where it is, because a higher one would spread the
    * difference.
    */
-  private void diverged(ShardPull pull) {
+  private void onDiverged(ShardPull pull) {
     if (!pull.source.isDiverged) {
       pull.source.isDiverged = true;
       LOG.error(
@@ -329,10 +342,11 @@ final class AntiEntropy {
           HexFormat.of().formatHex(KeyLayout.encoded(Objects.requireNonNull(pull.divergedKey()))));
     }
     catchUp.countDivergedShards();
-    copied(pull.held, pull.source, pull.report); // One bad key must not keep a node from serving.
+    // One bad key must not keep a node from serving.
+    markCopied(pull.held, pull.source, pull.report);
   }
 
-  private void copied(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
+  private void markCopied(HeldShard held, HeldShard.Source source, HeldShard.Report report) {
     source.isCopied = true;
     source.isOverBudget = false;
     source.wasComplete |= report.isComplete();

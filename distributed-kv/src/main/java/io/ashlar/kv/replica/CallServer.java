@@ -1,5 +1,9 @@
 package io.ashlar.kv.replica;
 
+import static io.ashlar.kv.protocol.Message.NO_CALL;
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
+
 import io.ashlar.kv.clock.HybridLogicalClock;
 import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.Entries;
@@ -107,7 +111,7 @@ final class CallServer {
   }
 
   private boolean isFromClient() {
-    return peer.startsWith("#");
+    return peer.startsWith("#"); // Only the generated names of clients have this prefix.
   }
 
   /**
@@ -127,7 +131,7 @@ final class CallServer {
   }
 
   private void reject(Rejection reason) {
-    Message.reject(response(0), call, 0, reason);
+    Message.reject(response(/* size= */ 0), call, NO_NUMBER, reason);
   }
 
   /** Returns whether the connection is too congested for a response of this size. */
@@ -143,7 +147,7 @@ final class CallServer {
     if (size > 0 && !local.store.fits(size, Watermark.NEW_VALUE)) {
       reject(local.full());
     } else {
-      Message.write(response(0), MessageType.OK, call, null, shard.high());
+      Message.write(response(/* size= */ 0), MessageType.OK, call, null, shard.high());
     }
   }
 
@@ -154,12 +158,13 @@ final class CallServer {
     }
     Cell cell = shard.get(key);
     if (cell == null) {
-      Message.write(response(0), MessageType.OK, call, null, shard.purged());
+      Message.write(response(/* size= */ 0), MessageType.OK, call, null, shard.purged());
     } else if (!cell.isReadable()) {
       reject(Rejection.UNREADABLE);
     } else if (!wantsCell && cell.length > SMALL_CELL_BYTES) {
       byte[] digest = Fields.encode(out -> out.writeLong(cell.digest()));
-      Message.write(response(0), MessageType.DIGEST, call, null, shard.purged(), digest);
+      Message.write(
+          response(/* size= */ 0), MessageType.DIGEST, call, null, shard.purged(), digest);
     } else if (isTooCongestedFor(cell.length)) {
       reject(Rejection.BUSY);
     } else {
@@ -186,14 +191,14 @@ final class CallServer {
       return;
     }
     if (held.bucket.model() == Model.CONDITIONAL && isPreempted(shard, stored, cell)) {
-      Message.reject(response(0), call, shard.high(), Rejection.PREEMPTED);
+      Message.reject(response(/* size= */ 0), call, shard.high(), Rejection.PREEMPTED);
       return;
     }
     if (isDelayed(shard, stored, cell)) {
-      Message.reject(response(0), call, shard.sealed(), Rejection.BELOW_FLOOR);
+      Message.reject(response(/* size= */ 0), call, shard.sealed(), Rejection.BELOW_FLOOR);
       return;
     }
-    Cell merged = Merge.of(stored, shard.purged(), cell, 0);
+    Cell merged = Merge.of(stored, shard.purged(), cell, NO_FLOOR);
     if (Merge.changes(stored, merged)) {
       if (merged != null
           && merged.length > (isFromClient() ? maxSiblingBytes(held) : Message.MAX_CELL)) {
@@ -208,10 +213,10 @@ final class CallServer {
       }
       shard.replace(key, stored, merged);
     }
-    if (call == 0) {
+    if (call == NO_CALL) {
       return; // a read repair, for which no coordinator waits
     } else if (local.isServing()) {
-      Message.write(response(0), MessageType.OK, call, null, 0);
+      Message.write(response(/* size= */ 0), MessageType.OK, call, null, NO_NUMBER);
     } else {
       reject(Rejection.CATCHING_UP);
     }
@@ -229,7 +234,7 @@ final class CallServer {
     Cell stored = shard.get(key);
     Cell promised = Cell.promising(stored, ballot);
     if (ballot.counter() <= shard.sealed() || isPreempted(shard, stored, ballot)) {
-      Message.reject(response(0), call, shard.high(), Rejection.PREEMPTED);
+      Message.reject(response(/* size= */ 0), call, shard.high(), Rejection.PREEMPTED);
     } else if ((growthBytes > 0 && !local.store.fits(growthBytes, Watermark.NEW_VALUE))
         || (stored == null && !local.fits(held, null, promised, Watermark.ADMITTED))) {
       reject(local.full());
@@ -279,7 +284,7 @@ final class CallServer {
         cell.isTombstone()
             && cell.compareTags(stored) == 0
             && stored.expiresAt() <= local.settings.time().get().confirmedMillis();
-    return !isExpiry && Merge.changes(stored, Merge.of(stored, 0, cell, 0));
+    return !isExpiry && Merge.changes(stored, Merge.of(stored, NO_FLOOR, cell, NO_FLOOR));
   }
 
   /**
@@ -316,7 +321,7 @@ final class CallServer {
     Shard shard = held.shard;
     Cell stored = cellToReplace(shard, key);
     SiblingSet known = Objects.requireNonNullElse(SiblingSet.tryRead(stored), SiblingSet.EMPTY);
-    SiblingSet rest = known.merge(0, context, 0);
+    SiblingSet rest = known.merge(NO_FLOOR, context, NO_FLOOR);
     if (!isPlausible(held, context.lastCounter())
         || rest.actors() > Math.max(MAX_CONTEXT_ACTORS, known.actors())) {
       reject(Rejection.INVALID_CONTEXT);
@@ -335,7 +340,7 @@ final class CallServer {
       reject(Rejection.BUSY);
     } else {
       shard.replace(key, stored, next);
-      Message.write(response(next.length), MessageType.OK, call, null, 0, next);
+      Message.write(response(next.length), MessageType.OK, call, null, NO_NUMBER, next);
     }
   }
 
@@ -361,17 +366,18 @@ final class CallServer {
     if (isTooCongestedFor(body.size())) {
       reject(Rejection.BUSY);
     } else {
-      Message.write(response(body.size()), MessageType.OK, call, null, 0, body.toByteArray());
+      Message.write(
+          response(body.size()), MessageType.OK, call, null, NO_NUMBER, body.toByteArray());
     }
   }
 
   /** Responds with the value count and the Merkle root, unless values may have expired. */
   private void count(Shard shard, long nowMillis) {
     if (shard.mayHaveExpired(nowMillis)) {
-      Message.write(response(0), MessageType.OK, call, null, 0);
+      Message.write(response(/* size= */ 0), MessageType.OK, call, null, NO_NUMBER);
     } else {
       byte[] root = Fields.encode(out -> out.writeLong(shard.tree.root()));
-      Message.write(response(0), MessageType.OK, call, null, shard.values(), root);
+      Message.write(response(/* size= */ 0), MessageType.OK, call, null, shard.values(), root);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.kv.replica;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Progress;
+import io.ashlar.kv.storage.ShardStore;
 import io.ashlar.kv.topology.Member;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +31,9 @@ import org.slf4j.LoggerFactory;
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-  /** A replica that has been silent for so long is not waited for, unless it is needed. */
+  /**
+   * Catch-up stops waiting for a replica after this much silence, if the other replicas suffice.
+   */
   private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LocalShards local;
@@ -47,7 +50,10 @@ final class CatchUp {
     this.local = local;
   }
 
-  /** Starts again for a new layout or incarnation. Later buckets have no earlier writes. */
+  /**
+   * Starts again for a new layout or incarnation. Buckets that are created later start empty, and
+   * need no catch-up.
+   */
   void begin() {
     toCatchUp.clear();
     toCopy.clear();
@@ -64,12 +70,14 @@ final class CatchUp {
         toCatchUp.add(held);
       }
     }
-    long found = local.store.completeSince(BucketStorage.SYNC);
-    if (local.lane == Lane.DISK && found < self.served()) {
+    long storedIncarnation = local.store.lastCompleteIncarnation(BucketStorage.SYNC);
+    if (local.lane == Lane.DISK && storedIncarnation < self.served()) {
       LOG.warn(
           "{} has {}, and serves after it has copied from the other replicas",
           self.name(),
-          found == 0 ? "an empty directory" : "an older copy of its directory");
+          storedIncarnation == ShardStore.NO_INCARNATION
+              ? "an empty directory"
+              : "an older copy of its directory");
     }
     if (toCatchUp.isEmpty() && !self.isServing()) {
       local.store.markComplete(self.incarnation());
@@ -112,18 +120,18 @@ final class CatchUp {
   /** Returns whether a shard has copied enough sources, and warns once if data may be lost. */
   private boolean checkCaughtUp(HeldShard held) {
     int complete = held.isCurrent && local.isComplete(held.bucket) ? 1 : 0;
-    boolean hasAll = true;
+    boolean hasCopiedAll = true;
     for (HeldShard.Source source : held.sources) {
       complete += source.wasComplete ? 1 : 0;
-      hasAll &= source.isCopied;
+      hasCopiedAll &= source.isCopied;
       long silentNanos = local.nanos() - heardNanos.getOrDefault(source.member, beginNanos);
       if (!source.isCopied && silentNanos < MAX_SILENCE_NANOS) {
         return false;
       }
     }
     int replicas = held.replicas.current().size();
-    boolean meetsEachMajority = complete >= replicas - replicas / 2;
-    if (!meetsEachMajority && hasAll && !hasWarned) {
+    boolean intersectsEveryMajority = complete >= replicas - replicas / 2;
+    if (!intersectsEveryMajority && hasCopiedAll && !hasWarned) {
       hasWarned = true;
       LOG.warn(
           "{}: {} of the {} replicas of the bucket {} may have lost data at the same time. The bucket continues with the remaining data",
@@ -132,7 +140,7 @@ final class CatchUp {
           replicas,
           held.bucket.name());
     }
-    return meetsEachMajority || hasAll;
+    return intersectsEveryMajority || hasCopiedAll;
   }
 
   Progress progress() {

@@ -19,12 +19,13 @@ final class HeldShard {
     /** Its last report, if that differed from this shard and no pull has begun since. */
     @Nullable Report due;
 
-    /** It was sealed up to this counter before a complete pull in the current epoch. */
+    /** The source's sealed counter before the last complete pull in the current epoch. */
     long pulledSealed;
 
-    /** Whether a pull was completed for the current catch-up, and from complete data. */
+    /** Whether a pull from this source has completed during the current catch-up. */
     boolean isCopied;
 
+    /** Whether the source had all of its acknowledged writes during such a pull. */
     boolean wasComplete;
 
     /** Whether the last pull found a difference that anti-entropy cannot repair. */

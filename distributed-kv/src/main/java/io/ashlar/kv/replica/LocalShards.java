@@ -64,10 +64,10 @@ final class LocalShards {
    */
   boolean adopt(Topology next) {
     Member member = next.member(settings.name());
-    Member now = member != null && member.run() == settings.run() ? member : null;
-    long before = incarnation();
-    registered = now;
-    boolean restarts = next.layout() != topology.layout() || incarnation() != before;
+    Member registration = member != null && member.run() == settings.run() ? member : null;
+    long previousIncarnation = incarnation();
+    registered = registration;
+    boolean restarts = next.layout() != topology.layout() || incarnation() != previousIncarnation;
     self = member == null ? 0 : member.id();
     if (next.layout() != topology.layout() && !all.isEmpty()) {
       // A copy starts again in each layout. This node may have missed the end of an earlier move,
@@ -136,7 +136,8 @@ final class LocalShards {
 
   /** Returns whether this node has every write that it has ever acknowledged in a bucket. */
   boolean isComplete(BucketDefinition bucket) {
-    return registered != null && store.completeSince(bucket.storage()) >= registered.served();
+    return registered != null
+        && store.lastCompleteIncarnation(bucket.storage()) >= registered.served();
   }
 
   /** Returns the shard of a key or a prefix, or null. */

@@ -1,5 +1,7 @@
 package io.ashlar.kv.replica;
 
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -42,7 +44,11 @@ final class RepairServer {
         || puller == null
         || held == null
         || request.layout() != local.topology.layout()) {
-      Message.reject(outbox.to(peer, local.lane, 0), request.call, 0, Rejection.OTHER_EPOCH);
+      Message.reject(
+          outbox.to(peer, local.lane, /* size= */ 0),
+          request.call,
+          NO_NUMBER,
+          Rejection.OTHER_EPOCH);
       return;
     }
     ByteOutput out = new ByteOutput(256);
@@ -86,9 +92,9 @@ final class RepairServer {
   }
 
   /**
-   * Sends a page of the entries whose hashes the puller has not listed, and which of the listed
-   * ones this replica has. Where the puller has entries, it may be the one that is ahead. So it
-   * gets only the tags, and asks for the cells that it wants.
+   * Sends a page of the entries whose hashes the puller has not listed, and a bit set of the listed
+   * hashes that this replica has too. For leaves in which the puller may be ahead, the page has
+   * only tags, and the puller then requests the cells that it needs.
    */
   private static void diff(Shard shard, byte[] after, ByteInput in, ByteOutput out) {
     BitSet leaves = BitSet.valueOf(Fields.readArray(in)).get(0, MerkleTree.LEAVES);

@@ -1,5 +1,7 @@
 package io.ashlar.kv.replica;
 
+import static io.ashlar.kv.protocol.Message.NO_NUMBER;
+
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
 import io.ashlar.kv.protocol.Message;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-  private static final int GROUP = 32;
+  private static final int PREFETCH_GROUP_SIZE = 32;
 
   private final LocalShards local;
   private final Outbox outbox;
@@ -38,10 +40,10 @@ public final class Replica {
   private final AntiEntropy antiEntropy;
   private final TombstonePurger purge;
   private final Message[] messages =
-      Stream.generate(Message::new).limit(GROUP).toArray(Message[]::new);
-  private final CellTable[] tables = new CellTable[GROUP];
-  private final MerkleTree[] trees = new MerkleTree[GROUP];
-  private final int[] hashes = new int[GROUP];
+      Stream.generate(Message::new).limit(PREFETCH_GROUP_SIZE).toArray(Message[]::new);
+  private final CellTable[] tables = new CellTable[PREFETCH_GROUP_SIZE];
+  private final MerkleTree[] trees = new MerkleTree[PREFETCH_GROUP_SIZE];
+  private final int[] hashes = new int[PREFETCH_GROUP_SIZE];
 
   /** Keeps the compiler from removing the reads of {@link #prefetch}. */
   @SuppressWarnings("UnusedVariable")
@@ -75,7 +77,7 @@ public final class Replica {
   public void receive(String peer, long epoch, ByteInput batch) {
     while (batch.remaining() > 0) {
       int count = 0;
-      while (count < GROUP && messages[count].read(batch)) {
+      while (count < PREFETCH_GROUP_SIZE && messages[count].read(batch)) {
         count++;
       }
       prefetch(count);
@@ -109,7 +111,8 @@ public final class Replica {
     }
     int sum = 0;
     for (int i = 0; i < found; i++) {
-      sum += tables[i].touchSlot(hashes[i]) + (int) trees[i].leaf(hashes[i] >>> 24);
+      sum +=
+          tables[i].touchSlot(hashes[i]) + (int) trees[i].leaf(hashes[i] >>> KeyLayout.LEAF_SHIFT);
     }
     for (int i = 0; i < found; i++) {
       sum += tables[i].touchEntry(hashes[i]);
@@ -133,7 +136,8 @@ public final class Replica {
   private void reject(String peer, Message message) {
     if (!message.type.isResponse()) {
       Lane lane = message.type.isCall() ? Lane.COORDINATOR : local.lane;
-      Message.reject(outbox.to(peer, lane, 0), message.call, 0, Rejection.STORAGE);
+      Message.reject(
+          outbox.to(peer, lane, /* size= */ 0), message.call, NO_NUMBER, Rejection.STORAGE);
     }
   }
 
@@ -185,12 +189,14 @@ public final class Replica {
     return catchUp.progress();
   }
 
-  /** Returns the rest of a sentence about a corrupt file, or null. */
+  /**
+   * Describes a corrupt file, in words that follow the node's name. Returns null if none was found.
+   */
   public @Nullable String readFailure() {
     return readFailure;
   }
 
-  /** Returns the shards, for checks of a node that stands still. */
+  /** Returns the shards, so that tests can inspect them while the node is paused. */
   public List<Shard> shards() {
     return local.all.stream().map(held -> held.shard).toList();
   }

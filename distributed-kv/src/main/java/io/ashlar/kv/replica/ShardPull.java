@@ -1,5 +1,7 @@
 package io.ashlar.kv.replica;
 
+import static io.ashlar.kv.version.Merge.NO_FLOOR;
+
 import io.ashlar.kv.memory.Watermark;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.Fields;
@@ -179,7 +181,8 @@ final class ShardPull {
       after = offers.get(offers.size() - 1).key();
       leaves.clear(0, KeyLayout.leaf(after));
     }
-    for (int position = 0; sourceFloor() > 0 && position < listed.size(); position++) {
+    // If the source's purge floor is higher, a listed key that it lacks may have been deleted.
+    for (int position = 0; sourceFloor() > NO_FLOOR && position < listed.size(); position++) {
       byte[] key = listed.get(position);
       boolean isCompared = isLast || Arrays.compareUnsigned(key, after) <= 0;
       if (isCompared && !matched.get(position) && !offered.contains(ByteBuffer.wrap(key))) {
@@ -212,7 +215,7 @@ final class ShardPull {
   /** Returns the source's purge floor if it knows of deletions that this shard may have missed. */
   private long sourceFloor() {
     long floor = report.summary().purged();
-    return floor > shard.purged() ? floor : 0;
+    return floor > shard.purged() ? floor : NO_FLOOR;
   }
 
   private Step want() {

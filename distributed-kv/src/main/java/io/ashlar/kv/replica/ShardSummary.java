@@ -9,7 +9,11 @@ import java.util.List;
 /**
  * The state of a shard as its replica reports it.
  *
- * @param synced the replica has all writes of all replicas up to this counter
+ * @param root the Merkle root hash
+ * @param high the greatest counter that the shard has seen
+ * @param sealed the counter up to which the replica rejects writes as delayed
+ * @param synced the counter up to which the replica has the writes of all replicas
+ * @param purged the purge floor, up to which tombstones are removed
  */
 record ShardSummary(int partition, long root, long high, long sealed, long synced, long purged) {
   void write(ByteOutput out) {
@@ -30,7 +34,7 @@ record ShardSummary(int partition, long root, long high, long sealed, long synce
         partition, root, high, sealed, sealed - in.readVarint(), sealed - in.readVarint());
   }
 
-  /** Returns a number that differs between lists of summaries, with near certainty. */
+  /** Returns a 64-bit hash of the summaries. */
   static long fingerprint(List<ShardSummary> summaries) {
     return Murmur3.hash64(Fields.encode(out -> summaries.forEach(summary -> summary.write(out))));
   }

@@ -32,7 +32,7 @@ final class TombstonePurger {
 
   private final LocalShards local;
 
-  /** Whether all members serve and no partition moves. */
+  /** Whether this node is serving and no partition is moving. */
   private boolean isSettled;
 
   private final Set<Integer> serving = new HashSet<>();
@@ -42,6 +42,8 @@ final class TombstonePurger {
 
   private int leaf;
   private int shardsLeft;
+
+  /** How many more entries the sweep may read in this tick without freeing them. */
   private int allowance;
 
   TombstonePurger(LocalShards local) {

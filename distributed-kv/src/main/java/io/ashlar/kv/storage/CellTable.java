@@ -34,21 +34,22 @@ import org.jspecify.annotations.Nullable;
 public final class CellTable {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
-  private static final int KEY_LENGTH = 0;
-  private static final int CELL_LENGTH = 4;
-  private static final int KEY = 8;
-  private static final int FIRST_SLOTS = 8;
+  private static final int KEY_LENGTH_OFFSET = 0;
+  private static final int CELL_LENGTH_OFFSET = 4;
+  private static final int KEY_OFFSET = 8;
+  private static final int MIN_SLOTS = 8;
 
   /** The header and padding of an entry's array. */
   private static final int ENTRY_OVERHEAD = 20;
 
   private static final int SLOT_BYTES = 8;
+  private static final int CACHE_LINE_BYTES = 64;
 
   /** At most half of the slots are used. */
-  private byte[] @Nullable [] entries = new byte[FIRST_SLOTS][];
+  private byte[] @Nullable [] entries = new byte[MIN_SLOTS][];
 
   /** The hash of each entry's key, so that a search reads no other entry. */
-  private int[] hashes = new int[FIRST_SLOTS];
+  private int[] hashes = new int[MIN_SLOTS];
 
   private int size;
   private long bytes;
@@ -60,7 +61,7 @@ public final class CellTable {
   }
 
   private static Cell cellOf(byte[] entry) {
-    return new Cell(entry, endOfKey(entry), (int) INT.get(entry, CELL_LENGTH));
+    return new Cell(entry, endOfKey(entry), (int) INT.get(entry, CELL_LENGTH_OFFSET));
   }
 
   /** Reads the first slot of a hash, as a prefetch. The result has no meaning. */
@@ -78,7 +79,8 @@ public final class CellTable {
     byte[] entry = entries[slot];
     return entry == null
         ? 0
-        : entry[Math.min(entry.length - 1, 64)] + entry[Math.min(entry.length - 1, 128)];
+        : entry[Math.min(entry.length - 1, CACHE_LINE_BYTES)]
+            + entry[Math.min(entry.length - 1, 2 * CACHE_LINE_BYTES)];
   }
 
   /** Stores a copy of a cell. */
@@ -86,19 +88,20 @@ public final class CellTable {
     int hash = KeyLayout.hash(key);
     int slot = find(key, hash);
     byte[] entry = entries[slot];
-    int length = KEY + key.length + cell.length;
+    int length = KEY_OFFSET + key.length + cell.length;
+    // Reuse the array unless it is too small, or more than a quarter of it would be wasted.
     if (entry == null || entry.length < length || entry.length - entry.length / 4 > length) {
       byte[] replaced = entry;
       entry = new byte[length];
-      INT.set(entry, KEY_LENGTH, key.length);
-      System.arraycopy(key, 0, entry, KEY, key.length);
+      INT.set(entry, KEY_LENGTH_OFFSET, key.length);
+      System.arraycopy(key, 0, entry, KEY_OFFSET, key.length);
       entries[slot] = entry;
       hashes[slot] = hash;
       size += replaced == null ? 1 : 0;
       bytes += length + (replaced == null ? ENTRY_OVERHEAD : -replaced.length);
     }
-    INT.set(entry, CELL_LENGTH, cell.length);
-    System.arraycopy(cell.array, cell.offset, entry, KEY + key.length, cell.length);
+    INT.set(entry, CELL_LENGTH_OFFSET, cell.length);
+    System.arraycopy(cell.array, cell.offset, entry, KEY_OFFSET + key.length, cell.length);
     if (size > entries.length / 2) {
       resize(2 * entries.length);
     }
@@ -128,16 +131,17 @@ public final class CellTable {
   boolean scan(int leaf, byte[] after, Shard.Visitor visitor) {
     List<byte[]> found = new ArrayList<>();
     for (int slot = 0; slot < hashes.length; slot++) {
-      byte[] entry = hashes[slot] >>> 24 == leaf ? entries[slot] : null;
+      byte[] entry = hashes[slot] >>> KeyLayout.LEAF_SHIFT == leaf ? entries[slot] : null;
       if (entry != null
-          && Arrays.compareUnsigned(entry, KEY, endOfKey(entry), after, 0, after.length) > 0) {
+          && Arrays.compareUnsigned(entry, KEY_OFFSET, endOfKey(entry), after, 0, after.length)
+              > 0) {
         found.add(entry);
       }
     }
     found.sort((one, other) ->
-        Arrays.compareUnsigned(one, KEY, endOfKey(one), other, KEY, endOfKey(other)));
+        Arrays.compareUnsigned(one, KEY_OFFSET, endOfKey(one), other, KEY_OFFSET, endOfKey(other)));
     for (byte[] entry : found) {
-      if (!visitor.visit(Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry))) {
+      if (!visitor.visit(Arrays.copyOfRange(entry, KEY_OFFSET, endOfKey(entry)), cellOf(entry))) {
         return false;
       }
     }
@@ -150,8 +154,8 @@ public final class CellTable {
     for (int slot = 0; slot < entries.length; slot++) {
       byte[] entry = entries[slot];
       if (entry != null) {
-        parts[((hashes[slot] >>> 24) * count) >>> 8].put(
-            Arrays.copyOfRange(entry, KEY, endOfKey(entry)), cellOf(entry));
+        parts[((hashes[slot] >>> KeyLayout.LEAF_SHIFT) * count) >>> 8].put(
+            Arrays.copyOfRange(entry, KEY_OFFSET, endOfKey(entry)), cellOf(entry));
       }
     }
     return parts;
@@ -167,7 +171,7 @@ public final class CellTable {
   }
 
   private static int endOfKey(byte[] entry) {
-    return KEY + (int) INT.get(entry, KEY_LENGTH);
+    return KEY_OFFSET + (int) INT.get(entry, KEY_LENGTH_OFFSET);
   }
 
   private int wrap(int slot) {
@@ -180,7 +184,7 @@ public final class CellTable {
       byte[] entry = entries[slot];
       if (entry == null
           || (hashes[slot] == hash
-              && Arrays.equals(entry, KEY, endOfKey(entry), key, 0, key.length))) {
+              && Arrays.equals(entry, KEY_OFFSET, endOfKey(entry), key, 0, key.length))) {
         return slot;
       }
     }
@@ -199,7 +203,7 @@ public final class CellTable {
       }
     }
     entries[gap] = null;
-    if (entries.length > FIRST_SLOTS && size < entries.length / 8) {
+    if (entries.length > MIN_SLOTS && size < entries.length / 8) {
       resize(entries.length / 2);
     }
   }

@@ -9,8 +9,8 @@ import io.ashlar.network.bytes.ByteInput;
  * <p>The incarnations are only claims. The cluster knows which incarnation has served last, so an
  * older copy of a directory is detected.
  *
- * @param synced the last incarnation of which no synced write is lost
- * @param buffered the last one of which no write at all is lost
+ * @param synced the latest incarnation whose fsynced writes are all still present
+ * @param buffered the latest incarnation whose writes are all still present, even the unsynced ones
  * @param bootId identifies the machine's boot; empty if unknown
  * @param isClosed whether everything was synced at the end
  */
@@ -21,15 +21,22 @@ record DirectoryRecord(
   /** Returns the record of the next start. Unsynced writes survive only while the machine runs. */
   DirectoryRecord started(String boot) {
     boolean hasKeptAll = isClosed || (!boot.isEmpty() && boot.equals(bootId));
-    return new DirectoryRecord(cluster, name, synced, hasKeptAll ? buffered : 0, boot, false);
+    return new DirectoryRecord(
+        cluster,
+        name,
+        synced,
+        hasKeptAll ? buffered : ShardStore.NO_INCARNATION,
+        boot,
+        /* isClosed= */ false);
   }
 
   DirectoryRecord complete(long incarnation) {
-    return new DirectoryRecord(cluster, name, incarnation, incarnation, bootId, false);
+    return new DirectoryRecord(
+        cluster, name, incarnation, incarnation, bootId, /* isClosed= */ false);
   }
 
   DirectoryRecord closed() {
-    return new DirectoryRecord(cluster, name, synced, buffered, bootId, true);
+    return new DirectoryRecord(cluster, name, synced, buffered, bootId, /* isClosed= */ true);
   }
 
   byte[] encode() {

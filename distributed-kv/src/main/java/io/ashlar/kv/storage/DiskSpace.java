@@ -28,7 +28,7 @@ public final class DiskSpace {
   static final long MAX_COMPACTION_BYTES = 512L * MIB;
 
   /** No value may take this space, which is left to tombstones and metadata. */
-  private static final long LAST_BYTES = 2L * MIB;
+  private static final long MIN_FREE_BYTES = 2L * MIB;
 
   /** The least distance between the first watermark and the space for compactions. */
   private static final long MIN_MARGIN_BYTES = 4L * MIB;
@@ -54,7 +54,7 @@ public final class DiskSpace {
     this.usableBytes = usableBytes;
     freeBytes = usableBytes.getAsLong();
     if (freeBytes < RESERVE_BYTES) {
-      releaseReserve();
+      tryReleaseReserve();
     }
   }
 
@@ -66,14 +66,14 @@ public final class DiskSpace {
   void measure(long storedBytes) {
     dataBytes = storedBytes;
     freeBytes = usableBytes.getAsLong();
-    if (freeBytes < LAST_BYTES) {
-      releaseReserve();
+    if (freeBytes < MIN_FREE_BYTES) {
+      tryReleaseReserve();
     } else if (!hasReserve && freeBytes < AMPLE_BYTES) {
-      takeReserve();
+      maybeCreateReserve();
     }
   }
 
-  private void takeReserve() {
+  private void maybeCreateReserve() {
     try {
       hasReserve = Files.exists(reserve) && Files.size(reserve) == RESERVE_BYTES;
       if (!hasReserve && !isFull()) {
@@ -92,7 +92,7 @@ public final class DiskSpace {
   }
 
   /** Deletes the reserve file, and returns whether that has freed any space. */
-  boolean releaseReserve() {
+  boolean tryReleaseReserve() {
     try {
       hasReserve = false;
       boolean isDeleted = Files.deleteIfExists(reserve);
@@ -104,7 +104,10 @@ public final class DiskSpace {
     }
   }
 
-  /** Returns whether values of some size may be written in addition to what was measured. */
+  /**
+   * Returns whether {@code bytes} of values fit below the watermark, according to the last
+   * measurement.
+   */
   boolean fits(long bytes, Watermark watermark) {
     if (watermark == Watermark.RECOVERY) {
       return hasRoomFor(bytes);
@@ -117,12 +120,13 @@ public final class DiskSpace {
           case ADMITTED -> margin / 2;
           default -> 0;
         };
-    return bytes <= freeBytes - LAST_BYTES - compaction - kept - (hasReserve ? 0 : RESERVE_BYTES);
+    return bytes
+        <= freeBytes - MIN_FREE_BYTES - compaction - kept - (hasReserve ? 0 : RESERVE_BYTES);
   }
 
-  /** Returns whether some bytes can be written without taking the space of tombstones. */
+  /** Returns whether {@code bytes} can be written without using the space kept for tombstones. */
   boolean hasRoomFor(long bytes) {
-    return bytes <= freeBytes - LAST_BYTES;
+    return bytes <= freeBytes - MIN_FREE_BYTES;
   }
 
   /** Returns whether new values of a typical size are rejected, or are about to be. */

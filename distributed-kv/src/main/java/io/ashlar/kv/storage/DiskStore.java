@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * same batches as the cells, so trees and cells agree after any crash.
  */
 public final class DiskStore implements ShardStore {
+  // The keys of the node's own records begin with the reserved bucket id 0.
   private static final byte[] RECORD = {0, 0, 0, 0, 'r'};
   private static final byte[] TOPOLOGY = {0, 0, 0, 0, 't'};
   private static final byte[] CHECKPOINT = {0, 0, 0, 0, 'c'};
@@ -73,7 +74,7 @@ public final class DiskStore implements ShardStore {
   private final Map<ByteBuffer, byte[]> uncommitted = new HashMap<>();
   private final List<DiskShard> changed = new ArrayList<>();
 
-  /** The bytes that each bucket has lost, and that no compaction was requested for. */
+  /** The size of the deleted shards that still await a compaction, by bucket id. */
   private final Map<Integer, Long> deleted = new TreeMap<>();
 
   private long unmeasuredBytes;
@@ -97,7 +98,13 @@ public final class DiskStore implements ShardStore {
     byte[] stored = store.get(RECORD);
     DirectoryRecord last =
         stored == null
-            ? new DirectoryRecord(cluster.name(), cluster.self(), 0, 0, "", true)
+            ? new DirectoryRecord(
+                cluster.name(),
+                cluster.self(),
+                NO_INCARNATION,
+                NO_INCARNATION,
+                /* bootId= */ "",
+                /* isClosed= */ true)
             : DirectoryRecord.decode(stored);
     if (!last.name().equals(cluster.self()) || !last.cluster().equals(cluster.name())) {
       throw new KvException(
@@ -110,7 +117,7 @@ public final class DiskStore implements ShardStore {
                   cluster.name()));
     }
     readTrees();
-    // What the last run has left to be compacted is unknown, so it counts as enough.
+    // The amount of garbage is not stored, so assume that every shard is worth compacting.
     shards.values().forEach(shard -> shard.garbageBytes = RANGE_BYTES);
     measure();
     record = last.started(bootId);
@@ -214,7 +221,7 @@ public final class DiskStore implements ShardStore {
   }
 
   @Override
-  public long completeSince(BucketStorage storage) {
+  public long lastCompleteIncarnation(BucketStorage storage) {
     return storage == BucketStorage.SYNC ? record.synced() : record.buffered();
   }
 
@@ -275,7 +282,7 @@ public final class DiskStore implements ShardStore {
       store.write(batch, options);
     } catch (StorageException e) {
       // The disk may have filled up since it was measured.
-      if (!space.releaseReserve()) {
+      if (!space.tryReleaseReserve()) {
         throw e;
       }
       store.write(batch, options);
@@ -388,9 +395,10 @@ public final class DiskStore implements ShardStore {
     final BitSet changedLeaves = new BitSet(0);
     boolean isSynced;
 
-    /** Whether it has changed since the last commit, and since the last checkpoint. */
+    /** Whether the shard has changed since the last commit. */
     boolean isChanged;
 
+    /** Whether the shard has changed since the last checkpoint. */
     boolean isInJournal;
 
     DiskShard(byte[] prefix) {
@@ -453,6 +461,7 @@ public final class DiskStore implements ShardStore {
       ReadOptions range =
           ReadOptions.ofDefaults().from(startOf(leaves.nextSetBit(0))).to(startOf(leaves.length()));
       try (LsmIterator cells = store.iterator(range.fillCache(false))) {
+        // Appending a zero byte yields the smallest greater key.
         cells.seek(Arrays.copyOf(after, after.length + 1));
         while (cells.isValid()) {
           byte[] key = cells.key();

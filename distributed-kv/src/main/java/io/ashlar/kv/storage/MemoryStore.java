@@ -19,11 +19,11 @@ public final class MemoryStore implements ShardStore {
   /** About the memory of a shard's tree and of its hints for sweeps. */
   private static final int SHARD_BYTES = 2_500;
 
-  private static final int MAX_SINGLE_TABLE = 1_000;
+  private static final int MAX_SINGLE_TABLE_ENTRIES = 1_000;
 
   private final MemoryBudget budget;
   private final Map<ByteBuffer, MemoryShard> shards = new HashMap<>();
-  private long complete;
+  private long completeIncarnation;
 
   public MemoryStore(MemoryBudget budget) {
     this.budget = budget;
@@ -40,7 +40,7 @@ public final class MemoryStore implements ShardStore {
     for (MemoryShard shard : List.copyOf(shards.values())) {
       if (!kept.contains(shard)) {
         shards.remove(ByteBuffer.wrap(shard.prefix));
-        budget.addStored(-shard.memory);
+        budget.addStored(-shard.memoryBytes);
       }
     }
   }
@@ -51,13 +51,13 @@ public final class MemoryStore implements ShardStore {
   }
 
   @Override
-  public long completeSince(BucketStorage storage) {
-    return complete;
+  public long lastCompleteIncarnation(BucketStorage storage) {
+    return completeIncarnation;
   }
 
   @Override
   public void markComplete(long incarnation) {
-    complete = incarnation;
+    completeIncarnation = incarnation;
   }
 
   /**
@@ -66,7 +66,7 @@ public final class MemoryStore implements ShardStore {
    */
   private final class MemoryShard extends Shard {
     private CellTable[] tables = {new CellTable()};
-    private long memory;
+    private long memoryBytes;
 
     MemoryShard(byte[] prefix) {
       super(prefix);
@@ -95,16 +95,16 @@ public final class MemoryStore implements ShardStore {
       } else {
         table.put(key, cell);
       }
-      if (tables.length == 1 && table.size() > MAX_SINGLE_TABLE) {
+      if (tables.length == 1 && table.size() > MAX_SINGLE_TABLE_ENTRIES) {
         tables = table.split(MerkleTree.FANOUT);
         grow(Stream.of(tables).mapToLong(CellTable::bytes).sum() - before);
       } else if (table.bytes() != before) {
-        grow(table.bytes() - before + (memory == 0 ? SHARD_BYTES : 0));
+        grow(table.bytes() - before + (memoryBytes == 0 ? SHARD_BYTES : 0));
       }
     }
 
     private void grow(long bytes) {
-      memory += bytes;
+      memoryBytes += bytes;
       budget.addStored(bytes);
     }
 

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
  * When the cache is full it evicts random entries, which needs no bookkeeping on a hit.
  */
 final class RecentCells {
-  /** A single cell may take this fraction of the memory, so that it cannot evict most others. */
-  private static final int LARGEST_SHARE = 64;
+  /**
+   * A cell is cached only up to the cache size divided by this number, so that it cannot evict most
+   * other cells.
+   */
+  private static final int MAX_CELL_DIVISOR = 64;
 
   private final long maxBytes;
   private CellTable cells = new CellTable();
@@ -34,7 +37,7 @@ final class RecentCells {
 
   /** Records the cell that the disk now has for a key; null if it has none. */
   void put(byte[] key, @Nullable Cell cell) {
-    if (cell == null || key.length + cell.length > maxBytes / LARGEST_SHARE) {
+    if (cell == null || key.length + cell.length > maxBytes / MAX_CELL_DIVISOR) {
       cells.remove(key);
       return;
     }

@@ -25,6 +25,9 @@ public abstract class Shard {
   /** Bounds a sweep of small leaves. */
   public static final int MAX_SWEPT_LEAVES = 64;
 
+  /** The lower bound of a leaf that has no expiring values, or no tombstones. */
+  private static final long NOTHING_TO_SWEEP = Long.MAX_VALUE;
+
   /** Receives the entries of a scan, and must not change the shard. */
   @FunctionalInterface
   public interface Visitor {
@@ -46,9 +49,16 @@ public abstract class Shard {
   private long expiring;
   private long bytes;
 
-  /** Lower bounds for each leaf, so that a sweep skips those without work. Null without any. */
+  /**
+   * For each leaf, a lower bound on its expiry times, so that a sweep can skip leaves without
+   * expired values. May be null if no value expires.
+   */
   private long @Nullable [] firstExpiry;
 
+  /**
+   * For each leaf, a lower bound on its tombstones' counters. May be null if there are no
+   * tombstones.
+   */
   private long @Nullable [] firstTombstone;
 
   Shard(byte[] prefix) {
@@ -97,14 +107,14 @@ public abstract class Shard {
     long change = 0;
     if (stored != null) {
       change -= MerkleTree.hash(keyHash, stored);
-      count(key, stored, -1);
+      count(key, stored, /* sign= */ -1);
       garbageBytes += key.length + stored.length;
     }
     if (next != null) {
       change += MerkleTree.hash(keyHash, next);
-      count(key, next, 1);
+      count(key, next, /* sign= */ 1);
       high = Math.max(high, next.ballot().counter());
-      noteWork(leaf, next);
+      updateSweepBounds(leaf, next);
     }
     tree.add(leaf, change);
     set(key, next);
@@ -117,7 +127,7 @@ public abstract class Shard {
     bytes += (long) sign * (key.length + cell.length);
   }
 
-  private void noteWork(int leaf, Cell cell) {
+  private void updateSweepBounds(int leaf, Cell cell) {
     if (cell.isTombstone()) {
       firstTombstone = lower(firstTombstone, leaf, cell.ballot().counter());
     } else if (cell.expiresAt() != Cell.NEVER) {
@@ -126,13 +136,13 @@ public abstract class Shard {
   }
 
   private static long[] lower(long @Nullable [] bounds, int leaf, long value) {
-    long[] present = bounds;
-    if (present == null) {
-      present = new long[MerkleTree.LEAVES];
-      Arrays.fill(present, Long.MAX_VALUE);
+    long[] updated = bounds;
+    if (updated == null) {
+      updated = new long[MerkleTree.LEAVES];
+      Arrays.fill(updated, NOTHING_TO_SWEEP);
     }
-    present[leaf] = Math.min(present[leaf], value);
-    return present;
+    updated[leaf] = Math.min(updated[leaf], value);
+    return updated;
   }
 
   /** Returns the greatest counter that this shard has seen. New tags must exceed it. */
@@ -230,7 +240,7 @@ public abstract class Shard {
   public final int sweep(BitSet leaves, long nowMillis) {
     List<byte[]> due = new ArrayList<>();
     int[] kept = {0};
-    setBounds(leaves, Long.MAX_VALUE);
+    setBounds(leaves, NOTHING_TO_SWEEP);
     try {
       scan(
           leaves,
@@ -240,7 +250,7 @@ public abstract class Shard {
               return due.add(key);
             }
             kept[0]++;
-            noteWork(KeyLayout.leaf(key), cell);
+            updateSweepBounds(KeyLayout.leaf(key), cell);
             return true;
           });
       for (byte[] key : due) {

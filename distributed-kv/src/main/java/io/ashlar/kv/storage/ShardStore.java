@@ -6,17 +6,24 @@ import java.util.Set;
 
 /** The shards of one node in one store (memory or disk). Confined to the thread of its replica. */
 public interface ShardStore {
-  /** Returns a shard, which is empty if it is new. */
+  /** Indicates that a store is new or may have lost writes. Real incarnations are greater. */
+  long NO_INCARNATION = 0;
+
+  /** Opens a shard, creating it if necessary. */
   Shard open(int bucket, int partition, BucketStorage storage);
 
   /** Deletes all shards except these. */
   void retain(Set<Shard> kept);
 
-  /** Returns whether the store may grow by some bytes. */
+  /** Returns whether the store may grow by {@code bytes} without exceeding the watermark. */
   boolean fits(long bytes, Watermark watermark);
 
-  /** Returns the last incarnation of which nothing is lost in buckets of a storage, or 0. */
-  long completeSince(BucketStorage storage);
+  /**
+   * Returns the incarnation that was last {@linkplain #markComplete marked complete} in this store.
+   * Returns {@link #NO_INCARNATION} if there is none, or if buckets with the given storage mode may
+   * have lost acknowledged writes since then, as unsynced buckets can in a power loss.
+   */
+  long lastCompleteIncarnation(BucketStorage storage);
 
   /**
    * Records that an incarnation has caught up, and makes all changes durable with the next commit.

@@ -12,7 +12,7 @@ import io.ashlar.kv.placement.Host;
  */
 public record Member(
     int id, Host host, String address, Role role, long run, long incarnation, long served) {
-  /** The role of a member in the current move. The order is that of the format. */
+  /** The role of a member in the current move. The order of the constants is part of the format. */
   public enum Role {
     ACTIVE,
     JOINING,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A change of the topology that an application or an operator asks for. Each is idempotent. */
 public sealed interface Request {
-  /** The first byte of a request. The order is that of the format. */
+  /** The first byte of a request. The order of the constants is part of the format. */
   enum Kind {
     DEFINE,
     DROP,

@@ -44,18 +44,18 @@ public record Topology(
     List<BucketDefinition> buckets,
     SortedMap<Integer, List<ReplicaSet>> tables,
     Lineage lineage) {
-  /** Of a node or a client that has not heard of its cluster yet. */
+  /** The topology of a node or a client that has not heard of its cluster yet. */
   public static final Topology NONE =
       new Topology(
-          0,
-          0,
-          List.of(),
-          0,
-          0,
-          0,
-          1,
-          false,
-          0,
+          /* clusterId= */ 0,
+          /* generation= */ 0,
+          /* founders= */ List.of(),
+          /* version= */ 0,
+          /* epoch= */ 0,
+          /* layout= */ 0,
+          /* partitions= */ 1,
+          /* hasDirectories= */ false,
+          /* lastId= */ 0,
           List.of(),
           List.of(),
           new TreeMap<>(),
@@ -65,6 +65,7 @@ public record Topology(
   public static final int MAX_VOTERS = 5;
 
   private static final int SEQUENCE_BITS = 36;
+  private static final int FIRST_EPOCH_BITS = 24;
 
   private static final int FORMAT = 2;
 
@@ -219,8 +220,12 @@ public record Topology(
     return new ReplicaSet(current, target.isEmpty() ? current : target);
   }
 
+  /**
+   * Derives the first epoch from the random cluster id, so that two clusters are unlikely to share
+   * an epoch.
+   */
   static long firstEpoch(long clusterId) {
-    return clusterId >>> 40;
+    return clusterId >>> (Long.SIZE - FIRST_EPOCH_BITS);
   }
 
   /**

@@ -37,6 +37,7 @@ public final class TopologyBuilder {
    */
   private static final int MAX_BUCKETS = 500;
 
+  /** A value stores the version of its type in one signed byte. */
   private static final int MAX_TYPES = 127;
 
   private final Topology base;
@@ -63,16 +64,24 @@ public final class TopologyBuilder {
       long clusterId, int partitions, boolean hasDirectories, Map<Host, String> addresses) {
     List<Member> members = new ArrayList<>();
     addresses.forEach((host, address) ->
-        members.add(new Member(members.size() + 1, host, address, Member.Role.ACTIVE, 0, 0, 0)));
+        members.add(
+            new Member(
+                members.size() + 1,
+                host,
+                address,
+                Member.Role.ACTIVE,
+                /* run= */ 0,
+                /* incarnation= */ 0,
+                /* served= */ 0)));
     // A client that outlives a cluster must not find its epoch in the next one.
     long epoch = Topology.firstEpoch(clusterId);
     TopologyBuilder draft =
         new TopologyBuilder(
             new Topology(
                 clusterId,
-                0,
-                List.of(),
-                0,
+                /* generation= */ 0,
+                /* founders= */ List.of(),
+                /* version= */ 0,
                 epoch,
                 epoch,
                 partitions,
@@ -151,7 +160,7 @@ public final class TopologyBuilder {
             member.served()));
   }
 
-  /** Admits an incarnation that has caught up to quorums. */
+  /** Marks a member's incarnation as caught up, so that it counts toward quorums. */
   public void serve(Member member) {
     put(
         new Member(
@@ -286,7 +295,15 @@ public final class TopologyBuilder {
           throw new KvException(other.name() + " has the address " + other.address() + " already");
         }
       }
-      put(new Member(++lastId, host, request.address(), Member.Role.JOINING, 0, 0, 0));
+      put(
+          new Member(
+              ++lastId,
+              host,
+              request.address(),
+              Member.Role.JOINING,
+              /* run= */ 0,
+              /* incarnation= */ 0,
+              /* served= */ 0));
     }
   }
 
@@ -348,14 +365,16 @@ public final class TopologyBuilder {
   }
 
   private List<ReplicaSet> retarget(int replicas, List<ReplicaSet> table) {
-    int present = table.get(0).current().size();
-    if (holders() < present) {
+    int currentReplicas = table.get(0).current().size();
+    if (holders() < currentReplicas) {
       throw new KvException(
           "buckets with %d replicas need %d nodes, and %d would remain: add a node first, or replace this one"
-              .formatted(present, present, holders()));
+              .formatted(currentReplicas, currentReplicas, holders()));
     }
     List<List<Integer>> targets =
-        present < Math.min(replicas, holders()) ? newRows(replicas) : adaptedRows(table, present);
+        currentReplicas < Math.min(replicas, holders())
+            ? newRows(replicas)
+            : adaptedRows(table, currentReplicas);
     return IntStream.range(0, table.size())
         .mapToObj(
             partition -> new ReplicaSet(table.get(partition).current(), targets.get(partition)))
@@ -369,7 +388,7 @@ public final class TopologyBuilder {
     int[] earlier =
         table.stream()
             .flatMap(set -> set.current().stream())
-            .mapToInt(id -> ids.contains(id) ? ids.indexOf(id) : Allocation.NOBODY)
+            .mapToInt(id -> ids.contains(id) ? ids.indexOf(id) : Allocation.NO_HOST)
             .toArray();
     Quotas quotas = new Quotas(hosts, Host::zone, Host::weight, table.size(), replicas);
     List<Integer> slots =

@@ -36,13 +36,16 @@ public final class Cell {
   /** The expiry of a value without a time to live. */
   public static final long NEVER = Long.MAX_VALUE;
 
+  /** The type version with which to {@link #stamp} a tombstone, which has no value. */
+  public static final int NO_TYPE = 0;
+
   /** The size of flags and tag. */
   public static final int HEADER_SIZE = 17;
 
   /** The position of the member id in a writer. */
   public static final int MEMBER_SHIFT = 48;
 
-  /** Leaves enough counters above any that is accepted. */
+  /** The greatest valid counter. It is low enough that later increments cannot overflow. */
   static final long MAX_COUNTER = 1L << 62;
 
   private static final VarHandle LONGS =
@@ -52,8 +55,9 @@ public final class Cell {
   private static final int SIBLINGS = 4;
   private static final int PROMISE = 8;
   private static final int TAG_SIZE = 16;
-  private static final int COUNTER = 1;
-  private static final int WRITER = 9;
+  private static final int TYPE_SIZE = 1;
+  private static final int COUNTER_OFFSET = 1;
+  private static final int WRITER_OFFSET = 9;
 
   public final byte[] array;
   public final int offset;
@@ -80,8 +84,10 @@ public final class Cell {
     Cell cell = new Cell(array, offset, length);
     if (length < HEADER_SIZE
         || (array[offset] & ~(TOMBSTONE | EXPIRES | SIBLINGS | PROMISE)) != 0
-        || length < cell.headerSize() + (cell.isTombstone() ? 0 : 1)
+        || length < cell.headerSize() + (cell.isTombstone() ? 0 : TYPE_SIZE)
+        // Neither tombstones nor siblings expire.
         || ((array[offset] & EXPIRES) != 0 && (array[offset] & ~PROMISE) != EXPIRES)
+        // A tombstone has a payload only in a sibling bucket.
         || ((array[offset] & ~PROMISE) == TOMBSTONE && length != cell.headerSize())
         || cell.counter() < 0
         || cell.counter() > MAX_COUNTER) {
@@ -92,7 +98,7 @@ public final class Cell {
 
   /** Returns a cell without a tag, with a copy of a value. */
   public static Cell value(byte[] value, long expiresAtMillis) {
-    int start = HEADER_SIZE + (expiresAtMillis == NEVER ? 0 : Long.BYTES) + 1;
+    int start = HEADER_SIZE + (expiresAtMillis == NEVER ? 0 : Long.BYTES) + TYPE_SIZE;
     byte[] bytes = new byte[start + value.length];
     if (expiresAtMillis != NEVER) {
       bytes[0] = EXPIRES;
@@ -114,15 +120,15 @@ public final class Cell {
     ByteOutput out = new ByteOutput(128);
     out.writeByte(SIBLINGS | (set.values().isEmpty() ? TOMBSTONE : 0));
     out.writeLong(counter);
-    out.writeLong(0);
+    out.writeLong(0); // Siblings have no single writer.
     set.write(out);
     return of(out.toByteArray());
   }
 
   /** Sets the tag of a new cell, and the version of its value's type. */
   public Cell stamp(long counter, long writer, int type) {
-    LONGS.set(array, offset + COUNTER, counter);
-    LONGS.set(array, offset + WRITER, writer);
+    LONGS.set(array, offset + COUNTER_OFFSET, counter);
+    LONGS.set(array, offset + WRITER_OFFSET, writer);
     if (!isTombstone()) {
       array[payloadOffset()] = (byte) type;
     }
@@ -131,7 +137,7 @@ public final class Cell {
 
   /** Returns the tombstone that replaces this value when it has expired, with tag and promise. */
   public Cell expired() {
-    Cell tombstone = tombstone().stamp(counter(), writer(), 0);
+    Cell tombstone = tombstone().stamp(counter(), writer(), NO_TYPE);
     return hasPromise() ? promising(tombstone, ballot()) : tombstone;
   }
 
@@ -149,7 +155,7 @@ public final class Cell {
   public Cell acceptedAt(Cell ballot) {
     ByteBuffer bytes = ByteBuffer.allocate(length - (hasPromise() ? TAG_SIZE : 0));
     bytes.put(array, offset, promiseStart()).put(array, payloadOffset(), length - headerSize());
-    bytes.putLong(COUNTER, ballot.counter()).putLong(WRITER, ballot.writer());
+    bytes.putLong(COUNTER_OFFSET, ballot.counter()).putLong(WRITER_OFFSET, ballot.writer());
     return of(bytes.put(0, (byte) (flags() & ~PROMISE)).array());
   }
 
@@ -163,7 +169,7 @@ public final class Cell {
       return this;
     }
     Cell ballot = tombstone();
-    System.arraycopy(array, offset + promiseStart(), ballot.array, COUNTER, TAG_SIZE);
+    System.arraycopy(array, offset + promiseStart(), ballot.array, COUNTER_OFFSET, TAG_SIZE);
     return ballot;
   }
 
@@ -172,11 +178,11 @@ public final class Cell {
   }
 
   public long counter() {
-    return (long) LONGS.get(array, offset + COUNTER);
+    return (long) LONGS.get(array, offset + COUNTER_OFFSET);
   }
 
   public long writer() {
-    return (long) LONGS.get(array, offset + WRITER);
+    return (long) LONGS.get(array, offset + WRITER_OFFSET);
   }
 
   public boolean isTombstone() {
@@ -241,14 +247,14 @@ public final class Cell {
     return Murmur3.hash64(array, offset, offset + length);
   }
 
-  /** Returns a copy of a cell with a value that ends after the version of its type. */
+  /** Returns a copy of the header and the type version. The cell must have a single value. */
   public Cell copyWithoutValue() {
-    return of(Arrays.copyOfRange(array, offset, payloadOffset() + 1));
+    return of(Arrays.copyOfRange(array, offset, payloadOffset() + TYPE_SIZE));
   }
 
   /** Returns a copy of the value alone. */
   public byte[] copyValue() {
-    return Arrays.copyOfRange(array, payloadOffset() + 1, offset + length);
+    return Arrays.copyOfRange(array, payloadOffset() + TYPE_SIZE, offset + length);
   }
 
   /** Reverses {@link #copyWithoutValue}. */

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // the identity of the result shows that nothing has changed
 public final class Merge {
+  /** The purge floor of a side whose missing writes must not count as deleted. */
+  public static final long NO_FLOOR = 0;
+
   private Merge() {}
 
   /**
@@ -56,8 +59,8 @@ public final class Merge {
       SiblingSet known = SiblingSet.tryRead(stored);
       SiblingSet offered = SiblingSet.of(incoming);
       return known != null
-          && known.merge(floor, offered, 0).values().size()
-              < known.merge(0, offered, 0).values().size();
+          && known.merge(floor, offered, NO_FLOOR).values().size()
+              < known.merge(NO_FLOOR, offered, NO_FLOOR).values().size();
     }
     return !incoming.isTombstone()
         && incoming.counter() <= floor
@@ -85,6 +88,7 @@ public final class Merge {
     return stored != null && merged != null && stored.compareBytes(merged) == 0 ? stored : merged;
   }
 
+  /** Returns a cell without its promise, or null if it has never accepted a write. */
   private static @Nullable Cell accepted(@Nullable Cell cell) {
     return cell == null || cell.counter() == 0 ? null : cell.acceptedAt(cell);
   }

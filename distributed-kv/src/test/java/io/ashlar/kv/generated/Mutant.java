@@ -40,7 +40,7 @@ enum Mutant {
           Scripts::absentReplicaBlocksThePurgeAndABackupRevivesNothing,
           "all agree"),
       "replica/ShardPull",
-      "return floor > shard.purged() ? floor : 0;",
+      "return floor > shard.purged() ? floor : NO_FLOOR;",
       "return 0;"),
   ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
       episodic(Episode.DELAYED_WRITE, "lacks"),
@@ -101,7 +101,7 @@ enum Mutant {
   TRUSTS_A_NODE_WITHOUT_ITS_DATA(
       episodic(Episode.LOSS_BESIDE_A_LAGGING_REPLICA, "after its catch-up"),
       "replica/LocalShards",
-      "store.completeSince(bucket.storage()) >= registered.served()",
+      "store.lastCompleteIncarnation(bucket.storage()) >= registered.served()",
       "true"),
   ACKNOWLEDGES_BEFORE_THE_SYNC(
       episodic(Episode.CRASH_OF_ALL_NODES, "after a power loss"),
@@ -111,7 +111,7 @@ enum Mutant {
   KEEPS_THE_SIBLINGS_THAT_WERE_READ(
       episodic(Episode.CONCURRENT_CALLS, "was replaced"),
       "replica/CallServer",
-      "known.merge(0, context, 0)",
+      "known.merge(NO_FLOOR, context, NO_FLOOR)",
       "known"),
   CHECKS_THE_EPOCH_ONLY_WHEN_A_PULL_STARTS(
       new Check(

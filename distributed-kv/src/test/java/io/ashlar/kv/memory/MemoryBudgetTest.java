@@ -47,10 +47,10 @@ class MemoryBudgetTest {
 
   @Test
   void queuesShrinkWhenManyPeersStall() {
-    assertThat(budget.queueBytes()).isEqualTo(4 * MIB);
+    assertThat(budget.maxQueueBytes()).isEqualTo(4 * MIB);
 
     budget.addQueued(17 * MIB);
-    assertThat(budget.queueBytes()).isEqualTo(MIB);
+    assertThat(budget.maxQueueBytes()).isEqualTo(MIB);
     assertThat(budget.hasLongQueues()).isFalse();
 
     budget.addQueued(16 * MIB);

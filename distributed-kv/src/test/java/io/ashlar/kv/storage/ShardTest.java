@@ -119,14 +119,14 @@ class ShardTest {
 
       DiskStore restarted = new DiskStore(lsm, UNLIMITED, CLUSTER, "boot", 1 << 14);
       assertSame(restarted.open(1, 0, BucketStorage.OS_BUFFERED), model);
-      assertThat(restarted.completeSince(BucketStorage.OS_BUFFERED)).isEqualTo(7);
+      assertThat(restarted.lastCompleteIncarnation(BucketStorage.OS_BUFFERED)).isEqualTo(7);
 
       lsm.deletePrefix(shard.prefix);
       DiskStore rebooted = new DiskStore(lsm, UNLIMITED, CLUSTER, "another boot", 1 << 14);
       assertThat(rebooted.open(1, 0, BucketStorage.OS_BUFFERED).tree.root())
           .isEqualTo(shard.tree.root());
-      assertThat(rebooted.completeSince(BucketStorage.OS_BUFFERED)).isZero();
-      assertThat(rebooted.completeSince(BucketStorage.SYNC)).isEqualTo(7);
+      assertThat(rebooted.lastCompleteIncarnation(BucketStorage.OS_BUFFERED)).isZero();
+      assertThat(rebooted.lastCompleteIncarnation(BucketStorage.SYNC)).isEqualTo(7);
     }
   }
 }

@@ -67,7 +67,7 @@ public final class KvTool {
     // The JVM puts this character in place of bytes that it cannot decode.
     if (Stream.of(arguments).anyMatch(argument -> argument.contains(Character.toString(0xFFFD)))) {
       err.println(
-          "the locale cannot decode an argument, which would be stored wrongly: set LC_ALL=C.UTF-8");
+          "an argument contains characters that the current locale cannot decode: set LC_ALL=C.UTF-8");
       return CommandLine.ExitCode.USAGE;
     }
     CommandLine line =
@@ -90,11 +90,11 @@ public final class KvTool {
         && parsed.originalArgs().size() > commands.size()) {
       throw new ParameterException(
           command,
-          "--help and --version allow no other arguments: put -- before a key or value that begins with a hyphen");
+          "--help and --version cannot be combined with other arguments: put -- before a key or value that begins with a hyphen");
     }
     int code = new CommandLine.RunLast().execute(parsed);
     if (command.getOut().checkError()) {
-      command.getErr().println("cannot write the output: the disk is full, or the pipe is closed");
+      command.getErr().println("cannot write the output: check for a full disk or a closed pipe");
       return 1;
     }
     return code;
@@ -139,7 +139,7 @@ public final class KvTool {
       @Parameters(paramLabel = "KEY") String key,
       @Parameters(paramLabel = "VALUE") String value) {
     if (ifAbsent && expected.isPresent()) {
-      throw new IllegalArgumentException("--if-absent and --if-value exclude each other");
+      throw new IllegalArgumentException("--if-absent and --if-value cannot be used together");
     }
     bucket.isConditional |= ifAbsent || expected.isPresent();
     try (KvClient client = cluster.connect()) {

@@ -57,7 +57,7 @@ final class ServerConfig {
             Files.readString(file).replaceFirst("^\\x{FEFF}", ""))); // a byte order mark
     for (String key : properties.stringPropertyNames()) {
       if (!KEYS.contains(key)) {
-        throw invalid("the key " + key + " is unknown; known are " + KEYS);
+        throw invalid("the key " + key + " is unknown. Supported keys: " + KEYS);
       }
       values.put(
           key,
@@ -67,7 +67,11 @@ final class ServerConfig {
                 String value = environment.get(name.group(1));
                 if (value == null) {
                   throw invalid(
-                      "the environment variable " + name.group(1) + " of " + key + " is not set");
+                      "the environment variable "
+                          + name.group(1)
+                          + " is not set, but the key "
+                          + key
+                          + " refers to it");
                 }
                 return Matcher.quoteReplacement(value);
               }));
@@ -102,8 +106,12 @@ final class ServerConfig {
           Matcher size = SIZE.matcher(value);
           if (!size.matches()) {
             throw invalid(
-                key + "=" + value + ", must be a whole number, for a size with KiB, MiB or GiB");
+                key
+                    + "="
+                    + value
+                    + ", must be a whole number of at most 9 digits, optionally followed by KiB, MiB or GiB");
           }
+          // Each unit is 2^10 times the previous one.
           return Long.parseLong(size.group(1))
               << (size.group(2) == null ? 0 : 10 * (1 + "KMG".indexOf(size.group(2).charAt(0))));
         });
@@ -119,8 +127,8 @@ final class ServerConfig {
   }
 
   /**
-   * A server keeps its data on disk unless the file says otherwise, so a forgotten key loses
-   * nothing.
+   * Returns the cluster configuration. Running in memory requires an explicit {@code
+   * directory=none}, so that a forgotten key cannot cause data loss.
    */
   private Cluster cluster() {
     Cluster cluster =

@@ -190,9 +190,9 @@ class KvToolTest {
         "memory=1GB | memory=1GB, must be a whole number",
         "memory=1 | memoryBytes=1, must be >=",
         "directory= | directory is required",
-        "directory=${DATA:-kv} | DATA:-kv of directory is not set",
+        "directory=${DATA:-kv} | DATA:-kv is not set, but the key directory",
         "tls-key=a.key | tls-certificate is required",
-        "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED of listen is not set"
+        "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED is not set, but the key listen"
       })
   void mistakeInTheConfigurationIsNamed(String line, String message) throws IOException {
     Path file = config("self=a", "members=" + a, "directory=none", line);
