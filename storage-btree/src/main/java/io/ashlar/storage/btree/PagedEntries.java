@@ -57,7 +57,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
         cursor.seekBelow(range.to());
       }
       Queue<Map.Entry<byte[], byte[]>> entries = copyPage(cursor);
-      unread = cursor.isValid() ? remainder(range, cursor.key(0)) : null;
+      unread = cursor.isValid() ? remainder(range, cursor.key(/* skipped= */ 0)) : null;
       page = entries;
     }
   }

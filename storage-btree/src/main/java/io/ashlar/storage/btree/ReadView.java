@@ -26,10 +26,10 @@ public abstract sealed class ReadView implements AutoCloseable permits Snapshot,
   /** {@return the sorted names of the trees that have entries} */
   public final List<String> treeNames() {
     List<String> names = new ArrayList<>();
-    byte[] first = {1};
-    EntryCursor cursor = state.cursor(new KeyRange(first, Keys.MAX));
-    for (cursor.seek(first); cursor.isValid(); ) {
-      byte[] name = Keys.name(cursor.key(0));
+    EntryCursor cursor = state.cursor(new KeyRange(Keys.FIRST_NAMED_TREE, Keys.MAX));
+    cursor.seek(Keys.FIRST_NAMED_TREE);
+    while (cursor.isValid()) {
+      byte[] name = Keys.name(cursor.key(/* skipped= */ 0));
       names.add(new String(name, UTF_8));
       cursor.seek(Keys.end(Keys.prefix(name)));
     }

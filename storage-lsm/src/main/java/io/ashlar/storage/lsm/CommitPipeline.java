@@ -225,7 +225,7 @@ final class CommitPipeline {
     if (batch.onlyDeletes()) {
       return;
     }
-    if (!reserve.hold(batch.sizeBytes())) {
+    if (!reserve.tryHold(batch.sizeBytes())) {
       throw new StorageException(
           "the disk is full, so only deletions are accepted; free space, or delete entries and call compactRange or compact",
           null);

@@ -178,8 +178,9 @@ final class Engine implements AutoCloseable {
   }
 
   /**
-   * Returns the time by which surveys find expired values. Clocks are most often wrong just after a
-   * boot, so merely opening a store must not drop its tables.
+   * Returns the clock by which surveys find expired values. Clocks are most often wrong just after
+   * a boot, so merely opening a store must not drop its tables. Until the first write, or until the
+   * confirmation period has passed, it therefore returns a time at which no value has expired.
    */
   private LongSupplier surveyClock() {
     LongSupplier ticker = options.ticker;
@@ -214,7 +215,7 @@ final class Engine implements AutoCloseable {
 
   private Replay replayLog(MemTables memTables) {
     if (!Manifest.exists(directory)) {
-      return new Replay(memTables, options.memTableBytes, 0);
+      return new Replay(memTables, options.memTableBytes, /* lastSequence= */ 0);
     }
     ManifestState found = readManifest(directory.path(), options);
     Replay replay = new Replay(memTables, options.memTableBytes, found.lastSequence());

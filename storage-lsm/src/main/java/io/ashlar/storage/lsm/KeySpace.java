@@ -104,7 +104,11 @@ final class KeySpace<K, V> {
     return new Range(first, end(first), commonExactPrefix(first));
   }
 
-  /** Another extractor might find different prefixes in the keys that begin with the same bytes. */
+  /**
+   * Returns the prefix that the extractor finds in every key that begins with the given bytes, or
+   * null if that is unknown. Only {@link FirstKeyComponent} guarantees that all such keys have the
+   * same prefix.
+   */
   private byte @Nullable [] commonExactPrefix(byte[] first) {
     if (!(prefixRule.extractor() instanceof FirstKeyComponent)) {
       return null;

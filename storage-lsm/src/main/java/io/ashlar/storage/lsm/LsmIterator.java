@@ -64,7 +64,7 @@ public final class LsmIterator implements AutoCloseable {
   private enum Place {
     NOWHERE,
     AT,
-    BEHIND,
+    AFTER,
     BEFORE
   }
 
@@ -96,9 +96,9 @@ public final class LsmIterator implements AutoCloseable {
   private int valueLength;
 
   /** The last key that was evaluated. Its other versions are skipped. */
-  private byte[] decided = NOTHING;
+  private byte[] rememberedKey = NOTHING;
 
-  private int decidedLength;
+  private int rememberedLength;
   private byte[] ownValue = NOTHING;
   private int ownValueLength;
 
@@ -144,7 +144,7 @@ public final class LsmIterator implements AutoCloseable {
     } else {
       cursor.seek(lower, 0, lower.length, NEWEST);
     }
-    findForward(false);
+    findForward(/* skipRememberedKey= */ false);
   }
 
   /** Moves to the last key. */
@@ -167,7 +167,7 @@ public final class LsmIterator implements AutoCloseable {
     leave();
     byte[] from = lower != null && compare(target, lower) < 0 ? lower : target;
     cursor.seek(from, 0, from.length, NEWEST);
-    findForward(false);
+    findForward(/* skipRememberedKey= */ false);
   }
 
   /**
@@ -192,13 +192,13 @@ public final class LsmIterator implements AutoCloseable {
     requireValid();
     switch (leave()) {
       case AT -> {
-        decide(cursor);
+        rememberKey(cursor);
         cursor.next();
       }
-      case BEFORE -> cursor.seek(decided, 0, decidedLength, OLDEST);
+      case BEFORE -> cursor.seek(rememberedKey, 0, rememberedLength, OLDEST);
       default -> {}
     }
-    findForward(true);
+    findForward(/* skipRememberedKey= */ true);
   }
 
   /**
@@ -210,9 +210,9 @@ public final class LsmIterator implements AutoCloseable {
     Place from = leave();
     if (from != Place.BEFORE) {
       if (from == Place.AT) {
-        decide(cursor);
+        rememberKey(cursor);
       }
-      seekBefore(decided, decidedLength, NEWEST);
+      seekBefore(rememberedKey, rememberedLength, NEWEST);
     }
     findBackward();
   }
@@ -322,30 +322,30 @@ public final class LsmIterator implements AutoCloseable {
    * Moves forward from the cursor to the first key with a value. Optionally skips the key that was
    * evaluated last.
    */
-  private void findForward(boolean passDecided) {
-    boolean passing = passDecided;
-    int passed = 0;
+  private void findForward(boolean skipRememberedKey) {
+    boolean isSkipping = skipRememberedKey;
+    int skippedVersions = 0;
     dead.begin();
     while (cursor.isValid()) {
       if (Trailer.sequence(cursor.trailer()) > snapshot) {
         cursor.next();
-      } else if (passing && isDecided()) {
-        if (++passed % STEPS_BEFORE_SEEK == 0) {
-          cursor.seek(decided, 0, decidedLength, OLDEST);
+      } else if (isSkipping && isAtRememberedKey()) {
+        if (++skippedVersions % STEPS_BEFORE_SEEK == 0) {
+          cursor.seek(rememberedKey, 0, rememberedLength, OLDEST);
         } else {
           cursor.next();
         }
-      } else if (isBehindUpper()) {
+      } else if (hasReachedUpper()) {
         break;
       } else if (hasOtherPrefix()) {
         cursor.next();
       } else if (tryPositionAtEntry()) {
         break;
       } else {
-        decide(cursor);
-        byte[] edge = dead.pass(decided, decidedLength, true);
-        passing = edge == null;
-        passed = 0;
+        rememberKey(cursor);
+        byte[] edge = dead.pass(rememberedKey, rememberedLength, /* forwards= */ true);
+        isSkipping = edge == null;
+        skippedVersions = 0;
         if (edge == null) {
           cursor.next();
         } else {
@@ -353,7 +353,7 @@ public final class LsmIterator implements AutoCloseable {
         }
       }
     }
-    dead.end(true);
+    dead.end(/* forwards= */ true);
   }
 
   /**
@@ -362,12 +362,12 @@ public final class LsmIterator implements AutoCloseable {
    */
   private boolean tryPositionAtEntry() {
     switch (Trailer.kind(cursor.trailer())) {
-      case Trailer.PUT -> showCursor(0);
+      case Trailer.PUT -> useCursorEntry(/* headerBytes= */ 0);
       case Trailer.PUT_UNTIL -> {
         if (recordIfExpired()) {
           return false;
         }
-        showCursor(Long.BYTES);
+        useCursorEntry(Long.BYTES);
       }
       case Trailer.MERGE -> mergeForward();
       default -> {
@@ -377,19 +377,19 @@ public final class LsmIterator implements AutoCloseable {
     return true;
   }
 
-  private void showCursor(int skip) {
+  private void useCursorEntry(int headerBytes) {
     key = cursor.key();
     keyOffset = cursor.keyOffset();
     keyLength = cursor.keyLength();
     value = cursor.value();
-    valueOffset = cursor.valueOffset() + skip;
-    valueLength = cursor.valueLength() - skip;
+    valueOffset = cursor.valueOffset() + headerBytes;
+    valueLength = cursor.valueLength() - headerBytes;
     place = Place.AT;
   }
 
   /** Folds the key's operands, starting at the cursor, into the value below them. */
   private void mergeForward() {
-    decide(cursor);
+    rememberKey(cursor);
     List<byte[]> operands = new ArrayList<>();
     byte[] oldest = null;
     do {
@@ -398,13 +398,13 @@ public final class LsmIterator implements AutoCloseable {
         oldest = liveValue(kind);
         break;
       }
-      operands.add(copyOfValue(0));
+      operands.add(copyOfValue(/* headerBytes= */ 0));
       cursor.next();
-    } while (cursor.isValid() && isDecided());
+    } while (cursor.isValid() && isAtRememberedKey());
     byte[] folded =
-        OperandMerger.fold(merge, Arrays.copyOf(decided, decidedLength), oldest, operands);
-    showOwn(folded, folded.length);
-    place = Place.BEHIND;
+        OperandMerger.fold(merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, operands);
+    useOwnEntry(folded, folded.length);
+    place = Place.AFTER;
   }
 
   // Moving backward
@@ -417,7 +417,7 @@ public final class LsmIterator implements AutoCloseable {
         cursor.previous();
         continue;
       }
-      decide(cursor);
+      rememberKey(cursor);
       boolean live = false;
       newerOperands.clear();
       do {
@@ -425,22 +425,22 @@ public final class LsmIterator implements AutoCloseable {
           live = takeNewer(live);
         }
         cursor.previous();
-      } while (cursor.isValid() && isDecided());
+      } while (cursor.isValid() && isAtRememberedKey());
       if (!newerOperands.isEmpty()) {
         foldNewerOperands(live);
         live = true;
       }
       if (live) {
-        showOwn(ownValue, ownValueLength);
+        useOwnEntry(ownValue, ownValueLength);
         place = Place.BEFORE;
         break;
       }
-      byte[] edge = dead.pass(decided, decidedLength, false);
+      byte[] edge = dead.pass(rememberedKey, rememberedLength, /* forwards= */ false);
       if (edge != null) {
         seekBefore(edge, edge.length, OLDEST);
       }
     }
-    dead.end(false);
+    dead.end(/* forwards= */ false);
   }
 
   /**
@@ -450,15 +450,16 @@ public final class LsmIterator implements AutoCloseable {
   private boolean takeNewer(boolean live) {
     int kind = Trailer.kind(cursor.trailer());
     if (kind == Trailer.MERGE) {
-      newerOperands.add(copyOfValue(0));
+      newerOperands.add(copyOfValue(/* headerBytes= */ 0));
       return live;
     }
     newerOperands.clear();
     if (kind == Trailer.DELETE || (kind == Trailer.PUT_UNTIL && recordIfExpired())) {
       return false;
     }
-    int skip = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
-    keepValue(cursor.value(), cursor.valueOffset() + skip, cursor.valueLength() - skip);
+    int headerBytes = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
+    keepValue(
+        cursor.value(), cursor.valueOffset() + headerBytes, cursor.valueLength() - headerBytes);
     return true;
   }
 
@@ -466,7 +467,8 @@ public final class LsmIterator implements AutoCloseable {
     byte[] oldest = hasValue ? Arrays.copyOf(ownValue, ownValueLength) : null;
     Collections.reverse(newerOperands);
     byte[] folded =
-        OperandMerger.fold(merge, Arrays.copyOf(decided, decidedLength), oldest, newerOperands);
+        OperandMerger.fold(
+            merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, newerOperands);
     keepValue(folded, 0, folded.length);
   }
 
@@ -488,7 +490,7 @@ public final class LsmIterator implements AutoCloseable {
 
   private byte @Nullable [] liveValue(int kind) {
     return switch (kind) {
-      case Trailer.PUT -> copyOfValue(0);
+      case Trailer.PUT -> copyOfValue(/* headerBytes= */ 0);
       case Trailer.PUT_UNTIL -> recordIfExpired() ? null : copyOfValue(Long.BYTES);
       default -> null;
     };
@@ -507,33 +509,38 @@ public final class LsmIterator implements AutoCloseable {
     return over;
   }
 
-  private byte[] copyOfValue(int skip) {
+  private byte[] copyOfValue(int headerBytes) {
     int from = cursor.valueOffset();
-    return Arrays.copyOfRange(cursor.value(), from + skip, from + cursor.valueLength());
+    return Arrays.copyOfRange(cursor.value(), from + headerBytes, from + cursor.valueLength());
   }
 
-  private void showOwn(byte[] shown, int length) {
-    key = decided;
+  private void useOwnEntry(byte[] bytes, int length) {
+    key = rememberedKey;
     keyOffset = 0;
-    keyLength = decidedLength;
-    value = shown;
+    keyLength = rememberedLength;
+    value = bytes;
     valueOffset = 0;
     valueLength = length;
   }
 
-  private void decide(Cursor entry) {
+  private void rememberKey(Cursor entry) {
     int length = entry.keyLength();
-    if (decided.length < length) {
-      decided = new byte[Math.max(length, 2 * decided.length)];
+    if (rememberedKey.length < length) {
+      rememberedKey = new byte[Math.max(length, 2 * rememberedKey.length)];
     }
-    System.arraycopy(entry.key(), entry.keyOffset(), decided, 0, length);
-    decidedLength = length;
+    System.arraycopy(entry.key(), entry.keyOffset(), rememberedKey, 0, length);
+    rememberedLength = length;
   }
 
   /** Returns whether the cursor is at another version of the key that was evaluated last. */
-  private boolean isDecided() {
+  private boolean isAtRememberedKey() {
     return order.compare(
-            cursor.key(), cursor.keyOffset(), cursor.keyLength(), decided, 0, decidedLength)
+            cursor.key(),
+            cursor.keyOffset(),
+            cursor.keyLength(),
+            rememberedKey,
+            0,
+            rememberedLength)
         == 0;
   }
 
@@ -541,7 +548,7 @@ public final class LsmIterator implements AutoCloseable {
     return prefix != null && !prefix.includes(cursor);
   }
 
-  private boolean isBehindUpper() {
+  private boolean hasReachedUpper() {
     return upper != null && compareCursor(upper) >= 0;
   }
 

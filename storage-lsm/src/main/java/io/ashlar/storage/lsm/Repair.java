@@ -86,7 +86,8 @@ final class Repair {
   }
 
   /**
-   * A table to save, with the unique id that the manifest lists for it, or 0 if that is unknown.
+   * A table to save, with the unique id that the manifest lists for it, or {@link
+   * TableOptions#ANY_ID} if that is unknown.
    */
   private record Table(long number, long uniqueId) {}
 
@@ -112,8 +113,10 @@ final class Repair {
     report.accept(
         "the manifest was not used: if a crash has left obsolete files behind, deleted keys may reappear and merge operands may be applied twice");
     List<Table> all =
-        from.numbers(FileKind.TABLE).stream().map(number -> new Table(number, 0)).toList();
-    return new Sources(all, logs.isEmpty() ? 1 : logs.get(0), 0);
+        from.numbers(FileKind.TABLE).stream()
+            .map(number -> new Table(number, TableOptions.ANY_ID))
+            .toList();
+    return new Sources(all, logs.isEmpty() ? 1 : logs.get(0), /* durableLog= */ 0);
   }
 
   private void copy(StoreDirectory from, Sources sources, Path target) {
@@ -172,7 +175,7 @@ final class Repair {
   private void readLog(StoreDirectory from, Sources sources) {
     MemTables memTables =
         new MemTables(options.comparator, PrefixRule.NONE, new MemTableAllocator(new ChunkPool(0)));
-    Replay replay = new Replay(memTables, Long.MAX_VALUE, 0);
+    Replay replay = new Replay(memTables, Long.MAX_VALUE, /* lastSequence= */ 0);
     String corruption =
         replay
             .read(from, sources.oldestLog, sources.durableLog, RecoveryMode.SKIP_CORRUPT)
@@ -181,7 +184,7 @@ final class Repair {
       report.accept(corruption);
     }
     lastSequence = replay.lastSequence();
-    for (FrozenMemTable table : replay.frozen(options.comparator, 0)) {
+    for (FrozenMemTable table : replay.frozen(options.comparator, /* nextLog= */ 0)) {
       cursors.add(table.source().entries.cursor());
       deletions.addAll(table.source().entries.rangeTombstones());
     }
@@ -190,16 +193,16 @@ final class Repair {
   private void readTable(ResourceStack parts, Path file, long uniqueId, Engine store) {
     try {
       TableReader table = parts.add(open(file));
-      if (uniqueId != 0 && table.uniqueId() != uniqueId) {
+      if (uniqueId != TableOptions.ANY_ID && table.uniqueId() != uniqueId) {
         report.accept(file + " is lost: a table of another store has taken its place");
         return;
       }
       table.verify();
-      take(table);
+      addInput(table);
     } catch (StorageException e) {
       report(e);
       try {
-        take(parts.add(salvage(file, store)));
+        addInput(parts.add(salvage(file, store)));
       } catch (StorageException nothingLeft) {
         report(nothingLeft);
       }
@@ -210,8 +213,10 @@ final class Repair {
     return TableReader.openUncached(ReadableFile.open(file), tableOptions);
   }
 
-  private void take(TableReader table) {
+  private void addInput(TableReader table) {
     lastSequence = Math.max(lastSequence, table.properties().largestSequence());
+    // The merge needs only the table's key range and a distinct number, not its size, id or
+    // checksum.
     readers.put(new TableSummary(table.properties(), 0, 0, 0).metadata(readers.size()), table);
     deletions.addAll(table.rangeTombstones());
   }

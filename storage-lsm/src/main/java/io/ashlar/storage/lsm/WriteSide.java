@@ -55,6 +55,9 @@ final class WriteSide implements AutoCloseable {
   /** The number of files in level 0, or of runs of similar size, that triggers a compaction. */
   private static final int COMPACTION_TRIGGER = 4;
 
+  /** With more files than this in level 0, compactions have fallen behind and reads slow down. */
+  private static final int MANY_LEVEL0_FILES = 2 * COMPACTION_TRIGGER;
+
   /** The default size of the smallest worthwhile level, in flushes. */
   private static final int BASE_FLUSHES = 10;
 
@@ -345,7 +348,7 @@ final class WriteSide implements AutoCloseable {
 
   /** Adapts the disk reserve, the throttling and the size of the cache to the current tree. */
   private void updateLimits() {
-    reserve.hold(0);
+    reserve.tryHold(/* addedBytes= */ 0);
     updatePressure();
     engine.divideMemory();
   }
@@ -354,7 +357,7 @@ final class WriteSide implements AutoCloseable {
     ReadState state = engine.tree.enter();
     try {
       throttle.setPressure(pressure.of(state));
-      isBehind = state.tables.version.level(0).size() > 2 * COMPACTION_TRIGGER;
+      isBehind = state.tables.version.level(0).size() > MANY_LEVEL0_FILES;
     } finally {
       state.leave();
     }
@@ -423,7 +426,7 @@ final class WriteSide implements AutoCloseable {
       return pipeline.commit(batch, options, condition);
     } catch (StorageException e) {
       boolean mayNeedSpace = engine.health.failure() == null && SpaceReserve.mayCure(e);
-      if (mayNeedSpace && batch.onlyDeletes() && (reserve.free() || reserve.isShort())) {
+      if (mayNeedSpace && batch.onlyDeletes() && (reserve.tryFree() || reserve.isShort())) {
         return pipeline.commit(batch, options, condition);
       }
       throw e;
@@ -448,7 +451,10 @@ final class WriteSide implements AutoCloseable {
         nanos -> account.awaitRoom(requireUsable, nanos));
   }
 
-  /** Precedes each logged write, because a crash must not keep it and lose an earlier write. */
+  /**
+   * Flushes the writes that have bypassed the log. This precedes each logged write, because a crash
+   * could otherwise keep the logged write and lose an earlier one.
+   */
   private void flushUnlogged() {
     if (pipeline.hasUnloggedAfter(flushedSequence)) {
       Runnable flush =
@@ -514,7 +520,7 @@ final class WriteSide implements AutoCloseable {
     try {
       work.run();
     } catch (StorageException e) {
-      if (!isWritable() || !SpaceReserve.mayCure(e) || !(reserve.free() || reserve.isShort())) {
+      if (!isWritable() || !SpaceReserve.mayCure(e) || !(reserve.tryFree() || reserve.isShort())) {
         throw e;
       }
       fallback.run();
@@ -569,11 +575,14 @@ final class WriteSide implements AutoCloseable {
    */
   private boolean hasManySmallTables() {
     Version version = engine.tree.version();
-    return version.level(0).size() > 2 * COMPACTION_TRIGGER
+    return version.level(0).size() > MANY_LEVEL0_FILES
         && version.bytes(0) < engine.options.memTableBytes;
   }
 
-  /** Without this, a store that is only ever written for a moment would never free dead data. */
+  /**
+   * Gives compactions some time to free dead data if no periodic check has seen a write yet.
+   * Otherwise a store that is always closed soon after its writes would never free any.
+   */
   private void reclaimBeforeClosing(long maxWaitNanos) {
     if (writtenAtLastCheck <= 0 && pipeline.writtenBytes() > 0 && engine.options.executor == null) {
       reclamation.discardEstimate();
@@ -596,7 +605,7 @@ final class WriteSide implements AutoCloseable {
     long maxWaitNanos = engine.options.closeTimeout.toNanos();
     try {
       pipeline.close();
-      if (pipeline.hasUnloggedAfter(0)) {
+      if (pipeline.hasUnloggedAfter(/* sequence= */ 0)) {
         if (engine.health.failure() != null) {
           throw new StorageException(
               engine.directory

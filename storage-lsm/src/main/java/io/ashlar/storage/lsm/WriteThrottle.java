@@ -26,13 +26,16 @@ import java.util.function.LongSupplier;
  */
 final class WriteThrottle {
   /** Shorter waits are added to those of later writes. */
-  private static final long GRAIN_NANOS = 100_000;
+  private static final long MIN_SLEEP_NANOS = 100_000;
 
   /**
    * How far in the past an interval may begin. This compensates writers that overslept, which is
    * common.
    */
   private static final long CREDIT_NANOS = 1_000_000;
+
+  /** The assumed cost of a byte before the first flush, which corresponds to 200 MB/s. */
+  private static final double INITIAL_COST_NANOS = 5;
 
   /** The weight of the newest measurement in the cost of a byte. */
   private static final double NEWEST_WEIGHT = 0.3;
@@ -43,6 +46,7 @@ final class WriteThrottle {
    */
   private static final double MAX_COST_GROWTH = 4;
 
+  /** Caps the delay, which would be infinite at a pressure of 1. */
   private static final double MAX_PRESSURE = 0.98;
 
   /** The interval at which a waiting thread checks whether it still has to wait. */
@@ -75,7 +79,7 @@ final class WriteThrottle {
    * The cost of a byte in nanoseconds. Written by the flush in progress, of which there is only
    * one.
    */
-  private volatile double costNanos = 5;
+  private volatile double costNanos = INITIAL_COST_NANOS;
 
   /**
    * The current delay per byte in nanoseconds, usually 0. Written by the threads that change the
@@ -158,7 +162,7 @@ final class WriteThrottle {
     }
     long now = nanoTime.getAsLong();
     long wait = reserve(now, (long) (bytes * delay), policy.longestWaitNanos());
-    if (wait >= GRAIN_NANOS) {
+    if (wait >= MIN_SLEEP_NANOS) {
       sleep(now + wait, delay);
       delayedNanos.add(nanoTime.getAsLong() - now);
       delayedWrites.increment();
@@ -186,7 +190,7 @@ final class WriteThrottle {
       long last = reserved.get();
       long begin = Math.max(last - now, -CREDIT_NANOS) + now;
       long wait = begin + length - now;
-      if (wait >= GRAIN_NANOS && wait > maxWaitNanos) {
+      if (wait >= MIN_SLEEP_NANOS && wait > maxWaitNanos) {
         throw new WriteStallException(
             "flushes and compactions cannot keep up", Duration.ofNanos(wait));
       }

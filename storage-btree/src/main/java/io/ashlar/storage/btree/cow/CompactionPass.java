@@ -18,6 +18,9 @@ public final class CompactionPass {
   /** The maximum number of leaves that a step copies. */
   public static final int STEP_PAGES = 32;
 
+  /** Marks a pass that repacks leaves instead of moving pages. */
+  private static final int NO_ADDRESS_LIMIT = Integer.MAX_VALUE;
+
   private final int addressLimit;
   private byte[] position = Keys.MIN;
   private byte[] nextPosition = Keys.MIN;
@@ -28,7 +31,7 @@ public final class CompactionPass {
 
   /** Returns a pass that puts the entries of sparse leaves into fewer leaves. */
   public static CompactionPass repacking() {
-    return new CompactionPass(Integer.MAX_VALUE);
+    return new CompactionPass(NO_ADDRESS_LIMIT);
   }
 
   /** Returns a pass that copies the pages at or above an address, so that they get lower ones. */
@@ -63,7 +66,7 @@ public final class CompactionPass {
       int end = Math.min(index + STEP_PAGES, branch.children().length);
       nextPosition = TreeEditor.bounds(branch, end - 1, bounds).to();
       List<Cell> leaves = PageBuilder.cells(branch, bounds.from()).subList(index, end);
-      if (addressLimit == Integer.MAX_VALUE) {
+      if (addressLimit == NO_ADDRESS_LIMIT) {
         repack(builder, leaves, index, changes);
       } else {
         move(builder, leaves, index, changes);
@@ -89,7 +92,8 @@ public final class CompactionPass {
     if (Packing.DENSE.split(cells, builder.pager().file().pageBytes()).size() < leaves.size()) {
       leaves.forEach(leaf -> builder.retire(leaf.page()));
       changes.add(
-          new Replacement(index, builder.pack(0, leaves.get(0).key(), cells, Packing.DENSE)));
+          new Replacement(
+              index, builder.pack(/* level= */ 0, leaves.get(0).key(), cells, Packing.DENSE)));
       for (int i = 1; i < leaves.size(); i++) {
         changes.add(new Replacement(index + i, List.of()));
       }

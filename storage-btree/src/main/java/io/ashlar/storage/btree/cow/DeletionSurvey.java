@@ -29,7 +29,7 @@ public final class DeletionSurvey {
         snapshot.root(),
         snapshot.height() - 1,
         range,
-        Overflow.isUsedIn(snapshot) ? 0 : 1);
+        /* lowestLevel= */ Overflow.isUsedIn(snapshot) ? 0 : 1);
   }
 
   private void add(Pager pager, Page page, int level, KeyRange range, int lowestLevel) {

@@ -18,6 +18,10 @@ public final class Keys {
   @SuppressWarnings("MutablePublicArray") // The package is not exported.
   public static final byte[] MAX = {(byte) 0xFF};
 
+  /** A lower bound for the keys of all named trees, which excludes the overflow chunks. */
+  @SuppressWarnings("MutablePublicArray") // The package is not exported.
+  public static final byte[] FIRST_NAMED_TREE = {1};
+
   /** The maximum length of a tree's name in UTF-8. */
   public static final int MAX_NAME_BYTES = 254;
 

@@ -93,7 +93,7 @@ public final class LeafCursor implements EntryCursor {
   }
 
   private void forward() {
-    if (index >= end && end == PageLayout.count(leaf) && moveToSibling(1)) {
+    if (index >= end && end == PageLayout.count(leaf) && tryMoveToSibling(/* direction= */ 1)) {
       index = 0;
       start = 0;
       end = PageTree.ceiling(leaf, range.to());
@@ -101,14 +101,14 @@ public final class LeafCursor implements EntryCursor {
   }
 
   private void backward() {
-    if (index < start && start == 0 && moveToSibling(-1)) {
+    if (index < start && start == 0 && tryMoveToSibling(/* direction= */ -1)) {
       end = PageLayout.count(leaf);
       index = end - 1;
       start = PageTree.ceiling(leaf, range.from());
     }
   }
 
-  private boolean moveToSibling(int direction) {
+  private boolean tryMoveToSibling(int direction) {
     Step step = path;
     while (step != null && step.index == (direction > 0 ? step.branch.children().length - 1 : 0)) {
       step = step.parent;

@@ -12,11 +12,22 @@ import java.util.List;
  * within that commit, and the length.
  */
 final class Overflow {
-  /** The keys of all chunks. */
-  static final KeyRange CHUNKS = new KeyRange(new byte[] {0}, new byte[] {1});
+  /** The first byte of a chunk's key: the length of the hidden tree's empty name. */
+  private static final byte CHUNK_PREFIX = 0;
 
+  /** The keys of all chunks. */
+  static final KeyRange CHUNKS = new KeyRange(new byte[] {CHUNK_PREFIX}, Keys.FIRST_NAMED_TREE);
+
+  /** The version and the ordinal, which together identify a value. */
   private static final int ID_BYTES = 12;
-  private static final int KEY_BYTES = 1 + ID_BYTES + 4;
+
+  /** A chunk's key is the prefix, the id of its value, and its position in that value. */
+  private static final int KEY_BYTES = 1 + ID_BYTES + Integer.BYTES;
+
+  private static final int CHUNKS_PER_PAGE = 4;
+
+  /** Sorts after the position of every chunk, because keys are compared as unsigned bytes. */
+  private static final int END_POSITION = -1;
 
   private Overflow() {}
 
@@ -32,30 +43,38 @@ final class Overflow {
   /** Adds the chunks of an entry to a list, and returns the entry with a pointer. */
   static Cell split(Cell entry, long version, int pageBytes, List<Cell> chunks) {
     byte[] pointer =
-        ByteBuffer.allocate(ID_BYTES + 4)
+        ByteBuffer.allocate(ID_BYTES + Integer.BYTES)
             .putLong(version)
             .putInt(chunks.size())
             .putInt(entry.length())
             .array();
-    int step = (pageBytes - PageLayout.PAGE_OVERHEAD) / 4 - PageLayout.CELL_OVERHEAD - KEY_BYTES;
-    for (int done = 0; done < entry.length(); done += step) {
-      int length = Math.min(step, entry.length() - done);
+    int chunkBytes =
+        (pageBytes - PageLayout.PAGE_OVERHEAD) / CHUNKS_PER_PAGE
+            - PageLayout.CELL_OVERHEAD
+            - KEY_BYTES;
+    for (int done = 0; done < entry.length(); done += chunkBytes) {
+      int length = Math.min(chunkBytes, entry.length() - done);
       chunks.add(
           new Cell(
-              key(pointer, 0, done), entry.source(), entry.offset() + done, length, false, null));
+              key(pointer, 0, done),
+              entry.source(),
+              entry.offset() + done,
+              length,
+              /* overflow= */ false,
+              null));
     }
-    return new Cell(entry.key(), pointer, 0, pointer.length, true, null);
+    return new Cell(entry.key(), pointer, 0, pointer.length, /* overflow= */ true, null);
   }
 
   private static byte[] key(byte[] source, int pointer, int position) {
-    ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).put((byte) 0);
+    ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).put(CHUNK_PREFIX);
     return key.put(source, pointer, ID_BYTES).putInt(position).array();
   }
 
   /** Returns the keys of the chunks to which an entry points. */
   static KeyRange chunksOf(Cell entry) {
     return new KeyRange(
-        key(entry.source(), entry.offset(), 0), key(entry.source(), entry.offset(), -1));
+        key(entry.source(), entry.offset(), 0), key(entry.source(), entry.offset(), END_POSITION));
   }
 
   /** Reads the value to which an entry points. */

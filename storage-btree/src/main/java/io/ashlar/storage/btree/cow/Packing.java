@@ -18,7 +18,7 @@ enum Packing {
     if (!cells.isEmpty() && PageLayout.PAGE_OVERHEAD + bytes(cells) <= pageBytes) {
       return List.of(cells);
     }
-    List<List<Cell>> dense = split(cells, pageBytes, 1);
+    List<List<Cell>> dense = split(cells, pageBytes, /* wantedPages= */ 1);
     if (this == DENSE || dense.size() <= 1) {
       return dense;
     }
@@ -33,6 +33,7 @@ enum Packing {
    */
   private static List<List<Cell>> split(List<Cell> cells, int pageBytes, int wantedPages) {
     List<List<Cell>> pages = new ArrayList<>(2);
+    // With an unlimited share, each page is filled completely.
     long remainingBytes = wantedPages == 1 ? Long.MAX_VALUE : bytes(cells);
     int from = 0;
     while (from < cells.size()) {

@@ -55,7 +55,7 @@ public final class PageBuilder {
 
   /** Returns a leaf without entries. */
   public Page emptyRoot() {
-    return create(0, PageLayout.encode(0, List.of()));
+    return create(/* entries= */ 0, PageLayout.encode(/* level= */ 0, List.of()));
   }
 
   Page create(long entries, Object content) {
@@ -89,7 +89,7 @@ public final class PageBuilder {
   public int replacedDirtyPages() {
     int count = 0;
     for (Page page : replaced) {
-      count += page.address() == 0 ? 1 : 0;
+      count += page.address() == Page.NO_ADDRESS ? 1 : 0;
     }
     return count;
   }
@@ -106,6 +106,7 @@ public final class PageBuilder {
     Map<Integer, Integer> freed = new HashMap<>();
     retiredAddresses.forEach(address -> freed.merge(address, 1, Integer::sum));
     for (Page page : created) {
+      // A negative count means that no retirement is left to account for this page.
       if (freed.merge(page.address(), -1, Integer::sum) < 0) {
         pager.reclaim(page);
       }

@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 
 /** Describes the pages of one named tree for a drawing. */
 public final class PageShapes {
+  /** The smallest order that a {@link TreeShape} may have. */
+  private static final int MIN_ORDER = 3;
+
   private final Pager pager;
   private final KeyRange range;
   private final Function<byte[], String> labels;
@@ -24,14 +27,17 @@ public final class PageShapes {
     this.labels = labels;
   }
 
-  /** Returns the lowest page above all keys with a prefix, and its descendants that have some. */
+  /**
+   * Returns the smallest subtree that contains all keys with a prefix. Pages without such a key are
+   * omitted.
+   */
   public static TreeShape read(PageTree tree, byte[] prefix, Function<byte[], String> labels) {
     NodeShape root = new PageShapes(tree.pager(), prefix, labels).read(tree.root());
     while (root.children().size() == 1) {
       root = root.children().get(0);
     }
     int height = 1;
-    int order = 3;
+    int order = MIN_ORDER;
     List<NodeShape> level = List.of(root);
     for (; !level.get(0).leaf(); height++) {
       order = Math.max(order, level.stream().mapToInt(NodeShape::capacity).max().orElse(0) + 1);

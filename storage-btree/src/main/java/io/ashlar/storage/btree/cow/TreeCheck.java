@@ -10,6 +10,9 @@ import java.util.List;
 
 /** Reads a tree from its file, and verifies its invariants. */
 public final class TreeCheck {
+  /** The expected level of the root, which has no parent to determine it. */
+  private static final int ANY_LEVEL = -1;
+
   private final PageTree tree;
   private final BitSet reached = new BitSet();
   private long referencedChunks;
@@ -27,7 +30,7 @@ public final class TreeCheck {
    */
   public static int run(PageTree tree, BitSet listed) {
     TreeCheck check = new TreeCheck(tree);
-    check.visit(tree.root(), -1, new KeyRange(Keys.MIN, Keys.MAX));
+    check.visit(tree.root(), ANY_LEVEL, new KeyRange(Keys.MIN, Keys.MAX));
     check.require(
         tree.count(Overflow.CHUNKS) == check.referencedChunks,
         tree.root(),
@@ -53,9 +56,10 @@ public final class TreeCheck {
     reached.set(page.address());
     Object content = tree.pager().peek(page);
     int level = content instanceof Branch branch ? PageLayout.level(branch.separators()) : 0;
-    require(expectedLevel < 0 || level == expectedLevel, page, "is on the wrong level");
+    boolean isRoot = expectedLevel == ANY_LEVEL;
+    require(isRoot || level == expectedLevel, page, "is on the wrong level");
     List<Cell> cells = PageBuilder.cells(content, bounds.from());
-    require(expectedLevel < 0 || !cells.isEmpty(), page, "is empty");
+    require(isRoot || !cells.isEmpty(), page, "is empty");
     long entries = 0;
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i);

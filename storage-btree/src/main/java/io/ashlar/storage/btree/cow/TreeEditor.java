@@ -160,13 +160,13 @@ public final class TreeEditor {
     int edited = cells.size();
     cells.addAll(old.subList(next, old.size()));
     if (cells.size() < old.size()) {
-      return builder.packShrunk(0, bounds.from(), cells);
+      return builder.packShrunk(/* level= */ 0, bounds.from(), cells);
     }
     byte[] following = next < old.size() ? old.get(next).key() : bounds.to();
     boolean appends = edited > 0 && !Keys.isInSameTree(cells.get(edited - 1).key(), following);
     return appends
         ? append(bounds.from(), cells, edited)
-        : builder.pack(0, bounds.from(), cells, Packing.EVEN);
+        : builder.pack(/* level= */ 0, bounds.from(), cells, Packing.EVEN);
   }
 
   /**
@@ -176,13 +176,15 @@ public final class TreeEditor {
   private List<Cell> append(byte[] lowerBound, List<Cell> cells, int ownTreeCells) {
     if (ownTreeCells == cells.size()
         || Packing.DENSE.split(cells, pager.file().pageBytes()).size() == 1) {
-      return builder.pack(0, lowerBound, cells, Packing.DENSE);
+      return builder.pack(/* level= */ 0, lowerBound, cells, Packing.DENSE);
     }
-    List<Cell> pages = builder.pack(0, lowerBound, cells.subList(0, ownTreeCells), Packing.DENSE);
+    List<Cell> pages =
+        builder.pack(/* level= */ 0, lowerBound, cells.subList(0, ownTreeCells), Packing.DENSE);
     byte[] boundary =
         PageBuilder.separator(cells.get(ownTreeCells - 1).key(), cells.get(ownTreeCells).key());
     pages.addAll(
-        builder.pack(0, boundary, cells.subList(ownTreeCells, cells.size()), Packing.EVEN));
+        builder.pack(
+            /* level= */ 0, boundary, cells.subList(ownTreeCells, cells.size()), Packing.EVEN));
     return pages;
   }
 
@@ -206,7 +208,7 @@ public final class TreeEditor {
       List<Cell> cells = builder.take(page, bounds.from());
       cells.stream().filter(cell -> range.contains(cell.key())).forEach(this::markChunksObsolete);
       cells.removeIf(cell -> range.contains(cell.key()));
-      return builder.packShrunk(0, bounds.from(), cells);
+      return builder.packShrunk(/* level= */ 0, bounds.from(), cells);
     }
     List<Replacement> changes = new ArrayList<>();
     int last = branch.indexOf(range.to());

@@ -117,22 +117,22 @@ final class RangeView<K extends @Nullable Object, V extends @Nullable Object>
 
   @Override
   public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-    return nearest(key, -step, false);
+    return nearest(key, -step, /* inclusive= */ false);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> floorEntry(K key) {
-    return nearest(key, -step, true);
+    return nearest(key, -step, /* inclusive= */ true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-    return nearest(key, step, true);
+    return nearest(key, step, /* inclusive= */ true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> higherEntry(K key) {
-    return nearest(key, step, false);
+    return nearest(key, step, /* inclusive= */ false);
   }
 
   @Override
@@ -220,16 +220,19 @@ final class RangeView<K extends @Nullable Object, V extends @Nullable Object>
       throw new IllegalArgumentException("range ends before it begins: " + from + " to " + to);
     }
     return new RangeView<>(
-        map, newLow == null ? low : inside(newLow), newHigh == null ? high : inside(newHigh), step);
+        map,
+        newLow == null ? low : requireInside(newLow),
+        newHigh == null ? high : requireInside(newHigh),
+        step);
   }
 
   /**
-   * Returns a new end after checking that it does not extend this range. An end equal to that of
-   * this range must not be inclusive if that of this range is exclusive.
+   * Returns a new bound after checking that it does not extend this range. It may have the same key
+   * as an exclusive bound of this range only if it is exclusive too.
    */
-  private Bound<K> inside(Bound<K> bound) {
+  private Bound<K> requireInside(Bound<K> bound) {
     K key = bound.key();
-    map.order().compare(key, key);
+    map.order().compare(key, key); // Throws if the comparator rejects the key.
     boolean inside =
         bound.inclusive()
             ? contains(key)

@@ -27,7 +27,7 @@ abstract class TreeCursor<
   private int index;
   private int remaining;
 
-  /** The rank after that of the last remaining entry, or before it in descending order. */
+  /** The exclusive end rank, in the direction of iteration. */
   private int end;
 
   private int expectedModifications;
@@ -92,12 +92,12 @@ abstract class TreeCursor<
     while (remaining > 0) {
       EntryLeaf from = leaf;
       int at = index;
-      int here = Math.min(remaining, step > 0 ? from.size - at : at + 1);
-      for (int i = 0; i < here; i++, at += step) {
+      int countInLeaf = Math.min(remaining, step > 0 ? from.size - at : at + 1);
+      for (int i = 0; i < countInLeaf; i++, at += step) {
         checkUnmodified();
         action.accept(item(from, at));
       }
-      remaining -= here;
+      remaining -= countInLeaf;
       returnedLeaf = from;
       returnedIndex = at - step;
       enterNextLeaf();

@@ -33,6 +33,9 @@ final class CheckpointScheduler {
   /** A thread cannot be parked for less than about this time. */
   private static final long MIN_DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
+  /** A high power of the backlog keeps the delay negligible until the backlog approaches 1. */
+  private static final int DELAY_EXPONENT = 6;
+
   private final BTreeOptions options;
   private final PageCache cache;
   private final RedoLog log;
@@ -70,7 +73,7 @@ final class CheckpointScheduler {
       checkpointHereIfOverdue();
     } else if (backlog > 0) {
       schedule();
-      long delayNanos = (long) (MAX_DELAY_NANOS * Math.pow(backlog, 6));
+      long delayNanos = (long) (MAX_DELAY_NANOS * Math.pow(backlog, DELAY_EXPONENT));
       if (delayNanos >= MIN_DELAY_NANOS) {
         checkpoints.awaitIdle(delayNanos);
       }
@@ -111,9 +114,10 @@ final class CheckpointScheduler {
   }
 
   private double backlog() {
-    return Math.max(
-        4.0 * cache.dirtyBytes() / options.memoryBytes() - 2,
-        (double) log.bytes() / options.logBytes() - 1);
+    double dirtyQuarters = 4.0 * cache.dirtyBytes() / options.memoryBytes();
+    double memoryBacklog = dirtyQuarters - 2;
+    double logBacklog = (double) log.bytes() / options.logBytes() - 1;
+    return Math.max(memoryBacklog, logBacklog);
   }
 
   private void schedule() {

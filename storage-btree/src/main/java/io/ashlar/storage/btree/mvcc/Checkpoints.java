@@ -123,7 +123,7 @@ final class Checkpoints {
       long logBytes = log.bytes();
       try {
         requireNoFailure();
-        if (durable.number == versions.latest().number && meta.logPosition() != 0) {
+        if (durable.number == versions.latest().number && meta.logPosition() != MetaPage.NO_LOG) {
           return;
         }
         lastSyncPosition = versions.latest().syncPosition;

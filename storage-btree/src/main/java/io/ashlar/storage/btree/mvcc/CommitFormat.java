@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 
 /** The log record of a commit, which {@code docs/formats/btree.md} specifies. */
 record CommitFormat(long storeId, long version, WriteSet writes) {
+  /** The store id, the version, and the number of deleted ranges. */
   private static final int HEADER_BYTES = 20;
 
   byte[] encode() {
@@ -17,6 +18,7 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
     }
     for (Cell entry : writes.entries.values()) {
       putKey(record, entry.key());
+      // A deletion has a negative length and no value.
       record.putInt(entry.length()).put(entry.source(), 0, Math.max(0, entry.length()));
     }
     return record.array();

@@ -112,7 +112,9 @@ public final class Engine implements AutoCloseable {
     MetaPage meta = file.readMeta();
     SpaceMapFormat.SpaceMap map = SpaceMapFormat.read(file, meta.spaceMap());
     pager = new Pager(file, map.used(), options.memoryBytes());
-    versions = new Versions(new Version(meta.version(), new PageTree(pager, meta.root()), 0));
+    versions =
+        new Versions(
+            new Version(meta.version(), new PageTree(pager, meta.root()), /* syncPosition= */ 0));
     checkpoints = new Checkpoints(versions, meta, map, options.memoryBytes());
     log = new RedoLog(directory.resolve(StoreFiles.LOG), meta, options, this::redo);
     scheduler =
@@ -121,7 +123,8 @@ public final class Engine implements AutoCloseable {
       setShortOfSpace(reserve.usableBytes() <= options.reserveBytes());
     }
     recoveredCommits = versions.visibleNumber() - meta.version();
-    if (meta.logPosition() == 0 && !options.readOnly()) { // From now on, a missing log is noticed.
+    if (meta.logPosition() == MetaPage.NO_LOG && !options.readOnly()) {
+      // This checkpoint records a log position, so that a missing log is noticed from now on.
       try {
         checkpoints.take(log, () -> {});
       } catch (Throwable e) {
@@ -163,7 +166,11 @@ public final class Engine implements AutoCloseable {
 
   private void redo(WriteSet writes) {
     PageBuilder builder = nextBuilder();
-    versions.publish(add(builder, writes.applyTo(builder, versions.latest().tree.root()), 0));
+    versions.publish(
+        add(
+            builder,
+            writes.applyTo(builder, versions.latest().tree.root()),
+            /* syncPosition= */ 0));
   }
 
   private PageBuilder nextBuilder() {

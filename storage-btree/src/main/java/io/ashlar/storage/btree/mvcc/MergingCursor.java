@@ -140,7 +140,7 @@ final class MergingCursor implements EntryCursor {
   }
 
   private void readBaseKey() {
-    baseKey = base.isValid() ? base.key(0) : null;
+    baseKey = base.isValid() ? base.key(/* skipped= */ 0) : null;
   }
 
   private @Nullable Cell inRange(Map.@Nullable Entry<byte[], Cell> entry) {

@@ -28,6 +28,15 @@ import org.slf4j.LoggerFactory;
 final class RedoLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedoLog.class);
 
+  /** Large, because it is normally a checkpoint that begins the next segment. */
+  private static final int SEGMENT_BYTES = 1 << 30;
+
+  /** A segment's file grows in about this many steps until a checkpoint is due. */
+  private static final int STEPS_PER_CHECKPOINT = 16;
+
+  private static final int MIN_STEP_BYTES = 512;
+  private static final int MAX_STEP_BYTES = 1 << 20;
+
   private final Path directory;
   private final long storeId;
 
@@ -44,10 +53,14 @@ final class RedoLog implements AutoCloseable {
     this.directory = directory;
     storeId = meta.storeId();
     lastReplayed = meta.version();
-    if (meta.logPosition() != 0 && !StoreFiles.hasFiles(directory)) {
+    if (meta.logPosition() != MetaPage.NO_LOG && !StoreFiles.hasFiles(directory)) {
       throw mismatch("is missing", null);
     }
-    int step = (int) Math.max(512, Math.min(options.logBytes() / 16, 1 << 20));
+    int step =
+        (int)
+            Math.max(
+                MIN_STEP_BYTES,
+                Math.min(options.logBytes() / STEPS_PER_CHECKPOINT, MAX_STEP_BYTES));
     boolean mapped = options.durability() != Durability.SYNC;
     PositionedRecordConsumer records =
         (position, record, offset, length) -> replay(ByteBuffer.wrap(record, offset, length), redo);
@@ -66,7 +79,7 @@ final class RedoLog implements AutoCloseable {
             SegmentedLog.openStandalone(
                 directory,
                 (mapped ? LogOptions.buffered() : LogOptions.synced())
-                    .withSegmentBytes(1 << 30)
+                    .withSegmentBytes(SEGMENT_BYTES)
                     .withStepBytes(step)
                     .withSpares(1),
                 meta.logPosition(),

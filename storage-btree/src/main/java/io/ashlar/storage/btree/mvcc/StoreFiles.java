@@ -52,8 +52,8 @@ public final class StoreFiles {
           directory,
           PAGES + ".new",
           options.pageBytes(),
-          0,
-          pager -> new PageBuilder(pager, 0, page -> {}).emptyRoot());
+          /* version= */ 0,
+          pager -> new PageBuilder(pager, /* version= */ 0, page -> {}).emptyRoot());
     }
     return options.readOnly()
         ? PageFile.openToRead(path.resolve(PAGES))
@@ -138,12 +138,14 @@ public final class StoreFiles {
 
   private static void write(Path path, int pageBytes, long version, Function<Pager, Page> tree) {
     try (PageFile file = PageFile.create(path, pageBytes)) {
-      Pager pager = new Pager(file, new BitSet(), 0);
+      Pager pager = new Pager(file, new BitSet(), /* memoryBytes= */ 0);
       Page root = tree.apply(pager);
       new PageWriter(pager).write(root);
       Page map = SpaceMapFormat.write(file, pager.space(), pager.space().used()).pages().get(0);
       long storeId = ThreadLocalRandom.current().nextLong();
-      file.commit(new MetaPage(pageBytes, storeId, 0, version, 0, root, map));
+      file.commit(
+          new MetaPage(
+              pageBytes, storeId, /* checkpoint= */ 0, version, MetaPage.NO_LOG, root, map));
     }
   }
 

@@ -51,7 +51,7 @@ public final class TransactionState implements ReadState {
     return get(key, this::scanned);
   }
 
-  /** Reads a key, and validates that at any isolation level. */
+  /** Reads a key. The commit validates this read at every isolation level. */
   public byte @Nullable [] getForUpdate(byte[] key) {
     return get(key, reads::add);
   }
@@ -79,7 +79,7 @@ public final class TransactionState implements ReadState {
     return isolation == Isolation.SERIALIZABLE ? countForUpdate(range) : count(range, tree::count);
   }
 
-  /** Counts a range, and validates the number at any isolation level. */
+  /** Counts a range. The commit validates this count at every isolation level. */
   public long countForUpdate(KeyRange range) {
     PageTree tree = committed();
     return count(
@@ -134,12 +134,15 @@ public final class TransactionState implements ReadState {
   }
 
   private void requireFits(byte[] key) {
-    int prefix = 1 + (key[0] & 0xFF);
+    int treePrefixLength = 1 + (key[0] & 0xFF);
     if (key.length > engine.maxKeyBytes()) {
       throw reject(
           new IllegalArgumentException(
               "key length %s exceeds the maximum of %s in tree %s; shorten or hash the key, or create the store with a larger pageBytes"
-                  .formatted(key.length - prefix, engine.maxKeyBytes() - prefix, treeOf(key))));
+                  .formatted(
+                      key.length - treePrefixLength,
+                      engine.maxKeyBytes() - treePrefixLength,
+                      treeOf(key))));
     }
   }
 
@@ -184,10 +187,13 @@ public final class TransactionState implements ReadState {
   private void validate(PageTree latest) {
     byte[] key = reads.firstConflict(snapshot.tree, latest);
     if (key != null) {
-      int from = 1 + (key[0] & 0xFF);
+      int treePrefixLength = 1 + (key[0] & 0xFF);
       throw new ConflictException(
           "another transaction has changed tree %s at key 0x%s; this %s transaction was rolled back, and can be retried"
-              .formatted(treeOf(key), HexFormat.of().formatHex(key, from, key.length), isolation));
+              .formatted(
+                  treeOf(key),
+                  HexFormat.of().formatHex(key, treePrefixLength, key.length),
+                  isolation));
     }
   }
 

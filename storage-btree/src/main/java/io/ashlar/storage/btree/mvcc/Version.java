@@ -20,7 +20,7 @@ final class Version {
 
   // Guarded by the lock of Versions.
 
-  /** The pages that this version reaches, and no newer one that is retained. */
+  /** The pages that are reachable from this version, but not from any newer retained version. */
   final List<Page> garbage = new ArrayList<>(0);
 
   @Nullable Version older;

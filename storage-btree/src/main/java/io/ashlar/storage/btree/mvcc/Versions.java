@@ -171,7 +171,10 @@ final class Versions {
       }
       BitSet used = pager.space().used();
       for (Version version = first.older; version != null; version = version.older) {
-        version.garbage.stream().mapToInt(Page::address).filter(a -> a != 0).forEach(used::clear);
+        version.garbage.stream()
+            .mapToInt(Page::address)
+            .filter(a -> a != Page.NO_ADDRESS)
+            .forEach(used::clear);
       }
       return used;
     } finally {

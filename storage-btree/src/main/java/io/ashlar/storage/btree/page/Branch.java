@@ -16,6 +16,6 @@ public record Branch(byte[] separators, Page[] children) {
 
   /** Returns the lower bound of a child other than the first. */
   public byte[] separator(int index) {
-    return PageLayout.key(separators, index, 0);
+    return PageLayout.key(separators, index, /* skipped= */ 0);
   }
 }

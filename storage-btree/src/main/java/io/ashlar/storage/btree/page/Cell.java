@@ -13,18 +13,20 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record Cell(
     byte[] key, byte[] source, int offset, int length, boolean overflow, @Nullable Page child) {
+  private static final int DELETION_LENGTH = -1;
   private static final byte[] BLANK_REFERENCE = new byte[PageLayout.REFERENCE_BYTES];
 
   /** Returns an entry of a leaf, or the deletion of a key if the value is null. */
   public static Cell of(byte[] key, byte @Nullable [] value) {
     return value == null
-        ? new Cell(key, key, 0, -1, false, null)
-        : new Cell(key, value, 0, value.length, false, null);
+        ? new Cell(key, key, 0, DELETION_LENGTH, /* overflow= */ false, null)
+        : new Cell(key, value, 0, value.length, /* overflow= */ false, null);
   }
 
   /** Returns an entry of an inner page. */
   public static Cell ofChild(byte[] lowerBound, Page child) {
-    return new Cell(lowerBound, BLANK_REFERENCE, 0, BLANK_REFERENCE.length, false, child);
+    return new Cell(
+        lowerBound, BLANK_REFERENCE, 0, BLANK_REFERENCE.length, /* overflow= */ false, child);
   }
 
   /** Returns whether this cell stands for a deletion. */

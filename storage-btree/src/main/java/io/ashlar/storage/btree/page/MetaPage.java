@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeId a random number, which every log record also contains
  * @param checkpoint counts the checkpoints. The copy with the higher number is the newer one
  * @param version the last commit that the tree contains
- * @param logPosition where recovery begins, or 0 if the store has no log yet
+ * @param logPosition where recovery begins, or {@link #NO_LOG} if the store has no log yet
  * @param spaceMap the first page of the {@link SpaceMapFormat}
  */
 public record MetaPage(
@@ -23,6 +23,9 @@ public record MetaPage(
     long logPosition,
     Page root,
     Page spaceMap) {
+  /** The log position of a new store or a backup, which has no log yet. */
+  public static final long NO_LOG = 0;
+
   static final int BLOCK_BYTES = 4096;
 
   /** One sector, so that a disk writes all of it or nothing. */
@@ -30,17 +33,25 @@ public record MetaPage(
 
   private static final long MAGIC = 0x4173686c_42547265L; // "AshlBTre"
   private static final int FORMAT = 1;
-  private static final int ROOT = 48;
-  private static final int SPACE_MAP = ROOT + PageLayout.REFERENCE_BYTES;
-  private static final int CHECKSUM = BYTES - 4;
+  private static final int FORMAT_OFFSET = 8;
+  private static final int PAGE_BYTES_OFFSET = 12;
+  private static final int STORE_ID_OFFSET = 16;
+  private static final int CHECKPOINT_OFFSET = 24;
+  private static final int VERSION_OFFSET = 32;
+  private static final int LOG_POSITION_OFFSET = 40;
+  private static final int ROOT_OFFSET = 48;
+  private static final int SPACE_MAP_OFFSET = ROOT_OFFSET + PageLayout.REFERENCE_BYTES;
+  private static final int CHECKSUM_OFFSET = BYTES - 4;
 
   ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     bytes.putLong(MAGIC).putInt(FORMAT).putInt(pageBytes).putLong(storeId);
     bytes.putLong(checkpoint).putLong(version).putLong(logPosition);
-    PageLayout.putReference(bytes, ROOT, root);
-    PageLayout.putReference(bytes, SPACE_MAP, spaceMap);
-    return bytes.putInt(CHECKSUM, PageFile.checksum(bytes.array(), 0, CHECKSUM)).clear();
+    PageLayout.putReference(bytes, ROOT_OFFSET, root);
+    PageLayout.putReference(bytes, SPACE_MAP_OFFSET, spaceMap);
+    return bytes
+        .putInt(CHECKSUM_OFFSET, PageFile.checksum(bytes.array(), 0, CHECKSUM_OFFSET))
+        .clear();
   }
 
   /** Returns whether a file has a meta page, which may be corrupt or of another format version. */
@@ -57,22 +68,22 @@ public record MetaPage(
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     file.read(bytes, (long) slot * BLOCK_BYTES);
     if (bytes.getLong(0) != MAGIC
-        || bytes.getInt(CHECKSUM) != PageFile.checksum(bytes.array(), 0, CHECKSUM)) {
+        || bytes.getInt(CHECKSUM_OFFSET) != PageFile.checksum(bytes.array(), 0, CHECKSUM_OFFSET)) {
       return null;
     }
-    if (bytes.getInt(8) != FORMAT) {
+    if (bytes.getInt(FORMAT_OFFSET) != FORMAT) {
       throw new StorageException(
           "%s has format %s, and this release reads format %s; upgrade ashlar-storage-btree"
-              .formatted(file.path(), bytes.getInt(8), FORMAT),
+              .formatted(file.path(), bytes.getInt(FORMAT_OFFSET), FORMAT),
           null);
     }
     return new MetaPage(
-        bytes.getInt(12),
-        bytes.getLong(16),
-        bytes.getLong(24),
-        bytes.getLong(32),
-        bytes.getLong(40),
-        PageLayout.reference(bytes, ROOT),
-        PageLayout.reference(bytes, SPACE_MAP));
+        bytes.getInt(PAGE_BYTES_OFFSET),
+        bytes.getLong(STORE_ID_OFFSET),
+        bytes.getLong(CHECKPOINT_OFFSET),
+        bytes.getLong(VERSION_OFFSET),
+        bytes.getLong(LOG_POSITION_OFFSET),
+        PageLayout.reference(bytes, ROOT_OFFSET),
+        PageLayout.reference(bytes, SPACE_MAP_OFFSET));
   }
 }

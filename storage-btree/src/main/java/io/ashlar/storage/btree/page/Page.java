@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
  * evicted.
  */
 public final class Page {
+  /** The address of a dirty page. No written page has it, because the meta pages come first. */
+  public static final int NO_ADDRESS = 0;
+
   private static final AtomicReferenceFieldUpdater<Page, Object> CONTENT =
       AtomicReferenceFieldUpdater.newUpdater(Page.class, Object.class, "content");
 
   private final long born;
   private final long entries;
 
-  /** The number of the page in the file, or 0. Set by the one thread that writes pages. */
+  /**
+   * The number of the page in the file, or {@link #NO_ADDRESS}. Set by the one thread that writes
+   * pages.
+   */
   int address;
 
   int checksum;
@@ -52,7 +58,7 @@ public final class Page {
     return entries;
   }
 
-  /** Returns the number of this page in the file, or 0 if it is dirty. */
+  /** Returns the number of this page in the file, or {@link #NO_ADDRESS} if it is dirty. */
   public int address() {
     return address;
   }
@@ -63,13 +69,13 @@ public final class Page {
    */
   public boolean isSameAs(Page other) {
     return equals(other)
-        || (address != 0
+        || (address != NO_ADDRESS
             && address == other.address
             && checksum == other.checksum
             && born == other.born);
   }
 
-  boolean load(Object loaded) {
+  boolean tryLoad(Object loaded) {
     return CONTENT.compareAndSet(this, null, loaded);
   }
 

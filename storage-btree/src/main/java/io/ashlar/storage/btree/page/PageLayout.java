@@ -31,8 +31,18 @@ public final class PageLayout {
 
   static final int REFERENCE_BYTES = 24;
 
+  // The offsets within a reference to a page, which begins with the page's address.
+  private static final int REFERENCE_CHECKSUM = 4;
+  private static final int REFERENCE_BORN = 8;
+  private static final int REFERENCE_ENTRIES = 16;
+
+  // The sizes of a cell's abbreviated key, its offset, and the key length with which it begins.
+  private static final int ABBREVIATED_BYTES = 4;
+  private static final int OFFSET_BYTES = 2;
+  private static final int KEY_LENGTH_BYTES = 2;
+
   /** The bytes of a cell's abbreviated key and offset, which are stored outside the cell. */
-  private static final int SLOT_BYTES = 6;
+  private static final int SLOT_BYTES = ABBREVIATED_BYTES + OFFSET_BYTES;
 
   private static final int STRIDE = 8;
   private static final int LEVEL = 0;
@@ -71,7 +81,10 @@ public final class PageLayout {
   }
 
   private static int offsetSlot(byte[] page, int index) {
-    return PREFIX + unsigned16(page, PREFIX_LENGTH) + 4 * count(page) + 2 * index;
+    return PREFIX
+        + unsigned16(page, PREFIX_LENGTH)
+        + ABBREVIATED_BYTES * count(page)
+        + OFFSET_BYTES * index;
   }
 
   private static int suffixLength(byte[] page, int cell) {
@@ -91,19 +104,22 @@ public final class PageLayout {
     }
     int abbreviated = abbreviate(key, prefix);
     low = firstNotBelow(page, afterPrefix, low, high, abbreviated);
-    if (low > high || abbreviated != (int) INT.get(page, afterPrefix + 4 * low)) {
+    if (low > high || abbreviated != (int) INT.get(page, afterPrefix + ABBREVIATED_BYTES * low)) {
       return ~low;
     }
-    if (low == high || abbreviated != (int) INT.get(page, afterPrefix + 4 * (low + 1))) {
-      high = low;
+    if (low == high
+        || abbreviated != (int) INT.get(page, afterPrefix + ABBREVIATED_BYTES * (low + 1))) {
+      high = low; // Only one cell has this abbreviated key.
     }
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      order = Integer.compareUnsigned(abbreviated, (int) INT.get(page, afterPrefix + 4 * middle));
+      order =
+          Integer.compareUnsigned(
+              abbreviated, (int) INT.get(page, afterPrefix + ABBREVIATED_BYTES * middle));
       if (order == 0) {
         int cell = cellOffset(page, middle);
-        int end = cell + 2 + suffixLength(page, cell);
-        order = Arrays.compareUnsigned(key, prefix, key.length, page, cell + 2, end);
+        int end = cell + KEY_LENGTH_BYTES + suffixLength(page, cell);
+        order = Arrays.compareUnsigned(key, prefix, key.length, page, cell + KEY_LENGTH_BYTES, end);
         if (order == 0) {
           return middle;
         }
@@ -126,11 +142,11 @@ public final class PageLayout {
       byte[] page, int keysOffset, int low, int high, int abbreviated) {
     int block = low;
     for (int i = low + STRIDE - 1; i <= high; i += STRIDE) {
-      block += STRIDE * isBelow(page, keysOffset + 4 * i, abbreviated);
+      block += STRIDE * isBelow(page, keysOffset + ABBREVIATED_BYTES * i, abbreviated);
     }
     int index = block;
     for (int i = block; i <= Math.min(high, block + STRIDE - 2); i++) {
-      index += isBelow(page, keysOffset + 4 * i, abbreviated);
+      index += isBelow(page, keysOffset + ABBREVIATED_BYTES * i, abbreviated);
     }
     return index;
   }
@@ -142,11 +158,11 @@ public final class PageLayout {
   }
 
   private static int abbreviate(byte[] key, int from) {
-    if (key.length - from >= 4) {
+    if (key.length - from >= ABBREVIATED_BYTES) {
       return (int) INT.get(key, from);
     }
     int abbreviated = 0;
-    for (int i = from; i < from + 4; i++) {
+    for (int i = from; i < from + ABBREVIATED_BYTES; i++) {
       abbreviated = abbreviated << 8 | (i < key.length ? key[i] & 0xFF : 0);
     }
     return abbreviated;
@@ -177,9 +193,9 @@ public final class PageLayout {
     }
     if (skipped < prefix) {
       System.arraycopy(page, PREFIX + skipped, target, 0, prefix - skipped);
-      System.arraycopy(page, cell + 2, target, prefix - skipped, suffix);
+      System.arraycopy(page, cell + KEY_LENGTH_BYTES, target, prefix - skipped, suffix);
     } else {
-      System.arraycopy(page, cell + 2 + skipped - prefix, target, 0, length);
+      System.arraycopy(page, cell + KEY_LENGTH_BYTES + skipped - prefix, target, 0, length);
     }
     return length;
   }
@@ -201,7 +217,7 @@ public final class PageLayout {
 
   static int valueOffset(byte[] page, int index) {
     int cell = cellOffset(page, index);
-    return cell + 2 + suffixLength(page, cell);
+    return cell + KEY_LENGTH_BYTES + suffixLength(page, cell);
   }
 
   /** Returns whether a value lies in overflow pages. */
@@ -213,7 +229,8 @@ public final class PageLayout {
   public static Cell cell(byte[] page, int index) {
     int offset = valueOffset(page, index);
     int length = cellOffset(page, index + 1) - offset;
-    return new Cell(key(page, index, 0), page, offset, length, isOverflow(page, index), null);
+    return new Cell(
+        key(page, index, /* skipped= */ 0), page, offset, length, isOverflow(page, index), null);
   }
 
   /**
@@ -309,7 +326,8 @@ public final class PageLayout {
   private static boolean allowsLongerPrefix(byte[] page) {
     int first = cellOffset(page, level(page) == 0 ? 0 : 1);
     int last = cellOffset(page, count(page) - 1);
-    return suffixLength(page, first) > 0 && page[first + 2] == page[last + 2];
+    return suffixLength(page, first) > 0
+        && page[first + KEY_LENGTH_BYTES] == page[last + KEY_LENGTH_BYTES];
   }
 
   /**
@@ -338,18 +356,27 @@ public final class PageLayout {
    */
   private static void copyCells(byte[] source, int from, int to, byte[] page, int index) {
     int keys = PREFIX + unsigned16(page, PREFIX_LENGTH);
-    System.arraycopy(source, keys + 4 * from, page, keys + 4 * index, 4 * (to - from));
+    System.arraycopy(
+        source,
+        keys + ABBREVIATED_BYTES * from,
+        page,
+        keys + ABBREVIATED_BYTES * index,
+        ABBREVIATED_BYTES * (to - from));
     int start = cellOffset(source, from);
     int shift = cellOffset(page, index) - start;
     System.arraycopy(source, start, page, start + shift, cellOffset(source, to) - start);
     int oldSlot = offsetSlot(source, from);
     int newSlot = offsetSlot(page, index);
     if (shift == 0) {
-      System.arraycopy(source, oldSlot + 2, page, newSlot + 2, 2 * (to - from));
+      System.arraycopy(
+          source, oldSlot + OFFSET_BYTES, page, newSlot + OFFSET_BYTES, OFFSET_BYTES * (to - from));
       return;
     }
     for (int i = 1; i <= to - from; i++) {
-      CHAR.set(page, newSlot + 2 * i, (char) (unsigned16(source, oldSlot + 2 * i) + shift));
+      CHAR.set(
+          page,
+          newSlot + OFFSET_BYTES * i,
+          (char) (unsigned16(source, oldSlot + OFFSET_BYTES * i) + shift));
     }
   }
 
@@ -362,12 +389,14 @@ public final class PageLayout {
     int suffix = cell.key().length - skipped;
     INT.set(
         page,
-        PREFIX + unsigned16(page, PREFIX_LENGTH) + 4 * index,
+        PREFIX + unsigned16(page, PREFIX_LENGTH) + ABBREVIATED_BYTES * index,
         abbreviate(cell.key(), skipped));
     CHAR.set(page, at, (char) (suffix | (cell.overflow() ? OVERFLOW_FLAG : 0)));
-    System.arraycopy(cell.key(), skipped, page, at + 2, suffix);
-    System.arraycopy(cell.source(), cell.offset(), page, at + 2 + suffix, cell.length());
-    CHAR.set(page, offsetSlot(page, index + 1), (char) (at + 2 + suffix + cell.length()));
+    System.arraycopy(cell.key(), skipped, page, at + KEY_LENGTH_BYTES, suffix);
+    System.arraycopy(
+        cell.source(), cell.offset(), page, at + KEY_LENGTH_BYTES + suffix, cell.length());
+    CHAR.set(
+        page, offsetSlot(page, index + 1), (char) (at + KEY_LENGTH_BYTES + suffix + cell.length()));
   }
 
   /** Returns the length of the common prefix of two keys. */
@@ -402,16 +431,18 @@ public final class PageLayout {
   }
 
   static void putReference(ByteBuffer target, int offset, Page page) {
-    target.putInt(offset, page.address).putInt(offset + 4, page.checksum);
-    target.putLong(offset + 8, page.born()).putLong(offset + 16, page.entries());
+    target.putInt(offset, page.address).putInt(offset + REFERENCE_CHECKSUM, page.checksum);
+    target
+        .putLong(offset + REFERENCE_BORN, page.born())
+        .putLong(offset + REFERENCE_ENTRIES, page.entries());
   }
 
   static Page reference(ByteBuffer source, int offset) {
     return new Page(
-        source.getLong(offset + 8),
-        source.getLong(offset + 16),
+        source.getLong(offset + REFERENCE_BORN),
+        source.getLong(offset + REFERENCE_ENTRIES),
         source.getInt(offset),
-        source.getInt(offset + 4));
+        source.getInt(offset + REFERENCE_CHECKSUM));
   }
 
   /** Returns the content of a page that was read from the file. */

@@ -43,14 +43,14 @@ public final class PageWriter {
     } finally {
       for (Page unwritten : buffered) {
         pager.space().free(unwritten.address);
-        unwritten.address = 0;
+        unwritten.address = Page.NO_ADDRESS;
       }
       buffered.clear();
     }
   }
 
   private void add(Page page) {
-    if (page.address != 0) {
+    if (page.address != Page.NO_ADDRESS) {
       return;
     }
     Object content = requireNonNull(page.content);

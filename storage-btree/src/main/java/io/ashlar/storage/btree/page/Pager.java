@@ -36,7 +36,7 @@ public final class Pager {
 
   private Object load(Page page) {
     Object content = read(page);
-    if (page.load(content)) {
+    if (page.tryLoad(content)) {
       cache.addClean(page, content);
     }
     return content;
@@ -49,7 +49,7 @@ public final class Pager {
   }
 
   private Object read(Page page) {
-    if (page.address == 0) {
+    if (page.address == Page.NO_ADDRESS) {
       throw new IllegalStateException("the snapshot or transaction was closed during this read");
     }
     return PageLayout.decode(file.read(page));
@@ -61,10 +61,10 @@ public final class Pager {
     return new Page(born, entries, content);
   }
 
-  /** Frees the memory and the address of a page that nothing can reach. Called once a page. */
+  /** Frees the memory and the address of a page that nothing can reach. Called once per page. */
   public void reclaim(Page page) {
     Object content = page.unload();
-    if (page.address == 0) {
+    if (page.address == Page.NO_ADDRESS) {
       cache.removeDirty(requireNonNull(content));
       return;
     }

@@ -13,7 +13,10 @@ import java.util.List;
  * of data. The map does not list its own pages.
  */
 public final class SpaceMapFormat {
+  /** The address and the checksum of the next page, and the number of extents in this one. */
   private static final int HEADER_BYTES = 12;
+
+  private static final int EXTENT_COUNT_OFFSET = 8;
   private static final int EXTENT_BYTES = 8;
 
   /** The addresses that a space map lists, and the pages that store the map, in chain order. */
@@ -30,6 +33,7 @@ public final class SpaceMapFormat {
 
   /** Returns an upper bound for the pages of the map of a file. */
   public static int maxPages(int filePages, int pageBytes) {
+    // In the worst case, every second page is an extent of its own.
     return filePages / 2 / extentsPerPage(pageBytes) + 2;
   }
 
@@ -40,10 +44,10 @@ public final class SpaceMapFormat {
   /** Reads the chain that begins with a page. */
   public static SpaceMap read(PageFile file, Page first) {
     SpaceMap map = new SpaceMap(new BitSet(), new ArrayList<>());
-    for (Page page = first; page.address != 0; ) {
+    for (Page page = first; page.address != Page.NO_ADDRESS; ) {
       map.pages().add(page);
       ByteBuffer bytes = ByteBuffer.wrap(file.read(page));
-      page = new Page(0, 0, bytes.getInt(), bytes.getInt());
+      page = new Page(/* born= */ 0, /* entries= */ 0, bytes.getInt(), bytes.getInt());
       for (int extents = bytes.getInt(); extents > 0; extents--) {
         map.listed().set(bytes.getInt(), bytes.getInt());
       }
@@ -51,11 +55,14 @@ public final class SpaceMapFormat {
     return map;
   }
 
-  /** Writes a chain to free pages. Each page has the checksum of the next, so the last is first. */
+  /**
+   * Writes a chain to free pages. Each page contains the checksum of the next one, so the chain is
+   * written from its end to its beginning.
+   */
   public static SpaceMap write(PageFile file, FreeSpace space, BitSet listed) {
     Deque<Page> pages = new ArrayDeque<>();
     try {
-      Page next = new Page(0, 0, 0, 0);
+      Page next = new Page(/* born= */ 0, /* entries= */ 0, Page.NO_ADDRESS, /* checksum= */ 0);
       int from = listed.nextSetBit(0);
       while (from >= 0) {
         ByteBuffer bytes = ByteBuffer.allocate(file.pageBytes());
@@ -66,8 +73,13 @@ public final class SpaceMapFormat {
           bytes.putInt(from).putInt(to);
           from = listed.nextSetBit(to);
         }
-        byte[] page = bytes.putInt(8, extents).array();
-        next = new Page(0, 0, space.allocate(), PageFile.checksum(page, 0, page.length));
+        byte[] page = bytes.putInt(EXTENT_COUNT_OFFSET, extents).array();
+        next =
+            new Page(
+                /* born= */ 0,
+                /* entries= */ 0,
+                space.allocate(),
+                PageFile.checksum(page, 0, page.length));
         pages.addFirst(next);
         file.write(next.address, page, 1);
       }

@@ -43,9 +43,9 @@ final class SvgDrawing {
       .tree .tip { fill: var(--link); }
       """;
 
-  private static final double CAPTION = 26;
-  private static final double NARROWEST = 360;
-  private static final double GAUGE = 4;
+  private static final double CAPTION_HEIGHT = 26;
+  private static final double MIN_WIDTH = 360;
+  private static final double GAUGE_HEIGHT = 4;
 
   private final TreeShape shape;
   private final TreeLayout layout;
@@ -70,8 +70,8 @@ final class SvgDrawing {
   }
 
   private String draw(String style) {
-    double width = Math.max(layout.width, NARROWEST);
-    double height = layout.height + CAPTION;
+    double width = Math.max(layout.width, MIN_WIDTH);
+    double height = layout.height + CAPTION_HEIGHT;
     double left = (layout.width - width) / 2;
     add(
         "<svg xmlns='http://www.w3.org/2000/svg' class='tree' role='img' width='%.0f'"
@@ -94,7 +94,7 @@ final class SvgDrawing {
     String kind = node.leaf() ? "node" : "node inner";
     drawArea(marked.contains(node.id()) ? kind + " marked" : kind, box, box.height(), box.width());
     if (layout.detail == Detail.KEYS || !node.leaf()) {
-      drawArea("full", box, Math.min(GAUGE, box.height() / 2), box.width() * fill(node));
+      drawArea("full", box, Math.min(GAUGE_HEIGHT, box.height() / 2), box.width() * fill(node));
     } else {
       drawArea(
           layout.detail == Detail.FILL ? "full" : "part",
@@ -130,7 +130,9 @@ final class SvgDrawing {
       drawText("key", box.separators().get(i), box.top() + 18, keys.get(i));
       if (i > 0 && box.node().leaf()) {
         double between = (box.separators().get(i - 1) + box.separators().get(i)) / 2;
-        add("<path class='rule' d='M%.1f %.1fV%.1f'/>", between, box.top(), box.bottom() - GAUGE);
+        add(
+            "<path class='rule' d='M%.1f %.1fV%.1f'/>",
+            between, box.top(), box.bottom() - GAUGE_HEIGHT);
       }
     }
   }

@@ -47,16 +47,18 @@ final class TreeLayout {
   }
 
   private static final int MAX_LABEL_LENGTH = 12;
-  private static final double CHARACTER = 7.9;
-  private static final double PORT = 12;
+  private static final double CHARACTER_WIDTH = 7.9;
+  private static final double PORT_WIDTH = 12;
   private static final double MARGIN = 16;
-  private static final double ROW = 30;
-  private static final double COLUMN = 78;
+  private static final double ROW_HEIGHT = 30;
+  private static final double COLUMN_HEIGHT = 78;
   private static final double BETWEEN_LEVELS = 44;
   private static final double BETWEEN_THIN_LEVELS = 6;
-  private static final double WIDEST_WITH_KEYS = 1_500;
-  private static final double WIDEST_WITH_ENDS = 2_600;
+  private static final double MAX_WIDTH_WITH_KEYS = 1_500;
+  private static final double MAX_WIDTH_WITH_ENDS = 2_600;
   private static final double WIDTH_OF_FILL = 1_300;
+  private static final int GAP_WITH_KEYS = 26;
+  private static final int GAP_WITH_ENDS = 16;
 
   final Detail detail;
   final int leaves;
@@ -82,15 +84,15 @@ final class TreeLayout {
         longest = Math.max(longest, label(key).length());
       }
     }
-    double text = Math.max(24, longest * CHARACTER + 10);
-    if (keys * text + leaves * 26 <= WIDEST_WITH_KEYS) {
+    double text = Math.max(24, longest * CHARACTER_WIDTH + 10);
+    if (keys * text + leaves * GAP_WITH_KEYS <= MAX_WIDTH_WITH_KEYS) {
       detail = Detail.KEYS;
       cell = text;
-      gap = 26;
-    } else if (leaves * (text + 16) <= WIDEST_WITH_ENDS) {
+      gap = GAP_WITH_KEYS;
+    } else if (leaves * (text + GAP_WITH_ENDS) <= MAX_WIDTH_WITH_ENDS) {
       detail = Detail.ENDS;
       cell = text;
-      gap = 16;
+      gap = GAP_WITH_ENDS;
     } else {
       detail = Detail.FILL;
       cell = Math.max(1.5, 0.75 * WIDTH_OF_FILL / leaves);
@@ -129,12 +131,12 @@ final class TreeLayout {
     for (int i = 0; i < cells; i++) {
       middles.add(left + (i + 0.5) * cell);
     }
-    double tall = detail == Detail.KEYS ? ROW : COLUMN;
+    double tall = detail == Detail.KEYS ? ROW_HEIGHT : COLUMN_HEIGHT;
     return new Box(node, left, top, cells * cell, tall, List.of(), middles, List.of());
   }
 
   private Box placeInner(NodeShape node, double top) {
-    double tall = detail == Detail.FILL ? ROW / 3 : ROW;
+    double tall = detail == Detail.FILL ? ROW_HEIGHT / 3 : ROW_HEIGHT;
     double below = top + tall + (detail == Detail.FILL ? BETWEEN_THIN_LEVELS : BETWEEN_LEVELS);
     List<Box> children = new ArrayList<>();
     for (NodeShape child : node.children()) {
@@ -149,18 +151,18 @@ final class TreeLayout {
 
   /** Returns a node with alternating pointers and keys, as in textbooks. */
   private Box compact(NodeShape node, double top, double middle, List<Box> children) {
-    double wide = children.size() * PORT + node.keys().size() * cell;
+    double wide = children.size() * PORT_WIDTH + node.keys().size() * cell;
     double left = middle - wide / 2;
     List<Double> ports = new ArrayList<>();
     List<Double> separators = new ArrayList<>();
     for (int i = 0; i < children.size(); i++) {
-      double port = left + i * (cell + PORT) + PORT / 2;
+      double port = left + i * (cell + PORT_WIDTH) + PORT_WIDTH / 2;
       ports.add(port);
       if (i < node.keys().size()) {
-        separators.add(port + (PORT + cell) / 2);
+        separators.add(port + (PORT_WIDTH + cell) / 2);
       }
     }
-    return new Box(node, left, top, wide, ROW, ports, separators, children);
+    return new Box(node, left, top, wide, ROW_HEIGHT, ports, separators, children);
   }
 
   /**

@@ -14,20 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon threads of a budget, for its stores that were opened without an executor. They start
- * with the first store and end with the last. Thread-safe.
+ * The daemon threads shared by all stores that use the same {@link
+ * io.ashlar.storage.lsm.MemoryBudget} and have no executor of their own. The pools are created when
+ * the first store opens, and shut down when the last one closes. Thread-safe.
  *
  * <p>There are three pools, so that a flush, for which writers wait, is never queued behind the
  * compactions of other stores. A store occupies at most one flush thread, its own number of
  * compaction threads, and two threads for short tasks. Each pool is larger than that as soon as
- * there is a second store, so a store whose disk hangs does not stop the others. A thread that
- * still hangs when its store is closed is replaced until it returns.
+ * there is a second store, so a store whose disk hangs does not stop the others. If a task is still
+ * blocked after its store has closed, the pool gets an extra thread until that task returns.
  */
 public final class BackgroundThreads {
   static final int MAX_FLUSH_THREADS = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundThreads.class);
   private static final int MAX_SHORT_TASK_THREADS = 3;
+
+  /** A store can run its periodic task and one cleanup task at the same time. */
+  private static final int SHORT_TASKS_PER_STORE = 2;
 
   /** The compaction threads in addition to those that one store may occupy. */
   private static final int SPARE_COMPACTION_THREADS = 1;
@@ -82,7 +86,16 @@ public final class BackgroundThreads {
       addThreads(growth);
     }
 
-    synchronized void addThreads(int added) {
+    /** Compensates for a thread that is blocked in a task of a closed store. */
+    void addReplacementThread() {
+      addThreads(1);
+    }
+
+    void removeReplacementThread() {
+      addThreads(-1);
+    }
+
+    private synchronized void addThreads(int added) {
       executor.setCorePoolSize(executor.getCorePoolSize() + added);
     }
   }
@@ -96,7 +109,9 @@ public final class BackgroundThreads {
     private int maxCompactions;
 
     void growFor(int compactionThreads) {
-      shortTasks.grow(maxCompactions == 0 ? 1 : 2, MAX_SHORT_TASK_THREADS);
+      // A single store needs only one thread for short tasks, because it can block no other store.
+      boolean isFirstStore = maxCompactions == 0;
+      shortTasks.grow(isFirstStore ? 1 : SHORT_TASKS_PER_STORE, MAX_SHORT_TASK_THREADS);
       maxCompactions = Math.max(maxCompactions, compactionThreads);
       compactions.grow(compactionThreads, maxCompactions + SPARE_COMPACTION_THREADS);
       flushes.grow(1, MAX_FLUSH_THREADS);
@@ -182,7 +197,7 @@ public final class BackgroundThreads {
       try {
         task.run();
       } catch (RuntimeException | OutOfMemoryError e) {
-        LOG.debug("a background task failed and will be retried", e);
+        LOG.debug("a background task failed", e);
       } finally {
         end(pool);
       }
@@ -193,7 +208,7 @@ public final class BackgroundThreads {
       try {
         running.remove(pool);
         if (isAbandoned) {
-          pool.addThreads(-1);
+          pool.removeReplacementThread();
         }
         taskEnded.signalAll();
       } finally {
@@ -202,8 +217,8 @@ public final class BackgroundThreads {
     }
 
     /**
-     * Ends the store's tasks, and the threads if no other store uses them. Waits for that up to the
-     * time limit. Must be called once.
+     * Drops the store's queued tasks, and waits up to the close timeout for the running ones. The
+     * last lease also shuts down the pools. Must be called once.
      */
     @Override
     public void close() {
@@ -232,7 +247,7 @@ public final class BackgroundThreads {
           }
         } finally {
           isAbandoned = true;
-          running.forEach(pool -> pool.addThreads(1));
+          running.forEach(Pool::addReplacementThread);
         }
       } finally {
         lock.unlock();

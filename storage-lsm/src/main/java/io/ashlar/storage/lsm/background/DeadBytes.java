@@ -32,7 +32,7 @@ final class DeadBytes {
         SampledEntry entry = sample.get(i);
         if (entry.isTombstone()
             || entry.expiryMillis() <= nowMillis
-            || table.hiddenAt.get(i) > 0
+            || table.hiddenAt.get(i) != OpenTable.NOT_HIDDEN
             || isDeletedIn(memTables, entry.key(), order)) {
           deadEntries++;
         }

@@ -23,7 +23,7 @@ public final class DiskReserve {
   /** The configured size that selects the default behavior. */
   public static final long AUTOMATIC = -1;
 
-  /** Writers call {@link #hold} each time they have written this many bytes. */
+  /** Writers call {@link #tryHold} each time they have written this many bytes. */
   public static final int CHECK_INTERVAL_BYTES = 1 << 20;
 
   /** The limit of the automatic size, in memtables: enough to merge level 0 into the next level. */
@@ -85,7 +85,7 @@ public final class DiskReserve {
    * Tries to reserve enough space for the current data plus {@code addedBytes}. Returns whether the
    * store may grow.
    */
-  public boolean hold(long addedBytes) {
+  public boolean tryHold(long addedBytes) {
     lock.lock();
     try {
       if (isShort && nanoTime.getAsLong() - pausedUntilNanos < 0) {
@@ -118,7 +118,7 @@ public final class DiskReserve {
   }
 
   /** Frees the space. Returns false if it is free already, or there is no reserve. */
-  public boolean free() {
+  public boolean tryFree() {
     lock.lock();
     try {
       if (!space.release()) {

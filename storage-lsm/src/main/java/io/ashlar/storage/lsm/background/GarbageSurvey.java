@@ -182,7 +182,7 @@ final class GarbageSurvey {
         && older.stream().noneMatch(run -> run.sorted.mayHold(file.keys(), version.order()));
   }
 
-  /** Checks whether a write since the table's last survey hides one of its sampled entries. */
+  /** Records which sampled entries of a table are hidden by writes since its last survey. */
   private void lookUpSample(OpenTable table, List<Run> ownAndNewer) {
     List<SampledEntry> sample = table.reader.sample();
     long surveyed = table.surveyedSequence;
@@ -194,7 +194,7 @@ final class GarbageSurvey {
         continue;
       }
       for (int i = 0; i < sample.size(); i++) {
-        if (table.hiddenAt.get(i) == 0) {
+        if (table.hiddenAt.get(i) == OpenTable.NOT_HIDDEN) {
           table.hiddenAt.set(i, findHidingWrite(sample.get(i), table, run));
         }
       }
@@ -204,7 +204,10 @@ final class GarbageSurvey {
     }
   }
 
-  /** Returns the sequence number of a write in a run that hides an entry of a table, or 0. */
+  /**
+   * Returns the sequence number of a write in a run that hides an entry of a table, or {@link
+   * OpenTable#NOT_HIDDEN}.
+   */
   private long findHidingWrite(SampledEntry entry, OpenTable entryTable, Run run) {
     byte[] key = entry.key();
     long deletedAt = run.deletions.newestCovering(key, 0, key.length, Trailer.MAX_SEQUENCE);
@@ -215,7 +218,7 @@ final class GarbageSurvey {
     int level = run.sorted.level();
     int index = level == 0 ? 0 : version.find(level, key, 0, key.length, head);
     if (index < 0) {
-      return 0;
+      return OpenTable.NOT_HIDDEN;
     }
     OpenTable table = run.tables[index];
     boolean mayHaveNewer =
@@ -223,7 +226,7 @@ final class GarbageSurvey {
             ? table.reader.properties().keys() < table.file.entries()
             : table.file.largestSequence() > entryTable.surveyedSequence
                 && table.reader.mayContain(key, head, KeyHash.of(key, 0, key.length));
-    return mayHaveNewer ? findNewerEntry(entry, table) : 0;
+    return mayHaveNewer ? findNewerEntry(entry, table) : OpenTable.NOT_HIDDEN;
   }
 
   private long findNewerEntry(SampledEntry entry, OpenTable table) {
@@ -240,7 +243,7 @@ final class GarbageSurvey {
     } catch (StorageException e) {
       LOG.debug("a sampled key cannot be looked up, so its entry counts as live", e);
     }
-    return 0;
+    return OpenTable.NOT_HIDDEN;
   }
 
   private boolean isAt(Cursor cursor, byte[] key) {
@@ -278,7 +281,7 @@ final class GarbageSurvey {
     if (!entry.isTombstone() && entry.expiryMillis() <= nowMillis) {
       return DeadData.Cause.EXPIRED;
     }
-    if (hiddenAt > 0 && hiddenAt <= oldestReaderOf(entry.sequence())) {
+    if (hiddenAt != OpenTable.NOT_HIDDEN && hiddenAt <= oldestReaderOf(entry.sequence())) {
       return DeadData.Cause.HIDDEN;
     }
     return entry.isTombstone() && isSeenByAll(entry.sequence()) ? DeadData.Cause.TOMBSTONE : null;

@@ -33,7 +33,8 @@ import java.util.function.Supplier;
  *
  * <p>A store that is alone in its budget is exempt, because its own limit on the number of
  * memtables is at least as strict. Flushed memtables that only an iterator retains do not count
- * either, or a thread could wait for its own iterator. The budget takes those from the cache.
+ * either, or a thread could wait for its own iterator. The budget shrinks the cache by their size
+ * instead.
  *
  * <p><b>Locking.</b> The lock is never held while a store is woken, because a store's executor may
  * run the flush in the calling thread.
@@ -113,7 +114,7 @@ public final class MemTableQuota {
       Account largest =
           accounts.stream().max(Comparator.comparingLong(each -> each.flushable)).orElseThrow();
       chosen.add(largest);
-      largest.set(largest.used, 0, true);
+      largest.set(largest.used, /* nextFlushable= */ 0, /* isRequested= */ true);
     }
     return chosen;
   }
@@ -159,7 +160,7 @@ public final class MemTableQuota {
 
     /** Ends the request for a flush, whether or not the flush has succeeded. */
     public void flushEnded() {
-      change(() -> set(used, flushable, false));
+      change(() -> set(used, flushable, /* isRequested= */ false));
     }
 
     /** Returns the store's memory to the others. Idempotent. */
@@ -183,7 +184,7 @@ public final class MemTableQuota {
           memoryFreed.signalAll();
         }
         set(counted, isRequested ? 0 : Math.min(now.flushableBytes, counted), isRequested);
-        setReservedBytes(reservedBytes);
+        setReservedBytes(reservedBytes); // Adapts the pool's idle limit to the new usage.
         chosen = requestFlushes();
       } finally {
         lock.unlock();

@@ -163,7 +163,11 @@ public final class Reclamation {
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
     CompactionPlan freeing =
         garbage.reclaim(
-            version, strategy, busy, strategy.maxDeadFraction() / IDLE_TOLERANCE_DIVISOR, 0);
+            version,
+            strategy,
+            busy,
+            strategy.maxDeadFraction() / IDLE_TOLERANCE_DIVISOR,
+            /* slackBytes= */ 0);
     return freeing != null ? freeing : strategy.pickIdle(version, busy);
   }
 

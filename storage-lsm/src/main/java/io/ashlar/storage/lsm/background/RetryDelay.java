@@ -58,7 +58,8 @@ final class RetryDelay {
     }
     LOG.warn("{} {}, and will be retried: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
-    last = isDiskFull && reserve.free() ? null : new FailedAttempt(error, nanoTime.getAsLong());
+    boolean hasFreedReserve = isDiskFull && reserve.tryFree();
+    last = hasFreedReserve ? null : new FailedAttempt(error, nanoTime.getAsLong());
     return error;
   }
 

@@ -38,7 +38,8 @@ final class CacheShard {
   private volatile CacheEntry[] buckets = new CacheEntry[INITIAL_BUCKETS];
 
   /**
-   * For each bucket, the lower half of the id that it lost last, and {@link #drops} at that time.
+   * For each bucket, the last block that was evicted from the small queue: the low 32 bits of its
+   * id (upper half), and the value of {@link #evictions} at that time (lower half).
    */
   @GuardedBy("this")
   private long[] ghosts = new long[INITIAL_BUCKETS];
@@ -53,7 +54,7 @@ final class CacheShard {
   private long capacityBytes;
 
   @GuardedBy("this")
-  private int drops;
+  private int evictions;
 
   CacheShard(long capacityBytes, int shardCount) {
     shardBits = Integer.numberOfTrailingZeros(shardCount);
@@ -102,16 +103,19 @@ final class CacheShard {
 
   @GuardedBy("this")
   private void rememberEviction(long id) {
-    drops++;
-    ghosts[bucket(id, ghosts.length)] = id << 32 | Integer.toUnsignedLong(drops);
+    evictions++;
+    ghosts[bucket(id, ghosts.length)] = id << 32 | Integer.toUnsignedLong(evictions);
   }
 
-  /** As in the paper, an eviction is remembered for as many others as the main queue has blocks. */
+  /**
+   * Returns whether a block's eviction is still remembered. As in the paper, it is forgotten after
+   * as many further evictions as the main queue has blocks.
+   */
   @GuardedBy("this")
   private boolean wasEvictedRecently(long id) {
     long ghost = ghosts[bucket(id, ghosts.length)];
     int ghostId = (int) (ghost >>> 32);
-    int evictionsSince = drops - (int) ghost;
+    int evictionsSince = evictions - (int) ghost;
     return ghostId == (int) id && evictionsSince < main.size();
   }
 

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectPool<T> {
   /** A power of two, several times the number of cores, so that threads rarely collide. */
-  private static final int COUNT =
+  private static final int SLOT_COUNT =
       Integer.highestOneBit(Math.min(64, 8 * Runtime.getRuntime().availableProcessors()));
 
-  /** The distance between two places, in references: at least two cache lines. */
+  /** The distance between two slots, in references: at least two cache lines. */
   private static final int SPACING = 32;
 
-  private final AtomicReferenceArray<@Nullable T> places =
-      new AtomicReferenceArray<>((COUNT + 1) * SPACING);
+  private final AtomicReferenceArray<@Nullable T> slots =
+      new AtomicReferenceArray<>((SLOT_COUNT + 1) * SPACING);
 
-  /** Creates an empty set. */
+  /** Creates an empty pool. */
   public ObjectPool() {}
 
   /**
@@ -37,14 +37,14 @@ public final class ObjectPool<T> {
    * @return an object in the state in which its last user left it, or null if there is none
    */
   public @Nullable T take() {
-    T own = places.getAndSet(place(0), null);
+    T own = slots.getAndSet(slot(0), null);
     return own == null ? takeFromOthers() : own;
   }
 
   private @Nullable T takeFromOthers() {
-    for (int i = 1; i < COUNT; i++) {
-      int place = place(i);
-      T spare = places.get(place) == null ? null : places.getAndSet(place, null);
+    for (int i = 1; i < SLOT_COUNT; i++) {
+      int slot = slot(i);
+      T spare = slots.get(slot) == null ? null : slots.getAndSet(slot, null);
       if (spare != null) {
         return spare;
       }
@@ -53,19 +53,19 @@ public final class ObjectPool<T> {
   }
 
   /**
-   * Gives an object back. The caller must not use it again, unless there is no place for it.
+   * Gives an object back. The caller must not use it again, unless there is no slot for it.
    *
    * @param spare the object
-   * @return false if all places are taken. The object then still belongs to the caller
+   * @return false if all slots are taken. The object then still belongs to the caller
    */
   public boolean give(T spare) {
-    return places.compareAndSet(place(0), null, spare) || giveToOthers(spare);
+    return slots.compareAndSet(slot(0), null, spare) || giveToOthers(spare);
   }
 
   private boolean giveToOthers(T spare) {
-    for (int i = 1; i < COUNT; i++) {
-      int place = place(i);
-      if (places.get(place) == null && places.compareAndSet(place, null, spare)) {
+    for (int i = 1; i < SLOT_COUNT; i++) {
+      int slot = slot(i);
+      if (slots.get(slot) == null && slots.compareAndSet(slot, null, spare)) {
         return true;
       }
     }
@@ -78,16 +78,16 @@ public final class ObjectPool<T> {
    * @param taker receives each object
    */
   public void takeAll(Consumer<T> taker) {
-    for (int place = SPACING; place < places.length(); place += SPACING) {
-      T spare = places.getAndSet(place, null);
+    for (int slot = SPACING; slot < slots.length(); slot += SPACING) {
+      T spare = slots.getAndSet(slot, null);
       if (spare != null) {
         taker.accept(spare);
       }
     }
   }
 
-  /** Returns the index of a place, counted from the calling thread's own. */
-  private static int place(int distance) {
-    return ((((int) Thread.currentThread().getId() + distance) & (COUNT - 1)) + 1) * SPACING;
+  /** Returns the index of a slot, counted from the calling thread's own. */
+  private static int slot(int distance) {
+    return ((((int) Thread.currentThread().getId() + distance) & (SLOT_COUNT - 1)) + 1) * SPACING;
   }
 }

@@ -83,7 +83,13 @@ public final class CompactionJob {
     CompactionMerge.Rules rules =
         new CompactionMerge.Rules(
             snapshots.get(), OlderEntries.everywhere(order), nowMillis, operator);
-    OutputTables.Target target = new OutputTables.Target(0, false, Long.MAX_VALUE, null, 0);
+    OutputTables.Target target =
+        new OutputTables.Target(
+            /* level= */ 0,
+            /* isBottommost= */ false,
+            CompactionPlan.UNLIMITED_FILE_BYTES,
+            /* cut= */ null,
+            /* levelAfterCut= */ 0);
     return write(
         CompactionReason.FLUSH,
         VersionEdit.builder(),

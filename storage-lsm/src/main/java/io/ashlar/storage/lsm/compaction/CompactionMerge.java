@@ -191,7 +191,7 @@ final class CompactionMerge {
     }
     if (newestDeletion(stripe) > sequence) {
       if (!operands.isEmpty()) {
-        passFolded(null);
+        tryPassFolded(null);
       }
       hiddenStripe = stripe;
       return;
@@ -207,7 +207,9 @@ final class CompactionMerge {
       }
       case Trailer.MERGE -> merge(entry, stripe);
       case Trailer.DELETE -> delete(sequence, stripe);
-      default -> throw new IllegalStateException("kind=" + Trailer.kind(entry.trailer()));
+      default ->
+          throw new IllegalStateException(
+              "cannot compact an entry of unknown kind " + Trailer.kind(entry.trailer()));
     }
   }
 
@@ -225,7 +227,7 @@ final class CompactionMerge {
 
   private void put(Cursor entry, int stripe) {
     hiddenStripe = stripe;
-    if (operands.isEmpty() || !passFolded(value(entry))) {
+    if (operands.isEmpty() || !tryPassFolded(value(entry))) {
       pass(entry.trailer(), entry.value(), entry.valueOffset(), entry.valueLength());
     }
   }
@@ -238,7 +240,7 @@ final class CompactionMerge {
 
   private void delete(long sequence, int stripe) {
     hiddenStripe = stripe;
-    if (operands.isEmpty() || !passFolded(null)) {
+    if (operands.isEmpty() || !tryPassFolded(null)) {
       tombstone = Trailer.of(sequence, Trailer.DELETE);
     }
   }
@@ -277,7 +279,7 @@ final class CompactionMerge {
     if (mayHaveOlderEntries) {
       passOperands();
     } else if (!operands.isEmpty()) {
-      passFolded(null);
+      tryPassFolded(null);
     }
     if (tombstone != NONE && mayHaveOlderEntries) {
       passTombstone();
@@ -304,7 +306,7 @@ final class CompactionMerge {
    *
    * @return whether the value below them is no longer needed
    */
-  private boolean passFolded(byte @Nullable [] older) {
+  private boolean tryPassFolded(byte @Nullable [] older) {
     OperandStack.Operand newer = operands.takeAll();
     byte[] folded = fold(older, newer.bytes());
     if (folded == null) {
@@ -353,7 +355,7 @@ final class CompactionMerge {
     List<RangeTombstone> remaining = new ArrayList<>();
     for (int stripe : stripes) {
       for (RangeTombstone newest : deletions.asOf(rules.lastSequence(stripe)).fragments()) {
-        KeyRange range = new KeyRange(newest.from(), newest.to(), true);
+        KeyRange range = new KeyRange(newest.from(), newest.to(), /* largestExcluded= */ true);
         if (rules.stripe(newest.sequence()) == stripe
             && (stripe > 0 || rules.older().mayLieIn(range))) {
           remaining.add(newest);

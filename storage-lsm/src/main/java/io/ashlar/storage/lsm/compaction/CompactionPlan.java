@@ -27,6 +27,9 @@ public record CompactionPlan(
     int outputLevel,
     long targetFileBytes,
     byte @Nullable [] cut) {
+  /** The target file size of an output that is never split into several files. */
+  static final long UNLIMITED_FILE_BYTES = Long.MAX_VALUE;
+
   /** Creates a plan whose whole output goes to one level. */
   public CompactionPlan(
       CompactionReason reason,
@@ -58,21 +61,26 @@ public record CompactionPlan(
             .toList();
     return inputs.isEmpty()
         ? null
-        : new CompactionPlan(CompactionReason.OBSOLETE_TABLES, Action.DELETE_ONLY, inputs, 0, 0);
+        : new CompactionPlan(
+            CompactionReason.OBSOLETE_TABLES,
+            Action.DELETE_ONLY,
+            inputs,
+            /* outputLevel= */ 0,
+            /* targetFileBytes= */ 0);
   }
 
   /** Returns a plan that merges adjacent files into one file of the same level. */
   static CompactionPlan rewrite(CompactionReason reason, int level, List<FileMetadata> files) {
     List<SortedRun> inputs =
         level == 0 ? oneRunEach(0, files) : List.of(SortedRun.of(level, files));
-    return new CompactionPlan(reason, Action.MERGE, inputs, level, Long.MAX_VALUE);
+    return new CompactionPlan(reason, Action.MERGE, inputs, level, UNLIMITED_FILE_BYTES);
   }
 
   /** Returns a plan that assigns files to a lower level, in which they overlap nothing. */
   static CompactionPlan trivialMove(
       CompactionReason reason, int level, List<FileMetadata> files, int outputLevel) {
     return new CompactionPlan(
-        reason, Action.TRIVIAL_MOVE, oneRunEach(level, files), outputLevel, Long.MAX_VALUE);
+        reason, Action.TRIVIAL_MOVE, oneRunEach(level, files), outputLevel, UNLIMITED_FILE_BYTES);
   }
 
   /** Returns each file as a sorted run of its own, as level 0 requires. */

@@ -326,15 +326,14 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     while (free < files.size() && !busy.test(files.get(free))) {
       free++;
     }
-    if (free < 2 * shape.runs()) {
+    int minFiles = 2 * shape.runs();
+    if (free < minFiles) {
       return null;
     }
     Tiers tiers = new Tiers(version, busy, shape);
     CompactionPlan all = tiers.merge(CompactionReason.LEVEL0_BLOCKED, 0, free);
     boolean leavesLevel0 = all != null && all.outputLevel() > 0;
-    return leavesLevel0
-        ? all
-        : tiers.mergeSimilar(CompactionReason.LEVEL0_BLOCKED, 2 * shape.runs(), free);
+    return leavesLevel0 ? all : tiers.mergeSimilar(CompactionReason.LEVEL0_BLOCKED, minFiles, free);
   }
 
   /**
@@ -426,12 +425,12 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
         Math.max(
             MAX_MERGE_FILES * shape.fileBytes(), MAX_MERGE_GROWN_FILES * larger.targetFileBytes());
     return larger.bytes() <= maxBytes
-        && bytesMerged(larger) < bytesMerged(plan)
+        && writeAmplification(larger) < writeAmplification(plan)
         && larger.files().stream().noneMatch(busy);
   }
 
   /** Returns the number of bytes merged for each byte of the upper run. */
-  private static double bytesMerged(CompactionPlan plan) {
+  private static double writeAmplification(CompactionPlan plan) {
     return (double) plan.bytes() / plan.inputs().get(0).bytes();
   }
 

@@ -65,7 +65,7 @@ final class OperandStack {
     return size >= 2 && partials.get(size - 1).count >= partials.get(size - 2).count;
   }
 
-  /** Removes all operands, of which there must be one, and returns them folded. */
+  /** Removes all operands and returns them folded into one. The stack must not be empty. */
   Operand takeAll() {
     while (partials.size() > 1) {
       foldOldestTwo();

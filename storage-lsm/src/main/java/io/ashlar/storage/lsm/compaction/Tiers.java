@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Merges whole runs of adjacent age into one.
  *
  * <p>Runs are worth merging if none of them makes up more than half of the result. Every byte then
- * moves into a run at least twice as large as its previous one, so it is written at maxFileBytes
- * log2(N/M) times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The
- * number of runs that are not worth merging grows only with the logarithm of N/M, whatever their
- * sizes.
+ * moves into a run at least twice as large as its previous one, so it is written at most log2(N/M)
+ * times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The number of
+ * runs that are not worth merging grows only with the logarithm of N/M, whatever their sizes.
  */
 final class Tiers {
   private final Version version;
@@ -77,7 +76,7 @@ final class Tiers {
         CompactionPlan.Action.MERGE,
         runs.subList(from, to),
         level,
-        level == 0 ? Long.MAX_VALUE : shape.fileBytesFor(version.bytes()));
+        level == 0 ? CompactionPlan.UNLIMITED_FILE_BYTES : shape.fileBytesFor(version.bytes()));
   }
 
   private boolean isFree(int run) {
@@ -86,7 +85,7 @@ final class Tiers {
 
   /**
    * Returns how much data has accumulated in level 0. A file produced by a merge counts as a few
-   * flushes at maxFileBytes, so that the debt does not jump.
+   * flushes at most, so that the debt does not jump.
    */
   static long debtBytes(Version version, TreeShape shape) {
     long maxFileBytes = Math.max(1, shape.baseBytes() / shape.runs());

@@ -5,8 +5,8 @@ package io.ashlar.storage.lsm.compaction;
  *
  * @param runs the number of files in level 0, or of runs of similar size, that triggers a
  *     compaction; at least 2
- * @param baseBytes the minimum size limit of a level, which is also at most a third of the level
- *     below. A level is worthwhile from a third of this size on
+ * @param baseBytes the size to which a small level's limit is raised, but never beyond a third of
+ *     the level below. A level is used only if its limit is at least a third of this size
  * @param ratio the size ratio between each level and the one above it; at least 2
  * @param fileBytes the minimum size at which a new file is begun
  */
@@ -32,9 +32,9 @@ public record TreeShape(int runs, long baseBytes, int ratio, long fileBytes) {
     return Math.max(fileBytes, Math.min(runBytes / FEW_FILES, balanced));
   }
 
-  private static void check(boolean right, String name, long value, int least) {
-    if (!right) {
-      throw new IllegalArgumentException(name + "=" + value + ", must be at least " + least);
+  private static void check(boolean isValid, String name, long value, int minimum) {
+    if (!isValid) {
+      throw new IllegalArgumentException(name + "=" + value + ", must be at least " + minimum);
     }
   }
 }

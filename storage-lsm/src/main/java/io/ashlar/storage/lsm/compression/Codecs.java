@@ -60,9 +60,9 @@ public final class Codecs {
       return configured;
     }
     return switch (id) {
-      case 0 -> none();
-      case 1 -> lz4();
-      case ZstdCodec.ID -> zstd(1);
+      case StoredCodec.ID -> none();
+      case Lz4Codec.ID -> lz4();
+      case ZstdCodec.ID -> zstd(/* level= */ 1); // Decompression ignores the level.
       default ->
           throw new StorageException(
               "block was compressed by codec " + id + ", which is neither built in nor configured",

@@ -5,6 +5,7 @@ import io.ashlar.storage.lsm.spi.CompressionCodec;
 
 /** The LZ4 codec, in plain Java: see {@link Lz4Encoder} and {@link Lz4Decoder}. */
 final class Lz4Codec implements CompressionCodec {
+  static final int ID = 1;
   static final Lz4Codec INSTANCE = new Lz4Codec();
 
   private final ObjectPool<Lz4Encoder> encoders = new ObjectPool<>();
@@ -13,7 +14,7 @@ final class Lz4Codec implements CompressionCodec {
 
   @Override
   public int id() {
-    return 1;
+    return ID;
   }
 
   @Override

@@ -60,7 +60,7 @@ final class Lz4Encoder {
    * compressed length.
    */
   int encode(byte[] source, int offset, int length, byte[] target, int targetOffset) {
-    int numbers = number(length) - offset;
+    int numberOffset = reserveNumbers(length) - offset;
     int end = offset + length;
     int lastStart = end - LAST_WITHOUT_MATCH;
     int anchor = offset;
@@ -70,8 +70,8 @@ final class Lz4Encoder {
     while (in <= lastStart) {
       long here = (long) LONG.get(source, in);
       int slot = slot(here);
-      int match = Math.max(offset, seen[slot] - numbers);
-      seen[slot] = in + numbers;
+      int match = Math.max(offset, seen[slot] - numberOffset);
+      seen[slot] = in + numberOffset;
       if ((int) INT.get(source, match) != (int) here || in - match > MAX_DISTANCE) {
         in += 1 + (misses++ >>> SKIP_SHIFT);
         continue;
@@ -86,14 +86,14 @@ final class Lz4Encoder {
       in = matchEnd;
       anchor = matchEnd;
       if (in <= lastStart) {
-        seen[slot((long) LONG.get(source, in - 2))] = in - 2 + numbers;
+        seen[slot((long) LONG.get(source, in - 2))] = in - 2 + numberOffset;
       }
     }
     return putLast(source, anchor, end - anchor, target, out) - targetOffset;
   }
 
   /** Assigns numbers to the positions of a block, after those of all previous blocks. */
-  private int number(int length) {
+  private int reserveNumbers(int length) {
     if (nextNumber > Integer.MAX_VALUE - length) {
       Arrays.fill(seen, 0);
       nextNumber = 0;
@@ -103,6 +103,7 @@ final class Lz4Encoder {
     return first;
   }
 
+  /** Hashes the lowest five of eight bytes. The left shift discards the other three. */
   private static int slot(long bytes) {
     return (int) (((bytes << 24) * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - TABLE_BITS));
   }

@@ -5,13 +5,14 @@ import io.ashlar.storage.lsm.spi.CompressionCodec;
 
 /** A codec that stores bytes unchanged. */
 final class StoredCodec implements CompressionCodec {
+  static final int ID = 0;
   static final StoredCodec INSTANCE = new StoredCodec();
 
   private StoredCodec() {}
 
   @Override
   public int id() {
-    return 0;
+    return ID;
   }
 
   @Override

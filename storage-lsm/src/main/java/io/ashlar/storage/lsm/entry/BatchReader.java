@@ -33,7 +33,8 @@ public final class BatchReader {
     nextSequence = BatchFormat.longAt(batch, offset + BatchFormat.SEQUENCE);
     left = BatchFormat.intAt(batch, offset + BatchFormat.COUNT);
     if (left < 0 || nextSequence < 0 || nextSequence > Trailer.MAX_SEQUENCE - left) {
-      throw new CorruptionException("a batch has sequence=" + nextSequence + ", count=" + left);
+      throw new CorruptionException(
+          "a batch has an invalid header: sequence=" + nextSequence + ", count=" + left);
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** Formats bytes for display: as text if they are printable ASCII, otherwise in hexadecimal. */
 public final class Printable {
-  private static final int LONGEST = 64;
+  private static final int MAX_SHOWN_BYTES = 64;
 
   private Printable() {}
 
@@ -14,7 +14,7 @@ public final class Printable {
   }
 
   public static String text(byte[] bytes, int offset, int length) {
-    int shown = Math.min(length, LONGEST);
+    int shown = Math.min(length, MAX_SHOWN_BYTES);
     boolean printable = true;
     for (int i = offset; i < offset + shown; i++) {
       printable &= bytes[i] >= ' ' && bytes[i] <= '~';

@@ -19,7 +19,7 @@ import java.util.function.LongUnaryOperator;
  */
 final class ChunkSpace {
   private static final int NUMBER_SHIFT = 40;
-  private static final long TAKEN = (1L << NUMBER_SHIFT) - 1;
+  private static final long POSITION_MASK = (1L << NUMBER_SHIFT) - 1;
   private static final VarHandle TOP;
 
   static {
@@ -77,7 +77,7 @@ final class ChunkSpace {
     while (true) {
       long before = (long) TOP.getAndAdd(this, (long) length);
       int number = (int) (before >> NUMBER_SHIFT);
-      long taken = before & TAKEN;
+      long taken = before & POSITION_MASK;
       if (taken + length <= maxChunkLength) {
         return number << bits | ((int) taken - starts[number]);
       }
@@ -100,7 +100,7 @@ final class ChunkSpace {
    * the result may be off by up to one chunk.
    */
   long used() {
-    return allocated - maxChunkLength + Math.min(top & TAKEN, maxChunkLength);
+    return allocated - maxChunkLength + Math.min(top & POSITION_MASK, maxChunkLength);
   }
 
   /** Returns the total length of all chunks. */

@@ -18,8 +18,8 @@ import java.util.Arrays;
  */
 final class EntryBytes {
   private static final int CHUNK_BITS = 17;
-  private static final int PLACE = (1 << CHUNK_BITS) - 1;
-  private static final int KEY = Integer.BYTES;
+  private static final int OFFSET_MASK = (1 << CHUNK_BITS) - 1;
+  private static final int HEADER_BYTES = Integer.BYTES;
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
@@ -45,11 +45,11 @@ final class EntryBytes {
    * @return the entry's address
    */
   int add(byte[] source, int keyOffset, int keyLength, int valueOffset, int valueLength) {
-    int length = Math.addExact(KEY, Math.addExact(keyLength, valueLength));
+    int length = Math.addExact(HEADER_BYTES, Math.addExact(keyLength, valueLength));
     int entry = length <= MAXIMUM_SHARED ? space.reserve(length) : space.reserveChunk(length);
     byte[] chunk = chunk(entry);
     int key = keyOffset(entry);
-    INT.set(chunk, key - KEY, valueLength);
+    INT.set(chunk, key - HEADER_BYTES, valueLength);
     System.arraycopy(source, keyOffset, chunk, key, keyLength);
     System.arraycopy(source, valueOffset, chunk, key + keyLength, valueLength);
     return entry;
@@ -62,12 +62,12 @@ final class EntryBytes {
 
   /** Returns the offset of an entry's key within its chunk. The value follows the key. */
   static int keyOffset(int entry) {
-    return (entry & PLACE) + KEY;
+    return (entry & OFFSET_MASK) + HEADER_BYTES;
   }
 
   /** Returns the length of the value that belongs to a key. */
   static int valueLength(byte[] chunk, int keyOffset) {
-    return (int) INT.get(chunk, keyOffset - KEY);
+    return (int) INT.get(chunk, keyOffset - HEADER_BYTES);
   }
 
   long bytes() {

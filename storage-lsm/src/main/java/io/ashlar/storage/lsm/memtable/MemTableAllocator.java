@@ -9,15 +9,20 @@ import java.util.function.LongSupplier;
  * wrong prediction costs time, but never correctness. Thread-safe.
  */
 public final class MemTableAllocator {
-  /** A filter takes at most this part of its memtable, which suffices for the smallest entries. */
-  private static final int FILTER_PART = 16;
+  /**
+   * A filter takes at most a sixteenth of its memtable, which suffices for the smallest entries.
+   */
+  private static final int FILTER_DIVISOR = 16;
 
-  private static final long LARGEST_FILTER_BYTES = 128 << 20;
+  private static final long MAX_FILTER_BYTES = 128 << 20;
 
-  /** A new chunk adds at most this part, which limits the memory that is allocated but unused. */
-  private static final int CHUNK_PART = 8;
+  /**
+   * A new chunk adds at most an eighth of the current or predicted size, which limits the memory
+   * that is allocated but unused.
+   */
+  private static final int CHUNK_DIVISOR = 8;
 
-  private static final int SMALLEST_CHUNK_BYTES = 1 << 10;
+  private static final int MIN_CHUNK_BYTES = 1 << 10;
 
   private final ChunkPool pool;
   private final long memTableBytes;
@@ -67,15 +72,15 @@ public final class MemTableAllocator {
   }
 
   /** Returns the maximum size of a memtable's filter in bytes, at least 8. */
-  long mostFilterBytes() {
+  long maxFilterBytes() {
     long likelyBytes = Math.min(memTableBytes, Math.max(fairBytes.getAsLong(), 2 * expectedBytes));
-    return Math.max(Long.BYTES, Math.min(likelyBytes / FILTER_PART, LARGEST_FILTER_BYTES));
+    return Math.max(Long.BYTES, Math.min(likelyBytes / FILTER_DIVISOR, MAX_FILTER_BYTES));
   }
 
   /** Returns the size of the next chunk, for a part of a memtable that has the given size. */
   int nextChunkBytes(long allocatedBytes) {
-    long part = Long.highestOneBit(Math.max(allocatedBytes, expectedBytes) / CHUNK_PART);
-    return (int) Math.max(SMALLEST_CHUNK_BYTES, Math.min(part, ChunkPool.CHUNK_BYTES));
+    long part = Long.highestOneBit(Math.max(allocatedBytes, expectedBytes) / CHUNK_DIVISOR);
+    return (int) Math.max(MIN_CHUNK_BYTES, Math.min(part, ChunkPool.CHUNK_BYTES));
   }
 
   /** Returns an array with arbitrary content. */

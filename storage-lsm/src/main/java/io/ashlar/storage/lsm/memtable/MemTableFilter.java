@@ -14,7 +14,7 @@ import java.util.Arrays;
  * below 1%.
  *
  * <p>The number of keys is not known in advance. The filter is therefore sized for twice as many
- * keys as the last memtable had, within its {@linkplain MemTableAllocator#mostFilterBytes share} of
+ * keys as the last memtable had, within its {@linkplain MemTableAllocator#maxFilterBytes share} of
  * the memtable. A wrong estimate costs time, but never correctness.
  *
  * <p>Any number of threads may add and test keys concurrently. A bit is set by an atomic write
@@ -24,26 +24,26 @@ import java.util.Arrays;
 final class MemTableFilter {
   private static final VarHandle WORD = MethodHandles.arrayElementVarHandle(long[].class);
   private static final int CHUNK_WORDS = ChunkPool.CHUNK_BYTES / Long.BYTES;
-  private static final int KEYS_A_WORD = 4;
+  private static final int KEYS_PER_WORD = 4;
 
   private final MemTableAllocator allocator;
 
   /**
-   * A power of two of chunks, each with the same power of two of words. A single chunk may be
+   * Chunks of equal length. Their number and their length are powers of two. A single chunk may be
    * shorter than {@link #CHUNK_WORDS}.
    */
   private final long[][] chunks;
 
   MemTableFilter(MemTableAllocator allocator, long expectedKeys) {
     this.allocator = allocator;
-    long most = allocator.mostFilterBytes();
-    if (most < ChunkPool.CHUNK_BYTES) {
-      chunks = new long[][] {new long[(int) Long.highestOneBit(most / Long.BYTES)]};
+    long maxBytes = allocator.maxFilterBytes();
+    if (maxBytes < ChunkPool.CHUNK_BYTES) {
+      chunks = new long[][] {new long[(int) Long.highestOneBit(maxBytes / Long.BYTES)]};
       return;
     }
-    long wanted = 2 * expectedKeys / (CHUNK_WORDS * KEYS_A_WORD);
-    long number = Math.max(1, Math.min(wanted, most / ChunkPool.CHUNK_BYTES));
-    chunks = new long[(int) Long.highestOneBit(number)][];
+    long wanted = 2 * expectedKeys / (CHUNK_WORDS * KEYS_PER_WORD);
+    long chunkCount = Math.max(1, Math.min(wanted, maxBytes / ChunkPool.CHUNK_BYTES));
+    chunks = new long[(int) Long.highestOneBit(chunkCount)][];
     for (int i = 0; i < chunks.length; i++) {
       chunks[i] = allocator.takeWords(CHUNK_WORDS);
       Arrays.fill(chunks[i], 0);
@@ -74,6 +74,10 @@ final class MemTableFilter {
     return (int) (hash >>> 32) & (chunk.length - 1);
   }
 
+  /**
+   * Returns a key's three bits, each selected by six low bits of its hash. The chunk and the word
+   * are selected by the upper half, so that the choices are independent.
+   */
   private static long bits(long hash) {
     return (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12));
   }

@@ -19,6 +19,9 @@ import java.util.Arrays;
  * sort like the keys themselves. For other comparators no prefix is skipped.
  */
 final class PartialKeys {
+  /** The partial key of all keys that sort after those with the prefix. */
+  private static final long MAX_UNSIGNED = -1;
+
   private final KeyComparator order;
   private final byte[] prefix;
 
@@ -45,7 +48,7 @@ final class PartialKeys {
     int end = offset + Math.min(skipped, length);
     int compared = Arrays.compareUnsigned(key, offset, end, prefix, 0, skipped);
     if (compared != 0) {
-      return compared < 0 ? 0 : -1;
+      return compared < 0 ? 0 : MAX_UNSIGNED;
     }
     return order.head(key, offset + skipped, length - skipped);
   }

@@ -329,6 +329,7 @@ final class SkipList {
 
   /** Computes the height of a tower. Each further level has a probability of one half. */
   private static int height(int entry) {
+    // Mixes the address with the finalizer of MurmurHash3, so that its bits are pseudorandom.
     int bits = entry * 0x9E3779B9;
     bits = (bits ^ bits >>> 16) * 0x85EBCA6B;
     bits = (bits ^ bits >>> 13) * 0xC2B2AE35;

@@ -32,22 +32,22 @@ final class SkipListCursor extends Cursor {
 
   @Override
   public void seekToFirst() {
-    show(list.towers().link(list.root(), 0));
+    follow(list.towers().link(list.root(), 0));
   }
 
   @Override
   public void seekToLast() {
-    show(list.last());
+    follow(list.last());
   }
 
   @Override
   public void seek(byte[] key, int offset, int length, long trailer) {
-    show(list.search(null, key, offset, length, trailer));
+    follow(list.search(null, key, offset, length, trailer));
   }
 
   @Override
   public void next() {
-    show(list.towers().link(tower, 0));
+    follow(list.towers().link(tower, 0));
   }
 
   @Override
@@ -56,19 +56,19 @@ final class SkipListCursor extends Cursor {
     if (path[0] == list.root()) {
       end();
     } else {
-      showTower(path[0]);
+      moveTo(path[0]);
     }
   }
 
-  private void show(long link) {
+  private void follow(long link) {
     if (link == Towers.END) {
       end();
     } else {
-      showTower(Towers.tower(link));
+      moveTo(Towers.tower(link));
     }
   }
 
-  private void showTower(int next) {
+  private void moveTo(int next) {
     long[] words = list.towers().chunk(next);
     int base = Towers.base(next);
     int entry = Towers.entry(words, base);
@@ -83,10 +83,10 @@ final class SkipListCursor extends Cursor {
     valueOffset = keyOffset + keyLength;
     valueLength = EntryBytes.valueLength(chunk, keyOffset);
     valid = true;
-    lookAhead(words, base);
+    prefetchNext(words, base);
   }
 
-  private void lookAhead(long[] words, int base) {
+  private void prefetchNext(long[] words, int base) {
     long next = Towers.link(words, base, 0);
     if (next == Towers.END) {
       return;

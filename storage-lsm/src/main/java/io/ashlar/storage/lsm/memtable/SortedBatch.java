@@ -128,6 +128,9 @@ public final class SortedBatch implements MemoryRun {
    */
   private static final class Entries {
     private static final int WORDS = 4;
+    private static final int TRAILER_WORD = 1;
+    private static final int KEY_WORD = 2;
+    private static final int VALUE_WORD = 3;
 
     private final KeyComparator order;
     private final byte[] bytes;
@@ -146,23 +149,23 @@ public final class SortedBatch implements MemoryRun {
     }
 
     long trailer(int entry) {
-      return words[entry * WORDS + 1];
+      return words[entry * WORDS + TRAILER_WORD];
     }
 
     int keyOffset(int entry) {
-      return (int) (words[entry * WORDS + 2] >>> Integer.SIZE);
+      return (int) (words[entry * WORDS + KEY_WORD] >>> Integer.SIZE);
     }
 
     int keyLength(int entry) {
-      return (int) words[entry * WORDS + 2];
+      return (int) words[entry * WORDS + KEY_WORD];
     }
 
     int valueOffset(int entry) {
-      return (int) (words[entry * WORDS + 3] >>> Integer.SIZE);
+      return (int) (words[entry * WORDS + VALUE_WORD] >>> Integer.SIZE);
     }
 
     int valueLength(int entry) {
-      return (int) words[entry * WORDS + 3];
+      return (int) words[entry * WORDS + VALUE_WORD];
     }
 
     int compareKey(int entry, byte[] key, int offset, int length, long head) {
@@ -261,9 +264,9 @@ public final class SortedBatch implements MemoryRun {
         words = Arrays.copyOf(words, 2 * word);
       }
       words[word] = order.head(bytes, keyOffset - origin, keyLength);
-      words[word + 1] = trailer;
-      words[word + 2] = (long) (keyOffset - origin) << Integer.SIZE | keyLength;
-      words[word + 3] =
+      words[word + Entries.TRAILER_WORD] = trailer;
+      words[word + Entries.KEY_WORD] = (long) (keyOffset - origin) << Integer.SIZE | keyLength;
+      words[word + Entries.VALUE_WORD] =
           valueLength == 0 ? 0 : (long) (valueOffset - origin) << Integer.SIZE | valueLength;
       count++;
       return this;
@@ -302,31 +305,31 @@ public final class SortedBatch implements MemoryRun {
 
     @Override
     public void seekToFirst() {
-      show(0);
+      moveTo(0);
     }
 
     @Override
     public void seekToLast() {
-      show(entries.count - 1);
+      moveTo(entries.count - 1);
     }
 
     @Override
     public void seek(byte[] key, int offset, int length, long trailer) {
       long head = entries.order.head(key, offset, length);
-      show(entries.atOrAfter(key, offset, length, head, trailer));
+      moveTo(entries.atOrAfter(key, offset, length, head, trailer));
     }
 
     @Override
     public void next() {
-      show(entry + 1);
+      moveTo(entry + 1);
     }
 
     @Override
     public void previous() {
-      show(entry - 1);
+      moveTo(entry - 1);
     }
 
-    private void show(int next) {
+    private void moveTo(int next) {
       if (next < 0 || next >= entries.count) {
         end();
         return;

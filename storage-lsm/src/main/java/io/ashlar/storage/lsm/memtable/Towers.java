@@ -30,7 +30,7 @@ final class Towers {
   static final long END = -1;
 
   private static final int CHUNK_BITS = 14;
-  private static final int PLACE = (1 << CHUNK_BITS) - 1;
+  private static final int OFFSET_MASK = (1 << CHUNK_BITS) - 1;
   private static final int PARTIAL_KEY = 0;
   private static final int TRAILER = 1;
   private static final int ENTRY = 2;
@@ -76,7 +76,7 @@ final class Towers {
   }
 
   static int base(int tower) {
-    return tower & PLACE;
+    return tower & OFFSET_MASK;
   }
 
   static long partialKey(long[] chunk, int base) {

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * copied, because everything in it has been flushed to tables.
  */
 public final class Backup {
-  private static final int PIECE = 1 << 16;
+  private static final int COPY_BUFFER_BYTES = 1 << 16;
 
   private Backup() {}
 
@@ -139,14 +139,14 @@ public final class Backup {
   }
 
   private static void copy(Path source, Path name) {
-    byte[] piece = new byte[PIECE];
+    byte[] buffer = new byte[COPY_BUFFER_BYTES];
     try (ReadableFile original = ReadableFile.open(source);
         AppendableFile copy = AppendableFile.create(name)) {
       long size = original.size();
-      for (long at = 0; at < size; at += PIECE) {
-        int length = (int) Math.min(PIECE, size - at);
-        original.read(at, piece, 0, length);
-        copy.append(piece, 0, length);
+      for (long at = 0; at < size; at += COPY_BUFFER_BYTES) {
+        int length = (int) Math.min(COPY_BUFFER_BYTES, size - at);
+        original.read(at, buffer, 0, length);
+        copy.append(buffer, 0, length);
       }
       copy.force();
     }

@@ -84,7 +84,7 @@ public final class DeadRun {
     }
     last = copy(key, keyLength, last);
     length++;
-    DeadRanges.Range known = known(key, keyLength);
+    DeadRanges.Range known = validateRecordedRange(key, keyLength);
     if (known == null) {
       return null;
     }
@@ -98,8 +98,11 @@ public final class DeadRun {
     return far;
   }
 
-  /** Returns the recorded range that contains a key, if it currently has no live keys. */
-  private DeadRanges.@Nullable Range known(byte[] key, int keyLength) {
+  /**
+   * Returns the recorded range that contains a key, or null if there is none. If the clock was set
+   * back so that the range has live keys again, discards it and returns null.
+   */
+  private DeadRanges.@Nullable Range validateRecordedRange(byte[] key, int keyLength) {
     DeadRanges.Range range = tree.deadRanges.around(key, 0, keyLength, snapshot);
     if (range == null || clock.isOver(range.expiryMillis)) {
       return range;
@@ -109,8 +112,8 @@ public final class DeadRun {
   }
 
   /**
-   * Copies a key into the spare array if it has the right length, as usual, because most keys have
-   * the same length.
+   * Copies a key, and reuses the spare array if it has the right length. It usually has, because
+   * most keys are equally long.
    */
   private static byte[] copy(byte[] key, int keyLength, byte[] spare) {
     byte[] target = spare.length == keyLength ? spare : new byte[keyLength];

@@ -160,7 +160,7 @@ public final class Lookup {
     for (int i = from; i < to; i++) {
       byte[] next = keys[i];
       long nextHead = order.head(next, 0, next.length);
-      OpenTable table = firstTable(next, nextHead, KeyHash.of(next, 0, next.length));
+      OpenTable table = probeFilters(next, nextHead, KeyHash.of(next, 0, next.length));
       excluded[i - from] = filterNegatives - before;
       filterNegatives = before;
       batch.add(table == null ? null : table.reader, next, nextHead);
@@ -170,9 +170,9 @@ public final class Lookup {
 
   /**
    * Returns the newest table that may contain a key, or null if there is none or a memtable may
-   * contain the key as well.
+   * contain the key as well. Counts the tables that the filters exclude.
    */
-  private @Nullable OpenTable firstTable(byte[] next, long nextHead, long nextHash) {
+  private @Nullable OpenTable probeFilters(byte[] next, long nextHead, long nextHash) {
     if (state.active.entries.mayContain(nextHash)) {
       return null;
     }
@@ -252,7 +252,7 @@ public final class Lookup {
       if (tryResolve()) {
         return true;
       }
-      seek = found.trailer() - 1;
+      seek = found.trailer() - 1; // Continues with the next older entry of the key.
     }
     return false;
   }
@@ -279,7 +279,7 @@ public final class Lookup {
       if (tryResolve()) {
         return true;
       }
-      seek = found.trailer() - 1;
+      seek = found.trailer() - 1; // Continues with the next older entry of the key.
     }
     if (seek == newest) {
       filterFalsePositives++;
@@ -304,14 +304,14 @@ public final class Lookup {
       return true;
     }
     switch (Trailer.kind(trailer)) {
-      case Trailer.PUT -> resolveToValue(0);
+      case Trailer.PUT -> resolveToValue(/* headerBytes= */ 0);
       case Trailer.PUT_UNTIL ->
           resolveToExpiringValue(BatchFormat.longAt(found.value(), found.offset()));
       case Trailer.MERGE -> {
         if (operands.isEmpty()) {
           operands = new ArrayList<>();
         }
-        operands.add(copy(0));
+        operands.add(copy(/* headerBytes= */ 0));
         return false;
       }
       default -> resolveToDeletion();

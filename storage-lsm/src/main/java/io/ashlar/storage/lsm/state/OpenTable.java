@@ -11,13 +11,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * releases it, the file is closed, and deleted if a compaction has replaced it.
  */
 public final class OpenTable {
+  /** The value in {@link #hiddenAt} for an entry that no known write hides. */
+  public static final long NOT_HIDDEN = 0;
+
   public final FileMetadata file;
   public final TableReader reader;
   public final RangeTombstones rangeTombstones;
 
   /**
-   * For each sampled entry, the sequence number of a write that hides it, or 0. Written by the
-   * survey of dead data in progress, and read by the statistics.
+   * For each sampled entry, the sequence number of a write that hides it, or {@link #NOT_HIDDEN}.
+   * Written by the survey of dead data in progress, and read by the statistics.
    */
   public final AtomicLongArray hiddenAt;
 

@@ -67,18 +67,28 @@ public final class PrefixScan {
         && Arrays.equals(key, offset, offset + prefix.length, prefix, 0, prefix.length);
   }
 
-  /** The scan's sequence number must be fixed first, so that the filter has all visible writes. */
+  /**
+   * Returns whether a memtable may contain the prefix. The caller must choose the scan's sequence
+   * number first, so that the filter includes all visible writes.
+   */
   boolean needs(MemorySource memTable) {
     return memTable.entries.mayContain(hash);
   }
 
-  boolean needs(OpenTable table) {
+  /**
+   * Checks a table's key range and then its filter, and returns whether the scan must read the
+   * table. If the filter excludes the table, counts that in the filter statistics.
+   */
+  boolean probe(OpenTable table) {
     KeyRange bounds = boundsWithin(table.file, table.file);
     return table.file.keys().overlaps(bounds, order) && probeFilter(table.reader, bounds);
   }
 
-  /** Returns the files that the scan needs of a non-empty level below level 0. */
-  List<FileMetadata> neededFiles(TableSet tables, int level) {
+  /**
+   * Probes the tables of a non-empty level below level 0 like {@link #probe}, and returns the files
+   * that the scan must read.
+   */
+  List<FileMetadata> probeLevel(TableSet tables, int level) {
     List<FileMetadata> files = tables.version.level(level);
     KeyRange bounds = boundsWithin(files.get(0), files.get(files.size() - 1));
     List<FileMetadata> needed = new ArrayList<>();
@@ -90,19 +100,19 @@ public final class PrefixScan {
     return needed;
   }
 
-  /** Returns the scan's bounds. The ends of a sorted run take the place of those that it lacks. */
+  /** Returns the scan's bounds. A missing bound is replaced with that end of the sorted run. */
   private KeyRange boundsWithin(FileMetadata first, FileMetadata last) {
     byte[] smallest = lower == null ? first.keys().smallest() : lower;
     return upper == null
         ? KeyRange.closed(smallest, last.keys().largest())
-        : new KeyRange(smallest, upper, true);
+        : new KeyRange(smallest, upper, /* largestExcluded= */ true);
   }
 
   private boolean probeFilter(TableReader table, KeyRange bounds) {
     if (table.mayContainPrefix(hash, bounds.smallest(), bounds.largest())) {
       return true;
     }
-    filters.count(1, 0);
+    filters.count(/* addedNegatives= */ 1, /* addedFalsePositives= */ 0);
     return false;
   }
 }

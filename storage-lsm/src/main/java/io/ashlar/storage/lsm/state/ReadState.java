@@ -23,7 +23,7 @@ public final class ReadState {
   /** Lookups that are idle between two calls. */
   public final IdleLookups lookups = new IdleLookups();
 
-  private final ReaderCount readers = new ReaderCount(this::letGo);
+  private final ReaderCount readers = new ReaderCount(this::releaseSources);
   private final Consumer<ReadState> whenUnused;
 
   /**
@@ -100,7 +100,7 @@ public final class ReadState {
     return readers.isRetired();
   }
 
-  private void letGo() {
+  private void releaseSources() {
     active.entries.release();
     frozen.forEach(table -> table.source().entries.release());
     tables.release();

@@ -58,7 +58,7 @@ public final class Replay {
    * that those edits added.
    */
   public void read(StoreDirectory directory, ManifestState manifest, RecoveryMode mode) {
-    readForManifest(directory, manifest.logNumber(), manifest.logEnd(), mode, this::take);
+    readForManifest(directory, manifest.logNumber(), manifest.logEnd(), mode, this::replayBatch);
   }
 
   /** Reads and checks the log as opening the store would, but keeps none of its writes. */
@@ -98,7 +98,7 @@ public final class Replay {
    */
   public RecoveryResult read(
       StoreDirectory directory, long oldest, long durable, RecoveryMode mode) {
-    return readSegments(directory, oldest, durable, mode, this::take);
+    return readSegments(directory, oldest, durable, mode, this::replayBatch);
   }
 
   private static RecoveryResult readSegments(
@@ -119,7 +119,7 @@ public final class Replay {
     return result;
   }
 
-  private void take(byte[] record, int offset, int length) {
+  private void replayBatch(byte[] record, int offset, int length) {
     reader.reset(record, offset, length);
     memTables.add(reader, filling);
     lastSequence = Math.max(lastSequence, reader.sequence());
@@ -146,7 +146,7 @@ public final class Replay {
     }
     List<FrozenMemTable> frozen = new ArrayList<>();
     for (MemTable table : filled) {
-      MemorySource source = new MemorySource(order, table, Long.MAX_VALUE);
+      MemorySource source = new MemorySource(order, table, /* since= */ Long.MAX_VALUE);
       frozen.add(0, new FrozenMemTable(source, lastSequence, nextLog));
     }
     return frozen;

@@ -59,7 +59,7 @@ public final class ScanSources {
   }
 
   private void addTable(OpenTable table, @Nullable PrefixScan prefix) {
-    if (prefix == null || prefix.needs(table)) {
+    if (prefix == null || prefix.probe(table)) {
       add(table.reader.cursor(purpose, buffers.create()), table.rangeTombstones);
     } else {
       skip(table.rangeTombstones);
@@ -69,7 +69,7 @@ public final class ScanSources {
   private void addLevel(int level, @Nullable PrefixScan prefix) {
     TableSet tables = state.tables;
     List<FileMetadata> files =
-        prefix == null ? tables.version.level(level) : prefix.neededFiles(tables, level);
+        prefix == null ? tables.version.level(level) : prefix.probeLevel(tables, level);
     if (files.isEmpty()) {
       skip(tables.rangeTombstones(level));
       return;

@@ -42,11 +42,10 @@ public final class SequencePublisher {
 
   private final Health health;
 
-  /**
-   * By ticket: the write's last sequence number, and the ticket plus one once the write is applied.
-   */
+  /** By slot: the last sequence number of the slot's write. */
   private final AtomicLongArray last = new AtomicLongArray(SLOTS);
 
+  /** By slot: the ticket plus one of the last write that was applied, so that 0 means none. */
   private final AtomicLongArray applied = new AtomicLongArray(SLOTS);
 
   /** The oldest unpublished ticket. Advanced by any writer that finds its slot marked. */

@@ -98,13 +98,13 @@ public final class TableFiles implements TableAccess {
     return Math.min(options.filterBitsPerKey() * 3 / 2, TableOptions.MAX_FILTER_BITS);
   }
 
-  /** Returns a new id. It is never 0, which matches any id. */
+  /** Returns a random id for a new table. */
   private long newId() {
     synchronized (random) {
       long id;
       do {
         id = random.nextLong();
-      } while (id == 0);
+      } while (id == TableOptions.ANY_ID);
       return id;
     }
   }

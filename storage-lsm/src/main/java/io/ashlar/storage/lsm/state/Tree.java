@@ -89,7 +89,7 @@ public final class Tree implements AutoCloseable {
 
   /** Returns the current state. Throws an exception if the store is closed. */
   public ReadState current() {
-    return orClosed(current);
+    return requireNotClosed(current);
   }
 
   /** Returns the current state, or null if the store is closed. */
@@ -99,14 +99,14 @@ public final class Tree implements AutoCloseable {
 
   /** Throws an exception if the store is closed. */
   public void requireOpen() {
-    orClosed(current);
+    requireNotClosed(current);
   }
 
   public boolean isOpen() {
     return current != null;
   }
 
-  private ReadState orClosed(@Nullable ReadState state) {
+  private ReadState requireNotClosed(@Nullable ReadState state) {
     if (state == null) {
       throw new IllegalStateException(name + " is closed");
     }
@@ -124,7 +124,7 @@ public final class Tree implements AutoCloseable {
   public void freeze(MemoryRun next, long lastSequence, long nextLog) {
     exchange.lock();
     try {
-      ReadState old = orClosed(current);
+      ReadState old = requireNotClosed(current);
       List<FrozenMemTable> frozen = new ArrayList<>();
       frozen.add(new FrozenMemTable(old.active, lastSequence, nextLog));
       frozen.addAll(old.frozen);
@@ -178,7 +178,7 @@ public final class Tree implements AutoCloseable {
       replaced.forEach(OpenTable::markObsolete);
       exchange.lock();
       try {
-        ReadState old = orClosed(current);
+        ReadState old = requireNotClosed(current);
         List<FrozenMemTable> frozen = new ArrayList<>(old.frozen);
         frozen.removeAll(flushed);
         exchange(old, state(old.active, List.copyOf(frozen), tables));
@@ -246,7 +246,7 @@ public final class Tree implements AutoCloseable {
 
   /** Returns the newest version. Its tables may be deleted at any time. */
   public Version version() {
-    return orClosed(current).tables.version;
+    return requireNotClosed(current).tables.version;
   }
 
   /** Returns whether a memtable is the active one. */
@@ -263,7 +263,7 @@ public final class Tree implements AutoCloseable {
 
   /** Returns the memtables that wait to be flushed, newest first. */
   public List<FrozenMemTable> frozen() {
-    return orClosed(current).frozen;
+    return requireNotClosed(current).frozen;
   }
 
   /**

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Used by one thread at a time.
  */
 public final class BatchSearch {
-  /** The maximum number of keys. The first stages of many more would be out of the cache again. */
+  /**
+   * The maximum number of keys. With many more, the memory that one stage fetches would be evicted
+   * from the processor's cache before the next stage uses it.
+   */
   public static final int CAPACITY = 32;
 
   private static final byte[] NOTHING = {};
@@ -68,13 +71,13 @@ public final class BatchSearch {
     }
     for (int i = 0; i < count; i++) {
       Block block = searches[i].block;
-      searches[i].length = block == null ? 0 : block.fetch();
+      searches[i].length = block == null ? 0 : block.prefetch();
     }
     for (int i = 0; i < count; i++) {
       searches[i].find(seekTrailer, found);
     }
     for (int i = 0; i < count; i++) {
-      searches[i].fetchValue();
+      searches[i].prefetchValue();
     }
     found.clear();
   }
@@ -115,8 +118,11 @@ public final class BatchSearch {
       }
     }
 
-    /** Reads both ends of the value. There are unused bytes after the last one. */
-    void fetchValue() {
+    /**
+     * Loads both ends of the value into the processor's cache. The result is stored only so that
+     * the JIT compiler keeps the loads. {@link Block#SLACK} makes it safe to read past the value.
+     */
+    void prefetchValue() {
       head = value == null ? 0 : value[offset] + value[offset + length];
     }
   }

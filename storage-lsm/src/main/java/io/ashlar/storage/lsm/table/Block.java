@@ -90,7 +90,7 @@ final class Block extends CacheEntry {
    * Returns an array with space for the given number of bytes and {@link #SLACK}. It is the block's
    * own array if that is long enough.
    */
-  byte[] room(int length) {
+  byte[] bufferFor(int length) {
     return data.length >= length + SLACK ? data : new byte[length + SLACK];
   }
 
@@ -118,25 +118,26 @@ final class Block extends CacheEntry {
     suffixAt = in.take(columnBytes(suffixWidth));
     valueAt = in.take(columnBytes(valueWidth));
     trailerAt = in.take(columnBytes(trailerWidth));
-    findRestarts(in.position(), end);
+    indexRestarts(in.position(), end);
   }
 
   private int columnBytes(int width) {
     if (count == 0 || width < 0 || width > Long.BYTES || (long) count * width > data.length) {
-      throw new CorruptionException("block of " + count + " entries, column of width " + width);
+      throw new CorruptionException(
+          "invalid block header: " + count + " entries with a column of width " + width);
     }
     return count * width;
   }
 
-  private void findRestarts(int keysAt, int end) {
-    int number = ((count - 1) >>> restartShift) + 1;
-    long[] found = restarts.length == 2 * number ? restarts : new long[2 * number];
+  private void indexRestarts(int keysAt, int end) {
+    int restartCount = ((count - 1) >>> restartShift) + 1;
+    long[] found = restarts.length == 2 * restartCount ? restarts : new long[2 * restartCount];
     int restartMask = (1 << restartShift) - 1;
     long key = keysAt;
     long value = 0;
     for (int entry = 0; entry < count; entry++) {
       if ((entry & restartMask) == 0) {
-        found[number + (entry >>> restartShift)] = key << 32 | value;
+        found[restartCount + (entry >>> restartShift)] = key << 32 | value;
       }
       key += suffixLength(entry);
       value += valueLength(entry);
@@ -145,16 +146,16 @@ final class Block extends CacheEntry {
       throw new CorruptionException(
           "block's keys end at " + key + ", its values " + value + " later, but it ends at " + end);
     }
-    for (int restart = 0; restart < number; restart++) {
-      found[number + restart] += key;
-      int at = (int) (found[number + restart] >>> 32);
+    for (int restart = 0; restart < restartCount; restart++) {
+      found[restartCount + restart] += key;
+      int at = (int) (found[restartCount + restart] >>> 32);
       found[restart] = order.head(data, at, suffixLength(restart << restartShift));
     }
     restarts = found;
   }
 
   /** Reads the places at which a search begins, so that they are in the processor's cache. */
-  int fetch() {
+  int prefetch() {
     int firstKey = (int) (restarts[restarts.length >>> 1] >>> 32);
     return (int) restarts[0] + data[trailerAt] + data[firstKey];
   }
@@ -258,7 +259,7 @@ final class Block extends CacheEntry {
     }
     int entry = Math.min(low << restartShift, count);
     if (restartShift != 0 && low > 0) {
-      int among = findBehind(low - 1, entry, key, offset, length, trailer);
+      int among = scanAfterRestart(low - 1, entry, key, offset, length, trailer);
       if (among != ~entry) {
         return among;
       }
@@ -291,11 +292,12 @@ final class Block extends CacheEntry {
    * If it shares less, it has a greater byte where the current key and the target agreed, and is
    * beyond the target. Only if it shares exactly as much must its bytes be compared.
    */
-  private int findBehind(int restart, int end, byte[] key, int offset, int length, long trailer) {
+  private int scanAfterRestart(
+      int restart, int end, byte[] key, int offset, int length, long trailer) {
     int entry = restart << restartShift;
     int at = (int) (restarts[(restarts.length >>> 1) + restart] >>> 32);
     int suffix = suffixLength(entry);
-    int matched = common(at, suffix, key, offset, length);
+    int matched = commonPrefixLength(at, suffix, key, offset, length);
     while (++entry < end) {
       at += suffix;
       suffix = suffixLength(entry);
@@ -306,7 +308,7 @@ final class Block extends CacheEntry {
       if (shared < matched) {
         return ~entry;
       }
-      int more = common(at, suffix, key, offset + matched, length - matched);
+      int more = commonPrefixLength(at, suffix, key, offset + matched, length - matched);
       matched += more;
       if (matched == length) {
         if (more < suffix) {
@@ -322,7 +324,7 @@ final class Block extends CacheEntry {
     return ~end;
   }
 
-  private int common(int at, int suffix, byte[] key, int offset, int length) {
+  private int commonPrefixLength(int at, int suffix, byte[] key, int offset, int length) {
     int mismatch = Arrays.mismatch(data, at, at + suffix, key, offset, offset + length);
     return mismatch < 0 ? suffix : mismatch;
   }

@@ -6,7 +6,7 @@ package io.ashlar.storage.lsm.table;
  */
 final class BlockBuilder {
   /** The maximum size of a block's fields before its columns. */
-  private static final int HEAD_BYTES = 40;
+  private static final int MAX_HEADER_BYTES = 40;
 
   private final int restartShift;
   private final ByteSink keys;
@@ -59,12 +59,13 @@ final class BlockBuilder {
       byte[] value,
       int valueOffset,
       int valueLength) {
-    int left = (count() & ((1 << restartShift) - 1)) == 0 ? 0 : common;
-    shared.add(left);
-    suffixes.add(keyLength - left);
+    boolean isRestart = (count() & ((1 << restartShift) - 1)) == 0;
+    int omittedBytes = isRestart ? 0 : common;
+    shared.add(omittedBytes);
+    suffixes.add(keyLength - omittedBytes);
     valueLengths.add(valueLength);
     trailers.add(PackedTrailer.pack(trailer));
-    keys.put(key, keyOffset + left, keyLength - left);
+    keys.put(key, keyOffset + omittedBytes, keyLength - omittedBytes);
     values.put(value, valueOffset, valueLength);
   }
 
@@ -74,7 +75,7 @@ final class BlockBuilder {
     for (Column column : columns) {
       width += column.width();
     }
-    out.reserve(HEAD_BYTES + count() * width + Long.BYTES + keys.size() + values.size());
+    out.reserve(MAX_HEADER_BYTES + count() * width + Long.BYTES + keys.size() + values.size());
 
     out.putVarint(count());
     out.putByte(restartShift);

@@ -77,7 +77,7 @@ final class BlockFile {
    */
   void read(Block target, long position, byte[] stored, int at, int length) {
     int unpacked = check(TableLayout.DATA, position, stored, at, length);
-    byte[] data = target.room(unpacked);
+    byte[] data = target.bufferFor(unpacked);
     unpack(position, stored, at, length, data, unpacked);
     try {
       target.parse(data, unpacked);

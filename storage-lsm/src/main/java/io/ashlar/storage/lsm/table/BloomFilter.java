@@ -39,6 +39,15 @@ public final class BloomFilter extends CacheEntry {
   private static final int LINE_BITS = 512;
 
   /**
+   * Each probe uses the top nine bits of the mixed hash: three select a word of the line, and six a
+   * bit of that word.
+   */
+  private static final int BITS_PER_PROBE = 9;
+
+  private static final int WORD_SHIFT = Long.SIZE - 3;
+  private static final int BIT_SHIFT = Long.SIZE - BITS_PER_PROBE;
+
+  /**
    * Optimal for 10 bits per key. Longer filters would be more accurate with more probes, but all
    * lookups would take longer.
    */
@@ -98,8 +107,8 @@ public final class BloomFilter extends CacheEntry {
     // The loop does not exit at the first zero bit, because that branch would be mispredicted half
     // of the time.
     for (int i = 0; i < probes; i++) {
-      all &= words[firstWord + (int) (bits >>> 61)] >>> (bits >>> 55);
-      bits = Long.rotateLeft(bits, 9);
+      all &= words[firstWord + (int) (bits >>> WORD_SHIFT)] >>> (bits >>> BIT_SHIFT);
+      bits = Long.rotateLeft(bits, BITS_PER_PROBE);
     }
     return all != 0;
   }
@@ -182,8 +191,8 @@ public final class BloomFilter extends CacheEntry {
     private void setBits(long hash, int firstWord, int probes) {
       long bits = hash * SPREAD;
       for (int i = 0; i < probes; i++) {
-        words[firstWord + (int) (bits >>> 61)] |= 1L << (bits >>> 55);
-        bits = Long.rotateLeft(bits, 9);
+        words[firstWord + (int) (bits >>> WORD_SHIFT)] |= 1L << (bits >>> BIT_SHIFT);
+        bits = Long.rotateLeft(bits, BITS_PER_PROBE);
       }
     }
 

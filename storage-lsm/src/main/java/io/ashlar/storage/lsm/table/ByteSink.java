@@ -7,6 +7,7 @@ import java.util.Arrays;
 
 /** A growing byte array to which numbers and byte ranges are appended. Not thread-safe. */
 final class ByteSink {
+  private static final int MAX_VARINT_BYTES = 10;
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle LONG =
@@ -77,7 +78,7 @@ final class ByteSink {
    * Writes a varint: seven bits per byte, lowest first. The high bit is set if more bytes follow.
    */
   void putVarint(long value) {
-    reserve(10);
+    reserve(MAX_VARINT_BYTES);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       array[size++] = (byte) (rest | 0x80);
@@ -93,7 +94,7 @@ final class ByteSink {
   }
 
   /** Writes the length of an array and then its bytes. */
-  void putSized(byte[] source) {
+  void putLengthPrefixed(byte[] source) {
     putVarint(source.length);
     put(source, 0, source.length);
   }

@@ -63,14 +63,14 @@ final class ByteSource {
         return value;
       }
     }
-    throw new CorruptionException("number of more than 64 bits before byte " + position);
+    throw new CorruptionException("varint exceeds 64 bits before byte " + position);
   }
 
   /** Reads a number that is a count or a size in memory. */
   int readCount() {
     long value = readVarint();
     if (value < 0 || value > Integer.MAX_VALUE) {
-      throw new CorruptionException("count=" + value + " before byte " + position);
+      throw new CorruptionException("count " + value + " is out of range before byte " + position);
     }
     return (int) value;
   }
@@ -80,7 +80,7 @@ final class ByteSource {
     sink.put(array, take(length), length);
   }
 
-  byte[] readSized() {
+  byte[] readLengthPrefixed() {
     int length = readCount();
     int from = take(length);
     return Arrays.copyOfRange(array, from, from + length);

@@ -55,7 +55,7 @@ final class EntrySampler {
   void write(int blocks, ByteSink out) {
     int keyBytes = 0;
     for (int slot = 0; slot < Math.min(SLOTS, blocks) && keyBytes < MAX_KEY_BYTES; slot++) {
-      out.putSized(slots[slot].key());
+      out.putLengthPrefixed(slots[slot].key());
       out.putVarint(slots[slot].sequence());
       out.putLong(slots[slot].expiryMillis());
       keyBytes += slots[slot].key().length;
@@ -65,7 +65,7 @@ final class EntrySampler {
   static List<SampledEntry> read(ByteSource in) {
     List<SampledEntry> sample = new ArrayList<>();
     while (in.remaining() > 0) {
-      sample.add(new SampledEntry(in.readSized(), in.readVarint(), in.readLong()));
+      sample.add(new SampledEntry(in.readLengthPrefixed(), in.readVarint(), in.readLong()));
     }
     return List.copyOf(sample);
   }

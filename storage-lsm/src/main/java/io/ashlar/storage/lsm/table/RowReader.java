@@ -17,8 +17,8 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
  *
  * <p>Keys that are read in order would cost one read each. A thread therefore keeps the block that
  * it has read last. If it needs that block again, it caches all of it, and the next few blocks as
- * well. It also caches the whole block if the key is absent, because no row could tell that to the
- * next reader.
+ * well. It also caches the whole block if the key is absent, because a row cannot record an absent
+ * key.
  */
 final class RowReader {
   private static final int MIN_ENTRIES_PER_BLOCK = 2;
@@ -90,7 +90,7 @@ final class RowReader {
     } else {
       blocks.add(number, block);
       spare.block = null; // The block is shared now, and must not be overwritten.
-      spare.id = 0;
+      spare.id = SpareBlock.NO_BLOCK;
       spare.wholeBlockMisses = Math.max(0, spare.wholeBlockMisses - 1);
     }
     rows.give(spare);

@@ -111,7 +111,7 @@ final class TableCursor extends Cursor {
       valueLength = current.valueLength(entry);
       valueOffset -= valueLength;
       trailer = current.trailer(entry);
-      findKey(current, shared);
+      loadKey(current, shared);
     } else if (blockIndex > 0) {
       moveTo(enter(blockIndex - 1).count() - 1);
     } else {
@@ -158,7 +158,7 @@ final class TableCursor extends Cursor {
     valueOffset = (int) positions;
     valueLength = current.valueLength(target);
     trailer = current.trailer(target);
-    findKey(current, 0);
+    loadKey(current, /* known= */ 0);
     valid = true;
   }
 
@@ -167,13 +167,13 @@ final class TableCursor extends Cursor {
    *
    * @param known how many of its first bytes are already in the buffer
    */
-  private void findKey(Block current, int known) {
+  private void loadKey(Block current, int known) {
     if (current.hasWholeKeys()) {
       pointToKey(current);
       return;
     }
     int end = current.sharedLength(entry) + suffixLength;
-    makeRoom(end);
+    ensureCapacity(end);
     key = buffer;
     keyOffset = 0;
     keyLength = end;
@@ -209,7 +209,7 @@ final class TableCursor extends Cursor {
   private void replaceSuffix(byte[] data, int shared) {
     int length = shared + suffixLength;
     if (buffer.length < length + Long.BYTES) {
-      makeRoom(length);
+      ensureCapacity(length);
       key = buffer;
     }
     byte[] target = buffer;
@@ -224,7 +224,7 @@ final class TableCursor extends Cursor {
     }
   }
 
-  private void makeRoom(int length) {
+  private void ensureCapacity(int length) {
     if (buffer.length < length + Long.BYTES) {
       buffer = Arrays.copyOf(buffer, Math.max(length + Long.BYTES, 2 * buffer.length));
     }

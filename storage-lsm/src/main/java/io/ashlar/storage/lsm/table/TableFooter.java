@@ -31,9 +31,9 @@ record TableFooter(
     out.putLong(TableLayout.MAGIC);
   }
 
-  private static void write(BlockHandle place, ByteSink out) {
-    out.putLong(place.position());
-    out.putInt(place.length());
+  private static void write(BlockHandle handle, ByteSink out) {
+    out.putLong(handle.position());
+    out.putInt(handle.length());
   }
 
   /**
@@ -44,7 +44,8 @@ record TableFooter(
   static TableFooter read(byte[] footer) {
     ByteSource in = new ByteSource(footer, 0, TableLayout.FOOTER_BYTES);
     TableFooter read =
-        new TableFooter(readPlace(in), readPlace(in), readPlace(in), readPlace(in), in.readLong());
+        new TableFooter(
+            readHandle(in), readHandle(in), readHandle(in), readHandle(in), in.readLong());
     int version = in.readInt();
     int expected = TableHeader.checksum(footer, 0, in.position());
     int found = in.readInt();
@@ -60,7 +61,7 @@ record TableFooter(
     return read;
   }
 
-  private static BlockHandle readPlace(ByteSource in) {
+  private static BlockHandle readHandle(ByteSource in) {
     return new BlockHandle(in.readLong(), in.readInt());
   }
 }

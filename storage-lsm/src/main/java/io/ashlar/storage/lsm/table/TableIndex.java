@@ -33,7 +33,9 @@ final class TableIndex {
   /** By partition: the stored length of its index, with which it ends. */
   private final int[] indexLengths;
 
-  /** By partition: the length of its filter, which precedes its index, or 0 if it has none. */
+  /**
+   * By partition: the number of lines in its filter, which precedes its index, or 0 if it has none.
+   */
   private final int[] filterLines;
 
   /** By partition: the number of filter pages in all earlier ones. */
@@ -108,8 +110,8 @@ final class TableIndex {
   }
 
   /**
-   * Returns false if no key with this hash, or with a prefix of this hash, has its newest entry in
-   * a partition.
+   * Probes a partition's filter with the hash of a key or of a key prefix. Returns false only if no
+   * such key has its newest entry in the partition.
    */
   boolean mayContain(int partition, long hash) {
     if (filterLines[partition] == 0) {

@@ -18,7 +18,8 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
  * @param prefixRule finds the prefixes that the filter holds in addition to the keys. A reader asks
  *     the filter for a prefix only if the table was written under a rule of the same name
  * @param uniqueId distinguishes the file from all others, so that a block of another file is never
- *     mistaken for one of this file. If a reader is given 0, it uses the id in the file
+ *     mistaken for one of this file. If a reader is given {@link #ANY_ID}, it uses the id in the
+ *     file
  */
 public record TableOptions(
     KeyComparator order,
@@ -28,6 +29,9 @@ public record TableOptions(
     int filterBitsPerKey,
     PrefixRule prefixRule,
     long uniqueId) {
+  /** The unique id with which a reader accepts whichever id the file has. */
+  public static final long ANY_ID = 0;
+
   /** The maximum number of filter bits per key. */
   public static final int MAX_FILTER_BITS = 64;
 
@@ -51,8 +55,8 @@ public record TableOptions(
         "0 to " + MAX_FILTER_BITS);
   }
 
-  private static void check(boolean right, String name, int value, String range) {
-    if (!right) {
+  private static void check(boolean isValid, String name, int value, String range) {
+    if (!isValid) {
       throw new IllegalArgumentException(name + "=" + value + ", must be " + range);
     }
   }
@@ -62,10 +66,10 @@ public record TableOptions(
    * 10 filter bits per key.
    *
    * @param order the comparator
-   * @return the defaults, with unique id 0
+   * @return the defaults, with {@link #ANY_ID}
    */
   public static TableOptions of(KeyComparator order) {
-    return new TableOptions(order, 4096, 16, Codecs.lz4(), 10, PrefixRule.NONE, 0);
+    return new TableOptions(order, 4096, 16, Codecs.lz4(), 10, PrefixRule.NONE, ANY_ID);
   }
 
   /**

@@ -43,8 +43,8 @@ public record TableProperties(
     String prefixRuleName) {
 
   void write(ByteSink out) {
-    out.putSized(smallest);
-    out.putSized(largest);
+    out.putLengthPrefixed(smallest);
+    out.putLengthPrefixed(largest);
     out.putByte(largestExcluded ? 1 : 0);
     out.putVarint(smallestSequence);
     out.putVarint(largestSequence);
@@ -56,15 +56,15 @@ public record TableProperties(
     out.putVarint(valueBytes);
     out.putVarint(dataBytes);
     out.putLong(lastExpiryMillis);
-    out.putSized(comparatorName.getBytes(StandardCharsets.UTF_8));
-    out.putSized(prefixRuleName.getBytes(StandardCharsets.UTF_8));
+    out.putLengthPrefixed(comparatorName.getBytes(StandardCharsets.UTF_8));
+    out.putLengthPrefixed(prefixRuleName.getBytes(StandardCharsets.UTF_8));
   }
 
   static TableProperties read(ByteSource in) {
     TableProperties read =
         new TableProperties(
-            in.readSized(),
-            in.readSized(),
+            in.readLengthPrefixed(),
+            in.readLengthPrefixed(),
             in.readByte() != 0,
             in.readVarint(),
             in.readVarint(),
@@ -76,8 +76,8 @@ public record TableProperties(
             in.readVarint(),
             in.readVarint(),
             in.readLong(),
-            new String(in.readSized(), StandardCharsets.UTF_8),
-            new String(in.readSized(), StandardCharsets.UTF_8));
+            new String(in.readLengthPrefixed(), StandardCharsets.UTF_8),
+            new String(in.readLengthPrefixed(), StandardCharsets.UTF_8));
     if (in.remaining() > 0) {
       throw new CorruptionException("properties continue after byte " + in.position());
     }

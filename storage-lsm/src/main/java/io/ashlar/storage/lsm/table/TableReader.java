@@ -152,7 +152,7 @@ public final class TableReader implements AutoCloseable {
     } catch (StorageException e) {
       throw new StorageException(file.path() + ": " + e.getMessage(), e);
     }
-    if (uniqueId != 0 && uniqueId != footer.uniqueId()) {
+    if (uniqueId != TableOptions.ANY_ID && uniqueId != footer.uniqueId()) {
       throw new CorruptionException(
           String.format(
               "%s: uniqueId=%x, expected %x: another table's file",

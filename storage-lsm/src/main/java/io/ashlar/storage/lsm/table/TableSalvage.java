@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   /** The size of the pieces that are given up if the disk cannot read them. */
-  private static final int PIECE = 4096;
+  private static final int PIECE_BYTES = 4096;
 
   /**
    * Copies all intact entries and range tombstones.
@@ -39,7 +39,10 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
     byte[] header = window.read(0, (int) Math.min(size, TableLayout.HEADER_BYTES));
     int footerLength = (int) Math.min(size, TableLayout.FOOTER_BYTES);
     TableFooter footer = footer(window.read(size - footerLength, footerLength));
-    long uniqueId = options.uniqueId() != 0 ? options.uniqueId() : uniqueId(file, header, footer);
+    long uniqueId =
+        options.uniqueId() != TableOptions.ANY_ID
+            ? options.uniqueId()
+            : uniqueId(file, header, footer);
     BlockFile blocks = new BlockFile(file, uniqueId, options.codec());
     long entries = 0;
     long ranges = 0;
@@ -79,7 +82,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
   private static final class Window {
     private final ReadableFile file;
     private final long size;
-    private final byte[] piece = new byte[PIECE];
+    private final byte[] piece = new byte[PIECE_BYTES];
     private long piecePosition = -1;
 
     Window(ReadableFile file) {
@@ -90,9 +93,9 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
     byte[] read(long position, int length) {
       byte[] bytes = new byte[length];
       for (int done = 0; done < length; ) {
-        int offset = (int) ((position + done) % PIECE);
+        int offset = (int) ((position + done) % PIECE_BYTES);
         load(position + done - offset);
-        int count = Math.min(length - done, PIECE - offset);
+        int count = Math.min(length - done, PIECE_BYTES - offset);
         System.arraycopy(piece, offset, bytes, done, count);
         done += count;
       }
@@ -103,7 +106,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
       if (position != piecePosition) {
         piecePosition = position;
         try {
-          file.read(position, piece, 0, (int) Math.min(PIECE, size - position));
+          file.read(position, piece, 0, (int) Math.min(PIECE_BYTES, size - position));
         } catch (StorageException e) {
           Arrays.fill(piece, (byte) 0);
         }

@@ -130,9 +130,11 @@ public final class TableWriter implements AutoCloseable {
     } else if (sameKey || !isBytewise) {
       fence.put(key, keyOffset, keyLength);
     } else if (sharedBytes + 1 < lastLength && lastKey[sharedBytes + 1] != (byte) 0xFF) {
+      // The last key, cut one byte after the first difference, with that final byte incremented.
       fence.put(lastKey, 0, sharedBytes + 1);
       fence.putByte(lastKey[sharedBytes + 1] + 1);
     } else {
+      // The shortest prefix of the new key that is greater than the last key.
       fence.put(key, keyOffset, sharedBytes + 1);
     }
     index.beginBlock(sameKey, fence);

@@ -14,8 +14,8 @@ final class TombstoneBlock {
   static void write(List<RangeTombstone> tombstones, ByteSink out) {
     out.putVarint(tombstones.size());
     for (RangeTombstone tombstone : tombstones) {
-      out.putSized(tombstone.from());
-      out.putSized(tombstone.to());
+      out.putLengthPrefixed(tombstone.from());
+      out.putLengthPrefixed(tombstone.to());
       out.putVarint(tombstone.sequence());
     }
   }
@@ -24,7 +24,8 @@ final class TombstoneBlock {
     int number = in.readCount();
     List<RangeTombstone> tombstones = new ArrayList<>();
     for (int i = 0; i < number; i++) {
-      tombstones.add(new RangeTombstone(in.readSized(), in.readSized(), in.readVarint()));
+      tombstones.add(
+          new RangeTombstone(in.readLengthPrefixed(), in.readLengthPrefixed(), in.readVarint()));
     }
     return List.copyOf(tombstones);
   }

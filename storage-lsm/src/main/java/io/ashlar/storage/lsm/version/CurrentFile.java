@@ -21,13 +21,13 @@ import java.util.zip.CRC32C;
  */
 final class CurrentFile {
   /** Well above the length of any valid line. */
-  private static final int LONGEST = 256;
+  private static final int MAX_FILE_BYTES = 256;
 
   private CurrentFile() {}
 
   /** Returns the number of the current manifest. */
   static long read(StoreDirectory directory) {
-    byte[] bytes = ReadableFile.readAll(directory.current(), LONGEST);
+    byte[] bytes = ReadableFile.readAll(directory.current(), MAX_FILE_BYTES);
     String line = new String(bytes, StandardCharsets.UTF_8);
     int space = line.indexOf(' ');
     long number = space < 0 ? -1 : FileKind.MANIFEST.number(line.substring(0, space));

@@ -283,7 +283,7 @@ public final class DeadRanges {
     @GuardedBy("lock")
     private byte[] end;
 
-    /** Whether {@link #end} is dead, too. It is not once it stands for a key that may be live. */
+    /** Whether {@link #end} is dead, too. False once {@link #stopAt} has cut the range off. */
     @GuardedBy("lock")
     private boolean includesEnd = true;
 
@@ -374,7 +374,10 @@ public final class DeadRanges {
         Math.max(a.expiryMillis, b.expiryMillis));
   }
 
-  /** Evicts at random. Evicting the oldest range would hit each of too many queues in turn. */
+  /**
+   * Evicts random ranges until the rest fits. If an application polls more queues than there is
+   * memory for, evicting the oldest range would always discard the one that is needed next.
+   */
   @GuardedBy("lock")
   private void evictExcess() {
     while (memoryBytes > maxBytes) {

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class LevelBounds {
   /** The maximum number of heads that are compared one by one instead of being bisected further. */
-  private static final int FEW = 16;
+  private static final int MAX_LINEAR_SEARCH = 16;
 
   private final KeyComparator order;
   private final List<FileMetadata> files;
@@ -107,8 +107,9 @@ final class LevelBounds {
   private int firstNotBelow(long head) {
     int first = 0;
     int left = ends.length;
-    while (left > FEW) {
+    while (left > MAX_LINEAR_SEARCH) {
       int half = (left + 1) >>> 1;
+      // The shift gives a mask of ones if that end is below the head, and zero otherwise.
       first += half & (int) ((ends[first + half - 1] - head) >> 63);
       left -= half;
     }

@@ -38,7 +38,7 @@ public final class LevelCursor extends Cursor {
 
   @Override
   public void seekToFirst() {
-    if (open(0)) {
+    if (tryOpen(0)) {
       current.seekToFirst();
     }
     skipForward();
@@ -46,7 +46,7 @@ public final class LevelCursor extends Cursor {
 
   @Override
   public void seekToLast() {
-    if (open(files.size() - 1)) {
+    if (tryOpen(files.size() - 1)) {
       current.seekToLast();
     }
     skipBackward();
@@ -54,7 +54,7 @@ public final class LevelCursor extends Cursor {
 
   @Override
   public void seek(byte[] key, int offset, int length, long trailer) {
-    if (open(SortedRun.firstNotBefore(files, 0, key, offset, length, order))) {
+    if (tryOpen(SortedRun.firstNotBefore(files, 0, key, offset, length, order))) {
       current.seek(key, offset, length, trailer);
     }
     skipForward();
@@ -77,14 +77,14 @@ public final class LevelCursor extends Cursor {
    * none at all.
    */
   private void skipForward() {
-    while (!current.isValid() && open(index + 1)) {
+    while (!current.isValid() && tryOpen(index + 1)) {
       current.seekToFirst();
     }
     show(current);
   }
 
   private void skipBackward() {
-    while (!current.isValid() && open(index - 1)) {
+    while (!current.isValid() && tryOpen(index - 1)) {
       current.seekToLast();
     }
     show(current);
@@ -94,7 +94,7 @@ public final class LevelCursor extends Cursor {
    * Opens a file unless it is already open. Returns false, and leaves the cursor without a
    * position, if there is no such file.
    */
-  private boolean open(int target) {
+  private boolean tryOpen(int target) {
     if (target < 0 || target >= files.size()) {
       index = target;
       current = EmptyCursor.INSTANCE;

@@ -55,6 +55,9 @@ public final class Manifest implements AutoCloseable {
   private static final int RESERVED_NUMBERS = 100;
   private static final long MIN_ROLLOVER_BYTES = 1 << 20;
 
+  /** A manifest may grow to this multiple of its initial size before a new one is started. */
+  private static final int ROLLOVER_GROWTH_FACTOR = 4;
+
   private final StoreDirectory directory;
 
   /** Held while an edit is written to the disk. Also guards the writes of the volatile fields. */
@@ -476,7 +479,7 @@ public final class Manifest implements AutoCloseable {
       directory.force();
       CurrentFile.write(directory, current, number);
     }
-    rolloverBytes = Math.max(MIN_ROLLOVER_BYTES, 4 * records.size());
+    rolloverBytes = Math.max(MIN_ROLLOVER_BYTES, ROLLOVER_GROWTH_FACTOR * records.size());
     state = reserved;
     if (old != null) {
       directory.verifyIdentity();

@@ -25,7 +25,14 @@ public record ManifestState(
     long logEnd) {
 
   static ManifestState empty(KeyComparator order) {
-    return new ManifestState(Version.empty(Version.LEVELS, order), null, null, 0, 1, 0, 0);
+    return new ManifestState(
+        Version.empty(Version.LEVELS, order),
+        /* comparatorName= */ null,
+        /* mergeOperatorName= */ null,
+        /* logNumber= */ 0,
+        /* nextFileNumber= */ 1,
+        /* lastSequence= */ 0,
+        /* logEnd= */ 0);
   }
 
   ManifestState apply(VersionEdit edit) {

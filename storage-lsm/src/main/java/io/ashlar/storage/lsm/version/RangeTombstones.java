@@ -32,7 +32,7 @@ public final class RangeTombstones {
    * The maximum number of tombstones that are added one by one. For more, it is faster to start
    * from scratch.
    */
-  private static final int FEW = 16;
+  private static final int MAX_INCREMENTAL_ADDITIONS = 16;
 
   private final KeyComparator order;
   private final List<RangeTombstone> all;
@@ -62,9 +62,9 @@ public final class RangeTombstones {
     private final long[] newest;
     private int count;
 
-    Cuts(int most) {
-      keys = new byte[most][];
-      newest = new long[most];
+    Cuts(int capacity) {
+      keys = new byte[capacity][];
+      newest = new long[capacity];
     }
 
     void add(byte[] key, long sequence) {
@@ -116,7 +116,7 @@ public final class RangeTombstones {
    * @return the prepared tombstones
    */
   public RangeTombstones grownTo(List<RangeTombstone> grown) {
-    if (grown.size() - all.size() > FEW) {
+    if (grown.size() - all.size() > MAX_INCREMENTAL_ADDITIONS) {
       return of(order, grown);
     }
     RangeTombstones result = this;
@@ -136,9 +136,9 @@ public final class RangeTombstones {
       int first = lastCut(from, 0, from.length);
       int last = lastCut(to, 0, to.length);
       add(next, 0, isCut(first, from) ? first : first + 1, NONE);
-      next.add(from, Math.max(newestBehind(first), added.sequence()));
+      next.add(from, Math.max(newestAfter(first), added.sequence()));
       add(next, first + 1, isCut(last, to) ? last : last + 1, added.sequence());
-      next.add(to, newestBehind(last));
+      next.add(to, newestAfter(last));
       add(next, last + 1, cuts.length, NONE);
     }
     return new RangeTombstones(order, grown, Math.max(newestSequence, added.sequence()), next);
@@ -170,7 +170,7 @@ public final class RangeTombstones {
     return low - 1;
   }
 
-  private long newestBehind(int cut) {
+  private long newestAfter(int cut) {
     return cut < 0 ? NONE : newest[cut];
   }
 
@@ -207,7 +207,7 @@ public final class RangeTombstones {
    * @return the tombstone's sequence number, or -1 if there is none
    */
   public long newestCovering(byte[] key, int offset, int length, long snapshotSequence) {
-    long sequence = newestBehind(lastCut(key, offset, length));
+    long sequence = newestAfter(lastCut(key, offset, length));
     return sequence <= snapshotSequence
         ? sequence
         : newestOfAll(key, offset, length, snapshotSequence);
@@ -237,7 +237,7 @@ public final class RangeTombstones {
    */
   public byte @Nullable [] endOfCovered(byte[] key, int offset, int length) {
     int cut = lastCut(key, offset, length);
-    if (newestBehind(cut) == NONE) {
+    if (newestAfter(cut) == NONE) {
       return null;
     }
     do {
@@ -256,10 +256,10 @@ public final class RangeTombstones {
    */
   public byte @Nullable [] startOfCovered(byte[] key, int offset, int length) {
     int cut = lastCut(key, offset, length);
-    if (newestBehind(cut) == NONE) {
+    if (newestAfter(cut) == NONE) {
       return null;
     }
-    while (newestBehind(cut - 1) != NONE) {
+    while (newestAfter(cut - 1) != NONE) {
       cut--;
     }
     return cuts[cut];
@@ -274,7 +274,7 @@ public final class RangeTombstones {
   public long newestCoveringAll(KeyRange range) {
     byte[] smallest = range.smallest();
     int cut = lastCut(smallest, 0, smallest.length);
-    long sequence = newestBehind(cut);
+    long sequence = newestAfter(cut);
     while (++cut < cuts.length && !range.endsBefore(cuts[cut], order)) {
       sequence = Math.min(sequence, newest[cut]);
     }

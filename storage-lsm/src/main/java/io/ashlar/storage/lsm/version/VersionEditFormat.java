@@ -99,7 +99,11 @@ final class VersionEditFormat {
       int version = in.get();
       if (version != VERSION) {
         throw new StorageException(
-            "a newer store wrote this manifest: edit of version " + version + ", expected 1", null);
+            "a newer store wrote this manifest: edit of version "
+                + version
+                + ", expected "
+                + VERSION,
+            null);
       }
       VersionEdit.Builder edit = VersionEdit.builder();
       while (in.hasRemaining()) {

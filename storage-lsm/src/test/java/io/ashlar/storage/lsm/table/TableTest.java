@@ -95,7 +95,8 @@ class TableTest {
   }
 
   /**
-   * Pitfall: signed comparison of bytes. Fails if {@code Block.findBehind} compares signed bytes.
+   * Pitfall: signed comparison of bytes. Fails if {@code Block.scanAfterRestart} compares signed
+   * bytes.
    */
   @Test
   void ordersBytesAsUnsigned() {

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // nodes are compared by identity
 public final class CountedTree {
+  /** A full node shares with a neighbor only if more than an eighth of that neighbor is free. */
+  private static final int MIN_FREE_DIVISOR = 8;
+
   public final NodeLimits limits;
   public Node root;
   public Leaf last;
@@ -92,8 +95,8 @@ public final class CountedTree {
   public void added(InnerNode parent, int i) {
     parent.counts[i]++;
     Node child = parent.children[i];
-    if (child.size > limits.most(child)) {
-      relieve(parent, i);
+    if (child.size > limits.maxSize(child)) {
+      splitOrShare(parent, i);
     }
   }
 
@@ -104,15 +107,15 @@ public final class CountedTree {
   public void removed(InnerNode parent, int i) {
     parent.counts[i]--;
     Node child = parent.children[i];
-    if (child.size < limits.least(child)) {
-      mend(parent, i);
+    if (child.size < limits.minSize(child)) {
+      refill(parent, i);
     }
   }
 
   /** Adds a level if the root is too large, and removes levels with only one child. */
   public void settleRoot() {
-    if (root.size > limits.most(root)) {
-      relieve(growRoot(), 0);
+    if (root.size > limits.maxSize(root)) {
+      splitOrShare(growRoot(), 0);
     }
     while (root instanceof InnerNode top && top.size == 1) {
       root = top.children[0];
@@ -143,6 +146,7 @@ public final class CountedTree {
     if (node.children[end] instanceof InnerNode child) {
       append(child, fresh);
       if (child.size > limits.order()) {
+        // The new node gets only two children, so that an ascending load leaves nodes nearly full.
         split(node, end, child.size - 2);
       }
     } else {
@@ -179,7 +183,7 @@ public final class CountedTree {
     size = root.entries(0, root.size);
     modifications++;
     if (!limits.splitsAtRightEdge()) {
-      mendAround(size);
+      refillAround(size);
     }
   }
 
@@ -198,7 +202,7 @@ public final class CountedTree {
     return parents;
   }
 
-  private void relieve(InnerNode parent, int i) {
+  private void splitOrShare(InnerNode parent, int i) {
     if (limits.sharesBeforeSplitting() && parent.size > 1) {
       share(parent, i);
     } else {
@@ -223,12 +227,12 @@ public final class CountedTree {
         i == 0 || (i + 1 < parent.size && sizeOf(parent, i + 1) < sizeOf(parent, i - 1))
             ? i
             : i - 1;
-    int neighbour = left == i ? i + 1 : left;
-    int most = limits.most(parent.children[i]);
+    int neighbor = left == i ? i + 1 : left;
+    int maxSize = limits.maxSize(parent.children[i]);
     int total = sizeOf(parent, left) + sizeOf(parent, left + 1);
-    if (sizeOf(parent, neighbour) < most - most / 8) {
+    if (sizeOf(parent, neighbor) < maxSize - maxSize / MIN_FREE_DIVISOR) {
       balance(parent, left, total / 2);
-      report(TreeStep.Kind.BORROW, parent.children[neighbour], parent.children[i]);
+      report(TreeStep.Kind.BORROW, parent.children[neighbor], parent.children[i]);
     } else {
       int third = (total + 2) / 3;
       split(parent, left + 1, Math.max(1, sizeOf(parent, left + 1) - third));
@@ -238,17 +242,17 @@ public final class CountedTree {
   }
 
   /** Refills child {@code i}, which is too small, from a neighbor, or merges the two. */
-  private void mend(InnerNode parent, int i) {
+  private void refill(InnerNode parent, int i) {
     int left =
         i == 0 || (i + 1 < parent.size && sizeOf(parent, i + 1) > sizeOf(parent, i - 1))
             ? i
             : i - 1;
-    Node poor = parent.children[i];
-    Node rich = parent.children[left == i ? i + 1 : left];
-    int total = poor.size + rich.size;
-    if (total >= 2 * limits.least(poor)) {
+    Node underfull = parent.children[i];
+    Node sibling = parent.children[left == i ? i + 1 : left];
+    int total = underfull.size + sibling.size;
+    if (total >= 2 * limits.minSize(underfull)) {
       balance(parent, left, total / 2);
-      report(TreeStep.Kind.BORROW, poor, rich);
+      report(TreeStep.Kind.BORROW, underfull, sibling);
     } else {
       merge(parent, left);
     }
@@ -294,7 +298,7 @@ public final class CountedTree {
       Leaf.join(before, after);
     }
     last = after == null && before != null ? before : last;
-    mendAround(from);
+    refillAround(from);
   }
 
   private void cut(Node node, int total, int from, int to) {
@@ -327,27 +331,27 @@ public final class CountedTree {
    * refill a node that has no neighbor under its parent, but it refills the parent, so that the
    * next pass can.
    */
-  void mendAround(int rank) {
+  void refillAround(int rank) {
     boolean again = true;
     while (again) {
-      again = rank > 0 && mendTowards(root, rank - 1);
-      again |= rank < size && mendTowards(root, rank);
+      again = rank > 0 && maybeRefillPathTo(root, rank - 1);
+      again |= rank < size && maybeRefillPathTo(root, rank);
       settleRoot();
     }
   }
 
-  private boolean mendTowards(Node node, int rank) {
+  private boolean maybeRefillPathTo(Node node, int rank) {
     if (!(node instanceof InnerNode inner)) {
       return false;
     }
     int i = inner.childAt(rank);
     Node child = inner.children[i];
-    boolean mended = mendTowards(child, rank - inner.entries(0, i));
-    if (child.size < limits.least(child) && inner.size > 1) {
-      mend(inner, i);
+    boolean refilled = maybeRefillPathTo(child, rank - inner.entries(0, i));
+    if (child.size < limits.minSize(child) && inner.size > 1) {
+      refill(inner, i);
       return true;
     }
-    return mended;
+    return refilled;
   }
 
   private void report(TreeStep.Kind kind, Node node, Node other) {

@@ -25,9 +25,11 @@ public final class EntryLeaf extends Leaf {
     }
   }
 
-  /** Adds the next entries, at most {@code most}, to this new leaf, without their prefixes. */
-  public void take(Iterator<? extends Map.Entry<?, ?>> entries, int most) {
-    @Nullable Object[] taken = new Object[2 * most];
+  /**
+   * Adds the next entries, at most {@code maxEntries}, to this new leaf, without their prefixes.
+   */
+  public void take(Iterator<? extends Map.Entry<?, ?>> entries, int maxEntries) {
+    @Nullable Object[] taken = new Object[2 * maxEntries];
     int end = 0;
     while (end < taken.length && entries.hasNext()) {
       Map.Entry<?, ?> entry = entries.next();

@@ -19,13 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyOrder {
   /** The number of prefixes in a cache line. */
-  private static final int LINE = 8;
+  private static final int PREFIXES_PER_LINE = 8;
 
-  /**
-   * The maximum number of prefixes of which one per cache line is examined. Larger nodes are
-   * bisected first.
-   */
-  private static final int AT_ONCE = 128;
+  /** A binary search narrows larger ranges down to this many prefixes before they are scanned. */
+  private static final int MAX_SCANNED_PREFIXES = 128;
 
   private final Comparator<@Nullable Object> comparator;
   private final @Nullable KeyPrefixComparator<@Nullable Object> prefixes;
@@ -120,7 +117,8 @@ public final class KeyOrder {
 
   /** Returns the index of the child whose range includes the key. */
   public int childFor(InnerNode node, @Nullable Object key, long prefix) {
-    int found = search(node.prefixes, node.keys, 1, 1, node.size, key, prefix);
+    int found =
+        search(node.prefixes, node.keys, /* stride= */ 1, /* from= */ 1, node.size, key, prefix);
     return found < 0 ? ~found - 1 : found;
   }
 
@@ -128,7 +126,8 @@ public final class KeyOrder {
    * Returns the index of a key, or {@code ~i} if it is missing and would be inserted at index i.
    */
   public int find(EntryLeaf leaf, @Nullable Object key, long prefix) {
-    return search(leaf.prefixes, leaf.pairs, 2, 0, leaf.size, key, prefix);
+    return search(
+        leaf.prefixes, leaf.pairs, /* stride= */ 2, /* from= */ 0, leaf.size, key, prefix);
   }
 
   private int search(
@@ -171,13 +170,13 @@ public final class KeyOrder {
    *
    * <p>In a binary search, each step depends on the previous one. Among 64 prefixes that are not in
    * the cache, it waits for memory three times in a row. This method instead examines one prefix in
-   * each cache line, without branches, so the processor fetches all lines in parallel. The result
-   * determines which line contains the result.
+   * each cache line, without branches, so the processor fetches all lines in parallel. It then
+   * scans the one line that contains the index.
    */
   private static int firstNotBelow(long[] prefixes, int from, int to, long prefix) {
     int base = from;
     int end = to;
-    while (end - base > AT_ONCE) {
+    while (end - base > MAX_SCANNED_PREFIXES) {
       int middle = (base + end) >>> 1;
       if (prefixes[middle] < prefix) {
         base = middle + 1;
@@ -186,11 +185,11 @@ public final class KeyOrder {
       }
     }
     int lines = 0;
-    for (int i = base + LINE - 1; i < end; i += LINE) {
+    for (int i = base + PREFIXES_PER_LINE - 1; i < end; i += PREFIXES_PER_LINE) {
       lines += prefixes[i] < prefix ? 1 : 0;
     }
-    int index = base + lines * LINE;
-    int lineEnd = Math.min(index + LINE - 1, end);
+    int index = base + lines * PREFIXES_PER_LINE;
+    int lineEnd = Math.min(index + PREFIXES_PER_LINE - 1, end);
     for (int i = index; i < lineEnd; i++) {
       index += prefixes[i] < prefix ? 1 : 0;
     }

@@ -11,11 +11,13 @@ public final class NaturalPrefixes implements KeyPrefixComparator<Object> {
   private static final int CHARS = 4;
   private static final Map<Class<?>, NaturalPrefixes> KNOWN =
       Map.of(
-          Integer.class, new NaturalPrefixes(key -> (Integer) key, true),
-          Long.class, new NaturalPrefixes(key -> (Long) key, true),
-          Double.class, new NaturalPrefixes(key -> ofDouble((Double) key), true),
-          String.class, new NaturalPrefixes(key -> ofString((String) key), false),
-          UUID.class, new NaturalPrefixes(key -> ((UUID) key).getMostSignificantBits(), false));
+          Integer.class, new NaturalPrefixes(key -> (Integer) key, /* exact= */ true),
+          Long.class, new NaturalPrefixes(key -> (Long) key, /* exact= */ true),
+          Double.class, new NaturalPrefixes(key -> ofDouble((Double) key), /* exact= */ true),
+          String.class, new NaturalPrefixes(key -> ofString((String) key), /* exact= */ false),
+          UUID.class,
+              new NaturalPrefixes(
+                  key -> ((UUID) key).getMostSignificantBits(), /* exact= */ false));
 
   private final ToLongFunction<Object> prefixes;
   private final boolean exact;
@@ -33,6 +35,7 @@ public final class NaturalPrefixes implements KeyPrefixComparator<Object> {
   /** Returns a prefix with the order of {@link Double#compareTo}: -0.0 before 0.0, and NaN last. */
   private static long ofDouble(double key) {
     long bits = Double.doubleToLongBits(key);
+    // Inverts all bits but the sign of a negative number, so that greater magnitudes sort first.
     return bits ^ (bits >> 63 & Long.MAX_VALUE);
   }
 
@@ -43,7 +46,7 @@ public final class NaturalPrefixes implements KeyPrefixComparator<Object> {
     for (int i = 0; i < length; i++) {
       prefix |= (long) key.charAt(i) << (48 - 16 * i);
     }
-    return prefix ^ Long.MIN_VALUE;
+    return prefix ^ Long.MIN_VALUE; // Prefixes are compared as signed numbers.
   }
 
   @Override

@@ -14,7 +14,7 @@ public record NodeLimits(
     int order, int leafCapacity, boolean splitsAtRightEdge, boolean sharesBeforeSplitting) {
 
   /** Returns the maximum number of items in a node between two changes to the tree. */
-  int most(Node node) {
+  int maxSize(Node node) {
     return node instanceof InnerNode ? order : leafCapacity;
   }
 
@@ -22,7 +22,7 @@ public record NodeLimits(
    * Returns the minimum number of items in a node other than the root: half of the maximum, rounded
    * up.
    */
-  int least(Node node) {
-    return (most(node) + 1) / 2;
+  int minSize(Node node) {
+    return (maxSize(node) + 1) / 2;
   }
 }

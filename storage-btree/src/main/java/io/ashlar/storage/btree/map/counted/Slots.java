@@ -65,6 +65,7 @@ final class Slots {
     return isWasteful(array.length, left) ? Arrays.copyOf(array, lengthFor(left)) : array;
   }
 
+  /** Adds a sixteenth and one or two more slots, so that the length is even. */
   private static int lengthFor(int used) {
     return used + (used >> 4) + 2 & ~1;
   }

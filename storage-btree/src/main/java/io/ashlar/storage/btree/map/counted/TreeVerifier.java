@@ -80,7 +80,9 @@ public final class TreeVerifier {
       int below = verify(node.children[i], level + 1, from, to);
       if (i < last && node.counts[i] != below) {
         throw broken(
-            "count", node, node.counts[i] + " entries noted for child " + i + " of " + below);
+            "count",
+            node,
+            "child " + i + " has " + below + " entries, but its count is " + node.counts[i]);
       }
       entries += below;
     }
@@ -88,15 +90,15 @@ public final class TreeVerifier {
   }
 
   private void verifyFill(Node node, boolean atRightEdge) {
-    int least = tree.limits.least(node);
+    int minSize = tree.limits.minSize(node);
     if (node == tree.root) {
-      least = node instanceof InnerNode ? 2 : 0;
+      minSize = node instanceof InnerNode ? 2 : 0;
     } else if (atRightEdge && tree.limits.splitsAtRightEdge()) {
-      least = node instanceof InnerNode ? 2 : 1;
+      minSize = node instanceof InnerNode ? 2 : 1;
     }
-    int most = tree.limits.most(node);
-    if (node.size < least || node.size > most) {
-      throw broken("fill", node, node.size + " items, must be " + least + " to " + most);
+    int maxSize = tree.limits.maxSize(node);
+    if (node.size < minSize || node.size > maxSize) {
+      throw broken("fill", node, node.size + " items, must be " + minSize + " to " + maxSize);
     }
   }
 

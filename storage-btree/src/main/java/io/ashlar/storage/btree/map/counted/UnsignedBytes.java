@@ -16,7 +16,7 @@ public enum UnsignedBytes implements KeyPrefixComparator<byte[]> {
     for (int i = 0; i < Math.min(key.length, Long.BYTES); i++) {
       prefix |= (key[i] & 0xFFL) << (56 - 8 * i);
     }
-    return prefix ^ Long.MIN_VALUE;
+    return prefix ^ Long.MIN_VALUE; // Prefixes are compared as signed numbers.
   }
 
   @Override
