@@ -37,6 +37,20 @@ public final class ZipfTraffic {
   private static final int EXACT_RANKS = 16;
   private static final double MAX_OBJECTS = 1e18;
   private static final double MAX_EXPONENT = 4;
+  private static final int MAX_NEWTON_STEPS = 200;
+  private static final double OCCUPANCY_TOLERANCE = 1e-7;
+
+  /** A cache that is too small by at most this fraction counts as holding all objects. */
+  private static final double FULL_CAPACITY_TOLERANCE = 1e-6;
+
+  /** Eviction is negligible for an object with more requests per characteristic time. */
+  private static final double NEVER_EVICTED_REQUESTS = 30;
+
+  /** Above this, {@code 1 - e^-requests} rounds to 1. */
+  private static final double ALWAYS_CACHED_REQUESTS = 40;
+
+  /** Below this, {@code 1 - e^-requests} is approximated by {@code requests}. */
+  private static final double MAX_LINEAR_REQUESTS = 1e-5;
 
   /** Gauss-Legendre quadrature with three nodes on the interval from 0 to 1. */
   private static final double[] NODES = {0.5 - Math.sqrt(0.15), 0.5, 0.5 + Math.sqrt(0.15)};
@@ -167,7 +181,7 @@ public final class ZipfTraffic {
    * requests within the characteristic time and within the time to live.
    */
   private static double hitsPerFetch(double beforeEviction, double beforeExpiry) {
-    if (beforeExpiry <= beforeEviction || beforeEviction > 30) {
+    if (beforeExpiry <= beforeEviction || beforeEviction > NEVER_EVICTED_REQUESTS) {
       return beforeExpiry;
     }
     // The object is certain to stay for the characteristic time. After it, the probability that it
@@ -183,21 +197,24 @@ public final class ZipfTraffic {
 
   /** {@return the characteristic time, counted in requests} */
   private double characteristicTime(double capacity) {
-    if (Checks.notNegative("capacity", capacity) >= objects * (1 - 1e-6)) {
+    if (Checks.notNegative("capacity", capacity) >= objects * (1 - FULL_CAPACITY_TOLERANCE)) {
       return Double.POSITIVE_INFINITY;
     }
     // Newton's method. The occupancy is concave and below the time, so the steps only increase it.
     double time = capacity;
-    for (int step = 0; step < 200; step++) {
+    for (int step = 0; step < MAX_NEWTON_STEPS; step++) {
       double occupancy = 0;
       double slope = 0;
       for (int i = 0; i < counts.length; i++) {
         double requests = shares[i] * time;
-        double cached = requests > 40 ? 1 : requests < 1e-5 ? requests : 1 - Math.exp(-requests);
+        double cached =
+            requests > ALWAYS_CACHED_REQUESTS
+                ? 1
+                : requests < MAX_LINEAR_REQUESTS ? requests : 1 - Math.exp(-requests);
         occupancy += counts[i] * cached;
         slope += counts[i] * shares[i] * (1 - cached);
       }
-      if (occupancy >= capacity * (1 - 1e-7)) {
+      if (occupancy >= capacity * (1 - OCCUPANCY_TOLERANCE)) {
         break;
       }
       time += (capacity - occupancy) / slope;

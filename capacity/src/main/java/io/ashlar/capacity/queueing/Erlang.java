@@ -33,7 +33,7 @@ public final class Erlang {
     Checks.notNegative("load", load);
     double blocking = 1;
     for (int k = 1; k <= servers; k++) {
-      blocking = next(blocking, k, load);
+      blocking = nextBlocking(blocking, k, load);
     }
     return blocking;
   }
@@ -63,8 +63,8 @@ public final class Erlang {
     double blocking = 1;
     int servers = 0;
     while (blocking > maxBlocking * (1 + NOISE)) {
-      servers = more(servers, load);
-      blocking = next(blocking, servers, load);
+      servers = incrementServers(servers, load);
+      blocking = nextBlocking(blocking, servers, load);
     }
     return servers;
   }
@@ -82,8 +82,8 @@ public final class Erlang {
     double blocking = 1;
     int servers = 0;
     do {
-      servers = more(servers, load);
-      blocking = next(blocking, servers, load);
+      servers = incrementServers(servers, load);
+      blocking = nextBlocking(blocking, servers, load);
     } while (waiting(servers, load, blocking) > maxWaiting * (1 + NOISE));
     return servers;
   }
@@ -115,7 +115,7 @@ public final class Erlang {
     return high;
   }
 
-  static double next(double blocking, int servers, double load) {
+  static double nextBlocking(double blocking, int servers, double load) {
     return load * blocking / (servers + load * blocking);
   }
 
@@ -125,7 +125,7 @@ public final class Erlang {
     return utilization >= 1 ? 1 : blocking / (1 - utilization * (1 - blocking));
   }
 
-  static int more(int servers, double load) {
+  static int incrementServers(int servers, double load) {
     if (servers == ArgumentChecks.MAX_SIZE || load > ArgumentChecks.MAX_SIZE) {
       throw new IllegalArgumentException(
           "load="

@@ -35,7 +35,7 @@ public final class FiniteQueue implements QueueModel {
     double free = 1 / (ratio * Erlang.blocking(servers - 1, load)); // equals 1 / B - 1
     boolean falling = ratio <= 1;
     double step = falling ? ratio : 1 / ratio;
-    // The walk begins at the heaviest state, with weight 1, and ends at the lightest one.
+    // Sums over the queue lengths, from the most probable one (weight 1) to the least probable.
     double weight = 1;
     double lighter = 0;
     double queued = falling ? 0 : slots;

@@ -59,8 +59,8 @@ public final class MultiServerQueue implements QueueModel {
     double blocking = 1;
     int servers = 0;
     while (true) {
-      servers = Erlang.more(servers, load);
-      blocking = Erlang.next(blocking, servers, load);
+      servers = Erlang.incrementServers(servers, load);
+      blocking = Erlang.nextBlocking(blocking, servers, load);
       if (servers <= load) {
         continue;
       }

@@ -1,5 +1,6 @@
 package io.ashlar.capacity.scalability;
 
+import io.ashlar.capacity.scalability.LeastSquares.Coefficients;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Random;
 final class BootstrapSampler {
   private static final int SAMPLES = 1_000;
   private static final long SEED = 20_070_701;
+  private static final int REWEIGHTING_ROUNDS = 3;
 
   /** A few measurements cannot tell which kind of errors they have, so both are sampled. */
   enum Errors {
@@ -35,15 +37,16 @@ final class BootstrapSampler {
     double[] scales = new double[count];
     Arrays.fill(scales, 1);
     LeastSquares problem = new LeastSquares(fit.law(), loads, measured, scales);
-    double[] center = {fit.alpha(), fit.beta(), fit.gamma()};
+    Coefficients center = new Coefficients(fit.alpha(), fit.beta(), fit.gamma());
     // The weights depend on the fit, and the fit on the weights.
-    for (int round = 0; round < 3 && errors == Errors.RELATIVE; round++) {
+    int rounds = errors == Errors.RELATIVE ? REWEIGHTING_ROUNDS : 0;
+    for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < count; i++) {
-        scales[i] = center[2] * LeastSquares.capacity(loads[i], center[0], center[1]);
+        scales[i] = center.gamma() * LeastSquares.capacity(loads[i], center.alpha(), center.beta());
       }
       center = problem.fit();
     }
-    double squares = problem.squares(center);
+    double squares = problem.sumOfSquaredResiduals(center);
     Random random = new Random(SEED);
     List<ScalabilityFit> samples = new ArrayList<>(SAMPLES);
     for (int sample = 0; sample < SAMPLES; sample++) {
@@ -55,11 +58,13 @@ final class BootstrapSampler {
       double deviation = Math.sqrt(squares / chiSquared);
       for (int i = 0; i < count; i++) {
         measured[i] =
-            center[2] * LeastSquares.capacity(loads[i], center[0], center[1])
+            center.gamma() * LeastSquares.capacity(loads[i], center.alpha(), center.beta())
                 + deviation * scales[i] * random.nextGaussian();
       }
-      double[] c = problem.refit(center);
-      samples.add(new ScalabilityFit(fit.law(), c[0], c[1], c[2], 0, count));
+      Coefficients curve = problem.refit(center);
+      samples.add(
+          new ScalabilityFit(
+              fit.law(), curve.alpha(), curve.beta(), curve.gamma(), /* squaredError= */ 0, count));
     }
     return samples;
   }

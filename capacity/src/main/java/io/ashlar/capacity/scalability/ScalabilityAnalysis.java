@@ -139,6 +139,7 @@ public final class ScalabilityAnalysis {
     double high = low;
     for (List<ScalabilityFit> curves : samples) {
       double[] values = curves.stream().mapToDouble(figure).sorted().toArray();
+      // A 95% interval leaves out 2.5%, or 1/40, of the samples at each end.
       int tail = values.length / 40 - 1;
       low = Math.min(low, values[tail]);
       high = Math.max(high, values[values.length - 1 - tail]);

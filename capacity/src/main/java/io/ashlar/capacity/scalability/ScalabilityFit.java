@@ -1,6 +1,7 @@
 package io.ashlar.capacity.scalability;
 
 import io.ashlar.capacity.internal.Checks;
+import io.ashlar.capacity.scalability.LeastSquares.Coefficients;
 import java.util.List;
 import java.util.OptionalDouble;
 
@@ -95,9 +96,14 @@ public record ScalabilityFit(
 
   static ScalabilityFit of(ScalabilityLaw law, List<LoadPoint> points) {
     LeastSquares problem = LeastSquares.unweighted(law, points);
-    double[] coefficients = problem.fit();
-    double squares = problem.squares(coefficients);
+    Coefficients coefficients = problem.fit();
+    double squares = problem.sumOfSquaredResiduals(coefficients);
     return new ScalabilityFit(
-        law, coefficients[0], coefficients[1], coefficients[2], squares, points.size());
+        law,
+        coefficients.alpha(),
+        coefficients.beta(),
+        coefficients.gamma(),
+        squares,
+        points.size());
   }
 }
