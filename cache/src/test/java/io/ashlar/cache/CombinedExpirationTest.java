@@ -106,7 +106,7 @@ class CombinedExpirationTest {
     ExpirationPolicy<Integer, String> lifetimes =
         new ExpirationPolicy<>(nanos::get, (key, value) -> Duration.ZERO, 0, 3 * SECOND, null, 0);
     Entry<Integer, String> entry = new Entry.Capped<>(1, 0, "a");
-    lifetimes.date(entry, 0, Lifetime.fixed(3_600 * SECOND));
+    lifetimes.setExpiration(entry, 0, Lifetime.fixed(3_600 * SECOND));
 
     boolean sooner = lifetimes.wouldEndSooner(entry, SECOND, Lifetime.fixed(2 * SECOND + 1));
 

@@ -56,7 +56,7 @@ final class Claim<K, V> implements Ticket<K, V> {
   /** The entry that the key had when this refresh was registered, or null. */
   @Nullable Entry<K, V> oldEntry;
 
-  /** The value of that entry, which forgets it when it is removed. */
+  /** The value of {@link #oldEntry}, kept here because removing an entry clears its value. */
   @Nullable V oldValue;
 
   /** The loader's result, even if the load has failed afterwards. */

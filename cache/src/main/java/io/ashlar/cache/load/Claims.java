@@ -27,9 +27,9 @@ public final class Claims<K, V> {
 
   public Claims(EntryStore<K, V> store) {
     this.store = store;
-    loads = new HashTable<>(store.lock, 1);
-    owners = new HashTable<>(store.lock, 1);
-    writerQueues = new HashTable<>(store.lock, 1);
+    loads = new HashTable<>(store.lock, /* expected= */ 1);
+    owners = new HashTable<>(store.lock, /* expected= */ 1);
+    writerQueues = new HashTable<>(store.lock, /* expected= */ 1);
   }
 
   /** Returns the load or refresh of a key, or null. */

@@ -241,7 +241,7 @@ public final class LoadCoordinator<K, V> {
   /** Returns the value of a key that has no fresh one, and counts the request. */
   public @Nullable V get(K key, int hash, CacheLoader<? super K, V> loader) {
     store.removeIfExpired(key, hash);
-    Ticket<K, V> ticket = count(claim(key, hash));
+    Ticket<K, V> ticket = recordHitOrMiss(claim(key, hash));
     while (ticket.other() != null) {
       if (await(ticket.other())) {
         return ticket.other().outcome();
@@ -284,7 +284,7 @@ public final class LoadCoordinator<K, V> {
   /** Returns the values of several keys, in their order. */
   public Map<K, V> getAll(Collection<? extends K> keys, BulkLoader<? super K, ? extends V> loader) {
     Map<K, Ticket<K, V>> tickets = claimAll(keys);
-    tickets.values().forEach(this::count);
+    tickets.values().forEach(this::recordHitOrMiss);
     Map<K, V> found = new LinkedHashMap<>();
     for (Map<K, Ticket<K, V>> open = tickets; !open.isEmpty(); ) {
       List<K> unserved = serve(open, loader, found);
@@ -453,8 +453,10 @@ public final class LoadCoordinator<K, V> {
     }
   }
 
-  /** Counts a request by its first ticket. */
-  Ticket<K, V> count(Ticket<K, V> ticket) {
+  /**
+   * Records a request as a hit or a miss, according to its first ticket, and returns that ticket.
+   */
+  Ticket<K, V> recordHitOrMiss(Ticket<K, V> ticket) {
     if (ticket.present() == null) {
       requests.miss();
     } else {

@@ -54,7 +54,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     }
     store.removeIfExpired(key, hash);
     return LoadCoordinator.<@Nullable V>abandonable(
-        caller -> serve(loads.count(loads.claim(key, hash)), key, loader, caller));
+        caller -> serve(loads.recordHitOrMiss(loads.claim(key, hash)), key, loader, caller));
   }
 
   @Override
@@ -63,7 +63,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
       Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, @Nullable V>>> loader) {
     Objects.requireNonNull(loader, "loader");
     Map<K, Ticket<K, V>> tickets = loads.claimAll(keys);
-    tickets.values().forEach(loads::count);
+    tickets.values().forEach(loads::recordHitOrMiss);
     List<Claim<K, V>> batch = loads.ownClaims(tickets.values());
     if (!batch.isEmpty()) {
       start(
@@ -71,18 +71,18 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
           () -> loader.apply(Collections.unmodifiableSet(loads.keySetOf(batch))),
           loaded -> loads.succeedAll(batch, loaded));
     }
-    // A key is loaded alone if another caller's claim turns out to be of no use.
+    // A key is loaded alone if another caller's result cannot be shared.
     AsyncLoader<K, @Nullable V> alone =
         key -> loader.apply(Set.of(key)).thenApply(loaded -> loaded.get(key));
-    return LoadCoordinator.abandonable(caller -> outcomesOf(tickets, alone, caller));
+    return LoadCoordinator.abandonable(caller -> joinOrTakeOverAll(tickets, alone, caller));
   }
 
-  private CompletableFuture<Map<K, V>> outcomesOf(
+  private CompletableFuture<Map<K, V>> joinOrTakeOverAll(
       Map<K, Ticket<K, V>> tickets,
       AsyncLoader<K, @Nullable V> loader,
       CompletableFuture<?> caller) {
     Map<K, CompletableFuture<@Nullable V>> values = new LinkedHashMap<>();
-    tickets.forEach((key, ticket) -> values.put(key, outcomeOf(ticket, key, loader, caller)));
+    tickets.forEach((key, ticket) -> values.put(key, joinOrTakeOver(ticket, key, loader, caller)));
     return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> {
           Map<K, V> found = new LinkedHashMap<>();
@@ -100,7 +100,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     if (own != null) {
       start(List.of(own), () -> loader.load(key), loaded -> loads.succeed(own, loaded));
     }
-    return outcomeOf(ticket, key, loader, caller);
+    return joinOrTakeOver(ticket, key, loader, caller);
   }
 
   /**
@@ -108,7 +108,7 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
    * takes it over on the executor. The thread that ends such a load still carries the other
    * caller's expired deadline or cancellation, which would abort the new load too.
    */
-  private CompletableFuture<@Nullable V> outcomeOf(
+  private CompletableFuture<@Nullable V> joinOrTakeOver(
       Ticket<K, V> ticket,
       K key,
       AsyncLoader<? super K, ? extends @Nullable V> loader,
@@ -119,12 +119,13 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     Claim<K, V> claim =
         ticket.own() != null ? ticket.own() : Objects.requireNonNull(ticket.other());
     CompletableFuture<Claim<K, V>> ended = store.withLock(() -> claim.futureFor(caller));
-    Executor next = claim.kind == Claim.Kind.UPDATE ? Runnable::run : loads::takeOver;
+    Executor retryExecutor = claim.kind == Claim.Kind.UPDATE ? Runnable::run : loads::takeOver;
     return ended.thenCompose(same ->
         ticket.own() != null || claim.isShared()
             ? ended.thenApply(Claim::outcome)
             : ended.thenComposeAsync(
-                unshared -> serve(loads.claim(key, claim.hash), key, loader, caller), next));
+                unshared -> serve(loads.claim(key, claim.hash), key, loader, caller),
+                retryExecutor));
   }
 
   /** Calls a loader, and completes its loads when its stage completes. Throws nothing. */

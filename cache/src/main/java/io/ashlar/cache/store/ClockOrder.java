@@ -13,17 +13,17 @@ final class ClockOrder<K, V> implements EvictionOrder<K, V> {
    * Determines with the next two fields which kind of entry is created: whether entries expire,
    * whether they store two expiration times, and whether each stores when it becomes stale.
    */
-  private final boolean ending;
+  private final boolean expires;
 
   private final boolean capped;
   private final boolean refreshed;
 
-  ClockOrder(long maximum, boolean weighted, ExpiryLayout ends, long seed) {
+  ClockOrder(long maximum, boolean weighted, ExpiryLayout layout, long seed) {
     this.clocks = new TinyLfuClocks<>(maximum, seed);
     this.weighted = weighted;
-    this.ending = ends != ExpiryLayout.NONE;
-    this.capped = ends == ExpiryLayout.TWO;
-    this.refreshed = ends == ExpiryLayout.TWO_AND_REFRESH;
+    this.expires = layout != ExpiryLayout.NONE;
+    this.capped = layout == ExpiryLayout.TWO;
+    this.refreshed = layout == ExpiryLayout.TWO_AND_REFRESH;
   }
 
   @Override
@@ -46,7 +46,7 @@ final class ClockOrder<K, V> implements EvictionOrder<K, V> {
           ? new Entry.CappedWeighted<>(key, hash, value, weight)
           : new Entry.Capped<>(key, hash, value);
     }
-    if (ending) {
+    if (expires) {
       return weighted
           ? new Entry.ExpiringWeighted<>(key, hash, value, weight)
           : new Entry.Expiring<>(key, hash, value);

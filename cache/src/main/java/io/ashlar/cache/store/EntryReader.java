@@ -116,8 +116,8 @@ public final class EntryReader<K, V> {
     return lifetimes != null && lifetimes.isStale(entry, now);
   }
 
-  /** Returns whether the time of an entry is over, even if it has been removed. */
+  /** Returns whether an entry has expired, even if it has been removed. */
   public boolean hasExpired(Entry<K, V> entry, long now) {
-    return lifetimes != null && lifetimes.isOver(entry, now);
+    return lifetimes != null && lifetimes.hasExpired(entry, now);
   }
 }

@@ -126,7 +126,7 @@ public final class EntryStore<K, V> {
     collected = options.weakKeys() ? new ReferenceQueue<>() : null;
     table = new HashTable<>(lock, weigher == null ? maximum : 1);
     PolicyFactory policy = options.policy();
-    ExpiryLayout layout = lifetimes == null ? ExpiryLayout.NONE : lifetimes.ends();
+    ExpiryLayout layout = lifetimes == null ? ExpiryLayout.NONE : lifetimes.layout();
     order =
         policy == null
             ? new ClockOrder<>(maximum, weigher != null, layout, random.nextLong())
@@ -355,7 +355,7 @@ public final class EntryStore<K, V> {
       removalRecorder.replace(old, value.value());
       old.setValue(value.value());
       order.use(old);
-      date(old, value, now);
+      setExpiration(old, value, now);
     } else {
       Entry<K, V> entry = newEntry(key, hash, value, now);
       removalRecorder.replace(old, value.value());
@@ -489,14 +489,14 @@ public final class EntryStore<K, V> {
   @GuardedBy("lock")
   private Entry<K, V> newEntry(K key, int hash, PreparedValue<V> value, long now) {
     Entry<K, V> entry = order.newEntry(held(key, hash), hash, value.value(), value.weight());
-    date(entry, value, now);
+    setExpiration(entry, value, now);
     return entry;
   }
 
   @GuardedBy("lock")
-  private void date(Entry<K, V> entry, PreparedValue<V> value, long now) {
+  private void setExpiration(Entry<K, V> entry, PreparedValue<V> value, long now) {
     if (lifetimes != null) {
-      lifetimes.date(entry, now, value.lifetime());
+      lifetimes.setExpiration(entry, now, value.lifetime());
     }
   }
 

@@ -29,7 +29,7 @@ public final class EvictionDispatcher<K, V> {
 
   private final String cacheName;
   private final RemovalListener<? super K, ? super V> listener;
-  private final ReentrantLock telling = new ReentrantLock();
+  private final ReentrantLock reportLock = new ReentrantLock();
   private final Queue<Notice<K, V>> notices = new ConcurrentLinkedQueue<>();
 
   /**
@@ -53,23 +53,23 @@ public final class EvictionDispatcher<K, V> {
    * Reports all queued notifications, and returns once every notification queued before the call
    * has been reported. Called without the cache's lock.
    */
-  void tell() {
+  void report() {
     // If this thread holds the lock, the listener itself caused this call. The outer call continues
     // with the new notices.
-    if (pending.get() == 0 || telling.isHeldByCurrentThread()) {
+    if (pending.get() == 0 || reportLock.isHeldByCurrentThread()) {
       return;
     }
-    telling.lock();
+    reportLock.lock();
     try {
       for (Notice<K, V> notice = notices.poll(); notice != null; notice = notices.poll()) {
-        tell(notice);
+        report(notice);
       }
     } finally {
-      telling.unlock();
+      reportLock.unlock();
     }
   }
 
-  private void tell(Notice<K, V> notice) {
+  private void report(Notice<K, V> notice) {
     try {
       listener.onRemoval(notice.key, notice.value, notice.cause);
     } catch (Throwable failure) {

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * the earlier expiration time applies. Only then does an entry store both ({@link Entry.Capped}),
  * since a use extends its lifetime up to the expire-after-write time.
  *
- * <p>{@link #now}, {@link #isOver} and {@link #renew} may be called by any thread; everything else
- * is called with the cache's lock held.
+ * <p>{@link #now}, {@link #hasExpired} and {@link #renew} may be called by any thread; everything
+ * else is called with the cache's lock held.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
 public final class ExpirationPolicy<K, V> {
-  /** A use extends an entry's lifetime only if the gain exceeds this fraction of the idle time. */
-  private static final int NEGLIGIBLE_PART = 1024;
+  /** A use extends a lifetime only if the gain exceeds the idle time divided by this number. */
+  private static final int MIN_EXTENSION_DIVISOR = 1024;
 
   /** The duration of a value that does not expire. */
   public static final long FOREVER = Long.MAX_VALUE;
@@ -50,7 +50,7 @@ public final class ExpirationPolicy<K, V> {
   /** The lifetime of every value for which no rule applies. */
   private final Lifetime common;
 
-  private final ExpiryLayout ends;
+  private final ExpiryLayout layout;
   private final TimerWheel<Entry<K, V>> wheel = new TimerWheel<>();
 
   /**
@@ -77,18 +77,18 @@ public final class ExpirationPolicy<K, V> {
     this.refreshRule = refreshRule;
     this.refreshNanos = refreshNanos;
     common = Lifetime.fixed(lifetimeNanos);
-    boolean writesCount = rule != null || lifetimeNanos != FOREVER;
-    boolean two = writesCount && idleNanos != FOREVER;
-    ends =
+    boolean expiresAfterWrite = rule != null || lifetimeNanos != FOREVER;
+    boolean needsBothTimes = expiresAfterWrite && idleNanos != FOREVER;
+    layout =
         refreshRule != null
             ? ExpiryLayout.TWO_AND_REFRESH
-            : two ? ExpiryLayout.TWO : ExpiryLayout.ONE;
+            : needsBothTimes ? ExpiryLayout.TWO : ExpiryLayout.ONE;
     origin = ticker.getAsLong();
   }
 
   /** Returns the number of expiration times that an entry stores. */
-  ExpiryLayout ends() {
-    return ends;
+  ExpiryLayout layout() {
+    return layout;
   }
 
   /** Returns the nanoseconds since the cache was created. */
@@ -123,13 +123,13 @@ public final class ExpirationPolicy<K, V> {
   }
 
   /** Sets the expiration times of an entry when it is written. */
-  public void date(Entry<K, V> entry, long now, Lifetime lifetime) {
+  public void setExpiration(Entry<K, V> entry, long now, Lifetime lifetime) {
     long latest = expiry(lifetime.start(now), lifetime.nanosToLive());
     entry.capAt(latest);
     if (refreshRule != null) {
       entry.refreshAt(expiry(lifetime.start(now), lifetime.nanosToRefresh()));
     }
-    entry.expireAt(firstEnd(now, latest));
+    entry.expireAt(earliestExpiry(now, latest));
   }
 
   /**
@@ -139,15 +139,15 @@ public final class ExpirationPolicy<K, V> {
    */
   public boolean wouldEndSooner(Entry<K, V> entry, long now, Lifetime lifetime) {
     long latest = expiry(lifetime.start(now), lifetime.nanosToLive());
-    return firstEnd(now, latest) < entry.expiresAt()
-        || (ends != ExpiryLayout.ONE && latest < entry.latestEnd());
+    return earliestExpiry(now, latest) < entry.expiresAt()
+        || (layout != ExpiryLayout.ONE && latest < entry.latestEnd());
   }
 
-  private long firstEnd(long now, long latest) {
+  private long earliestExpiry(long now, long latest) {
     return Math.min(latest, expiry(now, idleNanos));
   }
 
-  boolean isOver(Entry<K, V> entry, long now) {
+  boolean hasExpired(Entry<K, V> entry, long now) {
     return entry.expiresAt() <= now;
   }
 
@@ -159,14 +159,14 @@ public final class ExpirationPolicy<K, V> {
   }
 
   private long nanosSinceWrite(Entry<K, V> entry, long now) {
-    return now - (endOfWrite(entry) - common.nanosToLive());
+    return now - (writeExpiry(entry) - common.nanosToLive());
   }
 
   /**
    * Returns the expire-after-write time. Without expire-after-access, this is the entry's only
    * expiration time.
    */
-  private long endOfWrite(Entry<K, V> entry) {
+  private long writeExpiry(Entry<K, V> entry) {
     return idleNanos == FOREVER ? entry.expiresAt() : entry.latestEnd();
   }
 
@@ -174,8 +174,8 @@ public final class ExpirationPolicy<K, V> {
   public void renew(Entry<K, V> entry, long now) {
     if (idleNanos != FOREVER) {
       long seen = entry.expiresAt();
-      long expiresAt = firstEnd(now, entry.latestEnd());
-      if (expiresAt - seen > idleNanos / NEGLIGIBLE_PART) {
+      long expiresAt = earliestExpiry(now, entry.latestEnd());
+      if (expiresAt - seen > idleNanos / MIN_EXTENSION_DIVISOR) {
         // A thread that read the clock before a put must not shorten the lifetime that the put has
         // set.
         entry.prolong(seen, expiresAt);

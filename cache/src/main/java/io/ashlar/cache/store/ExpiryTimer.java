@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ExpiryTimer {
   private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.cache.Cache");
-  private static final int ROUNDED_BITS = 27;
-  private static final long SHORTEST_DELAY = 1L << 20;
+  private static final int ROUNDED_BITS = 27; // 2^27 ns is about an eighth of a second
+  private static final long MIN_DELAY_NANOS = 1L << 20;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final String cacheName;
@@ -87,7 +87,7 @@ final class ExpiryTimer {
     } finally {
       cache.lock.unlock();
     }
-    long delay = Math.max(SHORTEST_DELAY, at - now);
+    long delay = Math.max(MIN_DELAY_NANOS, at - now);
     WeakReference<EntryStore<?, ?>> known = store;
     String name = cacheName;
     try {

@@ -1,7 +1,7 @@
 package io.ashlar.cache.store;
 
 /**
- * A value together with what the user's functions say about it. They run before the lock is taken.
+ * A value with its weight and lifetime, which user callbacks compute before the lock is taken.
  *
  * @param <V> type of the value
  */

@@ -103,8 +103,8 @@ public final class RemovalDispatcher<K, V> {
    *
    * @return whether none is left
    */
-  private boolean reportAll(long most) {
-    long left = most;
+  private boolean reportAll(long maxNotices) {
+    long left = maxNotices;
     long seen = 1;
     try {
       while (seen != 0) {
@@ -123,8 +123,8 @@ public final class RemovalDispatcher<K, V> {
 
   /** Reports queued notifications and returns how many more may be reported. */
   @SuppressWarnings("NullAway") // the key is null only if the cause is COLLECTED
-  private long reportQueued(long most) {
-    long left = most;
+  private long reportQueued(long maxNotices) {
+    long left = maxNotices;
     while (left > 0) {
       Notice<K, V> notice = notices.poll();
       if (notice == null) {

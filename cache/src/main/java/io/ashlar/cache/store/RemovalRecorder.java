@@ -85,7 +85,7 @@ public final class RemovalRecorder<K, V> {
   /** Notifies the listeners. Called without the lock. */
   void report() {
     if (evicted != null) {
-      evicted.tell();
+      evicted.report();
     }
     if (removals != null) {
       removals.report();

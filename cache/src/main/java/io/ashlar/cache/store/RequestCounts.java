@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * instead.
  */
 public final class RequestCounts {
-  private static final int PLACES =
+  private static final int CELL_COUNT =
       Integer.highestOneBit(
           Math.max(4, Math.min(64, 4 * Runtime.getRuntime().availableProcessors())));
 
-  private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(Cell[].class);
+  private static final VarHandle CELLS = MethodHandles.arrayElementVarHandle(Cell[].class);
   private static final VarHandle SHARED;
   private static final VarHandle HITS;
   private static final VarHandle MISSES;
@@ -72,13 +72,13 @@ public final class RequestCounts {
     final LongAdder misses = new LongAdder();
   }
 
-  private final @Nullable Cell[] cells = new Cell[PLACES];
+  private final @Nullable Cell[] cells = new Cell[CELL_COUNT];
 
   /** Created when the first thread finds its cell taken. */
   private volatile @Nullable Shared shared;
 
   public void hit() {
-    Cell cell = mine();
+    Cell cell = findOrClaimCell();
     if (cell == null) {
       shared().hits.increment();
     } else {
@@ -87,7 +87,7 @@ public final class RequestCounts {
   }
 
   public void miss() {
-    Cell cell = mine();
+    Cell cell = findOrClaimCell();
     if (cell == null) {
       shared().misses.increment();
     } else {
@@ -98,7 +98,7 @@ public final class RequestCounts {
   public long hits() {
     Shared all = shared;
     long sum = all == null ? 0 : all.hits.sum();
-    for (int i = 0; i < PLACES; i++) {
+    for (int i = 0; i < CELL_COUNT; i++) {
       Cell cell = cell(i);
       sum += cell == null ? 0 : (long) HITS.getOpaque(cell);
     }
@@ -108,7 +108,7 @@ public final class RequestCounts {
   public long misses() {
     Shared all = shared;
     long sum = all == null ? 0 : all.misses.sum();
-    for (int i = 0; i < PLACES; i++) {
+    for (int i = 0; i < CELL_COUNT; i++) {
       Cell cell = cell(i);
       sum += cell == null ? 0 : (long) MISSES.getOpaque(cell);
     }
@@ -116,26 +116,26 @@ public final class RequestCounts {
   }
 
   private Shared shared() {
-    Shared there = shared;
-    if (there == null) {
-      Shared made = new Shared();
-      there = (Shared) SHARED.compareAndExchange(this, (Object) null, made);
-      there = there == null ? made : there;
+    Shared current = shared;
+    if (current == null) {
+      Shared created = new Shared();
+      current = (Shared) SHARED.compareAndExchange(this, (Object) null, created);
+      current = current == null ? created : current;
     }
-    return there;
+    return current;
   }
 
   @SuppressWarnings("ThreadIdUsage") // only selects the cell; the owner is compared by identity
-  private @Nullable Cell mine() {
+  private @Nullable Cell findOrClaimCell() {
     Thread thread = Thread.currentThread();
-    int place = (int) thread.getId() & PLACES - 1;
-    Cell cell = cell(place);
-    return cell != null && cell.refersTo(thread) ? cell : claim(place, thread);
+    int index = (int) thread.getId() & CELL_COUNT - 1;
+    Cell cell = cell(index);
+    return cell != null && cell.refersTo(thread) ? cell : tryClaim(index, thread);
   }
 
   /** Claims the cell for a thread; returns null if another thread owns it. */
-  private @Nullable Cell claim(int place, Thread thread) {
-    Cell cell = cell(place);
+  private @Nullable Cell tryClaim(int index, Thread thread) {
+    Cell cell = cell(index);
     Cell claimed;
     if (cell == null) {
       claimed = new Cell(thread, 0, 0);
@@ -144,14 +144,14 @@ public final class RequestCounts {
     } else {
       return null;
     }
-    return PLACE.compareAndSet(cells, place, cell, claimed) ? claimed : null;
+    return CELLS.compareAndSet(cells, index, cell, claimed) ? claimed : null;
   }
 
   private static boolean hasEnded(@Nullable Thread owner) {
     return owner == null || !owner.isAlive();
   }
 
-  private @Nullable Cell cell(int place) {
-    return (Cell) PLACE.getAcquire(cells, place);
+  private @Nullable Cell cell(int index) {
+    return (Cell) CELLS.getAcquire(cells, index);
   }
 }

@@ -45,21 +45,21 @@ final class CollisionIndex<K, V> {
   }
 
   /** Returns whether keys like this one can be told apart faster than one by one. */
-  static boolean ranks(Object key) {
+  static boolean canIndex(Object key) {
     return key instanceof Comparable
         || key instanceof Map.Entry
         || key instanceof Set
         || key instanceof List;
   }
 
-  /** Keeps the next entry with this hash here, and others as long as there is one. */
-  void gather(int hash) {
+  /** Makes {@link #add} accept entries with this hash, whose chain has too many colliding keys. */
+  void markCrowded(int hash) {
     crowded = position(hash);
   }
 
   @Nullable Entry<K, V> find(K key, int hash) {
     Crowd<K, V> crowd = byHash.get(position(hash));
-    return crowd == null || !ranks(key) ? null : crowd.entries.get(new Ranked(key));
+    return crowd == null || !canIndex(key) ? null : crowd.entries.get(new Ranked(key));
   }
 
   /**
@@ -70,7 +70,7 @@ final class CollisionIndex<K, V> {
   boolean add(Entry<K, V> entry, K key) {
     int position = position(entry.hash());
     Crowd<K, V> crowd = byHash.get(position);
-    if (!ranks(key) || (crowd == null ? position != crowded : crowd.order != orderOf(key))) {
+    if (!canIndex(key) || (crowd == null ? position != crowded : crowd.order != orderOf(key))) {
       return false;
     }
     if (crowd == null) {
@@ -94,7 +94,7 @@ final class CollisionIndex<K, V> {
     }
     int position = position(entry.hash());
     Crowd<K, V> crowd = byHash.get(position);
-    if (crowd == null || !ranks(key)) {
+    if (crowd == null || !canIndex(key)) {
       return false;
     }
     boolean removed =

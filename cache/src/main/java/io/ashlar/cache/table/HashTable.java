@@ -212,12 +212,12 @@ public final class HashTable<K, V> {
    */
   private @Nullable Entry<K, V> findInCollisionIndex(K key, int hash, int others) {
     CollisionIndex<K, V> index = collisions;
-    if (others >= MAX_IN_CHAIN && CollisionIndex.ranks(key)) {
+    if (others >= MAX_IN_CHAIN && CollisionIndex.canIndex(key)) {
       if (index == null) {
         index = new CollisionIndex<>();
         collisions = index;
       }
-      index.gather(hash);
+      index.markCrowded(hash);
     }
     if (others >= SLOW_CHAIN && !warned) {
       warned = true;

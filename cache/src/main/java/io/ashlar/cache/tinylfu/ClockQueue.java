@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A first-in-first-out queue that is linked through its nodes. It needs no memory of its own, and
- * every operation is O(1). The links are single, so an entry cannot be unlinked immediately when
- * its owner removes it. It stays in the queue, marked as gone, until the hand or {@link #clean}
- * reaches it.
+ * every operation except {@link #clean} and {@link #forEach} is O(1). The list is singly linked, so
+ * an entry cannot be unlinked immediately when its owner removes it. It stays in the queue, marked
+ * as gone, until the hand or {@link #clean} reaches it.
  *
  * <p>So {@link #count} and {@link #weight} include removed entries. Used by {@link TinyLfuClocks}
  * only.
@@ -21,7 +21,7 @@ final class ClockQueue<N extends ClockNode<N>> {
   private long weight;
 
   /** The last node that {@link #clean} has visited, or null if it starts at the oldest. */
-  private @Nullable N cleaned;
+  private @Nullable N cleanCursor;
 
   /** Returns the node at the hand, or null if the queue is empty. */
   @Nullable N oldest() {
@@ -44,8 +44,8 @@ final class ClockQueue<N extends ClockNode<N>> {
   /** Removes the given node, which must be the oldest. */
   @SuppressWarnings("ReferenceEquality") // the node itself
   void removeOldest(N node) {
-    if (cleaned == node) {
-      cleaned = null;
+    if (cleanCursor == node) {
+      cleanCursor = null;
     }
     oldest = node.link;
     if (oldest == null) {
@@ -85,13 +85,13 @@ final class ClockQueue<N extends ClockNode<N>> {
    *
    * @return the number of nodes unlinked
    */
-  int clean(int nodes) {
+  int clean(int maxNodes) {
     int unlinked = 0;
-    N before = cleaned;
-    for (int i = 0; i < nodes; i++) {
+    N before = cleanCursor;
+    for (int i = 0; i < maxNodes; i++) {
       N node = before == null ? oldest : before.link;
       if (node == null) {
-        cleaned = null;
+        cleanCursor = null;
         return unlinked;
       }
       if (node.isGone()) {
@@ -101,13 +101,13 @@ final class ClockQueue<N extends ClockNode<N>> {
         before = node;
       }
     }
-    cleaned = before;
+    cleanCursor = before;
     return unlinked;
   }
 
   /** Returns whether the next call of {@link #clean} starts at the oldest node. */
-  boolean isAtOldest() {
-    return cleaned == null;
+  boolean isCleanCursorAtStart() {
+    return cleanCursor == null;
   }
 
   @SuppressWarnings("ReferenceEquality") // the node itself
@@ -126,7 +126,7 @@ final class ClockQueue<N extends ClockNode<N>> {
   }
 
   void clear() {
-    cleaned = null;
+    cleanCursor = null;
     oldest = null;
     newest = null;
     count = 0;

@@ -15,6 +15,9 @@ import java.util.Arrays;
  * 55(1), section 3). All four are in one block of 64 bytes, which is a cache line, so a key costs
  * one memory access instead of four.
  *
+ * <p>Each of the four is in its own row of the block. A row is two longs, or 32 counters. Five hash
+ * bits select the slot in a row: the lowest picks the long, and the others the counter within it.
+ *
  * <p>Once the number of increments reaches ten times the cache's capacity, all counters are halved.
  * This aging ensures that a key that was popular long ago does not stay popular forever (Einziger,
  * Friedman and Manes 2017, section 3.3, "reset").
@@ -33,8 +36,8 @@ public final class FrequencySketch {
   private static final int MAXIMUM_BLOCKS = 1 << 27;
   private static final int COUNTERS = 4;
 
-  /** The highest count. */
-  static final int HIGHEST = 15;
+  /** The value at which a 4-bit counter saturates, and also the mask of one counter. */
+  static final int MAX_COUNT = 15;
 
   private static final long ONE_IN_EACH = 0x1111_1111_1111_1111L;
   private static final long HALF_MASK = 0x7777_7777_7777_7777L;
@@ -67,7 +70,9 @@ public final class FrequencySketch {
     if (counted == 0) {
       blocks =
           (int)
-              Math.min(MAXIMUM_BLOCKS, ceilDiv(saturated(entries, bytesPerEntry), BYTES_PER_BLOCK));
+              Math.min(
+                  MAXIMUM_BLOCKS,
+                  ceilDiv(saturatedMultiply(entries, bytesPerEntry), BYTES_PER_BLOCK));
       table = new long[blocks * LONGS_PER_BLOCK];
     }
     while (blocks < MAXIMUM_BLOCKS && entries > entries(blocks)) {
@@ -87,11 +92,11 @@ public final class FrequencySketch {
     }
     long mixed = mixed(hash);
     int block = block(mixed);
-    int lowest = HIGHEST;
+    int lowest = MAX_COUNT;
     for (int row = 0; row < COUNTERS; row++) {
       int slot = (int) (mixed >>> (5 * row)) & 31;
       long counters = table[block + 2 * row + (slot & 1)];
-      lowest = Math.min(lowest, (int) (counters >>> (2 * (slot & ~1))) & HIGHEST);
+      lowest = Math.min(lowest, (int) (counters >>> (2 * (slot & ~1))) & MAX_COUNT);
     }
     return lowest;
   }
@@ -112,7 +117,7 @@ public final class FrequencySketch {
       int slot = (int) (mixed >>> (5 * row)) & 31;
       int index = block + 2 * row + (slot & 1);
       int shift = 2 * (slot & ~1);
-      if ((table[index] >>> shift & HIGHEST) < HIGHEST) {
+      if ((table[index] >>> shift & MAX_COUNT) < MAX_COUNT) {
         table[index] += 1L << shift;
         raised = true;
       }
@@ -187,7 +192,7 @@ public final class FrequencySketch {
     return mixed ^ mixed >>> 32;
   }
 
-  private static long saturated(long entries, int times) {
+  private static long saturatedMultiply(long entries, int times) {
     return entries > Long.MAX_VALUE / times ? Long.MAX_VALUE : entries * times;
   }
 

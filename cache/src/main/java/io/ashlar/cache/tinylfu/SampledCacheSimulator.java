@@ -41,10 +41,10 @@ final class SampledCacheSimulator {
   /** Requests a key and adds it if it is absent. */
   void request(int hash) {
     int bucket = bucket(hash);
-    for (Node place = buckets[bucket]; place != null; place = place.nextInBucket) {
-      if (place.hasHash(hash)) {
+    for (Node node = buckets[bucket]; node != null; node = node.nextInBucket) {
+      if (node.hasHash(hash)) {
         hits++;
-        place.use();
+        node.use();
         return;
       }
     }
@@ -79,9 +79,9 @@ final class SampledCacheSimulator {
     }
     int bucket = bucket(victim.hash());
     Node before = null;
-    for (Node place = buckets[bucket]; place != victim && place != null; ) {
-      before = place;
-      place = place.nextInBucket;
+    for (Node node = buckets[bucket]; node != victim && node != null; ) {
+      before = node;
+      node = node.nextInBucket;
     }
     if (before == null) {
       buckets[bucket] = victim.nextInBucket;

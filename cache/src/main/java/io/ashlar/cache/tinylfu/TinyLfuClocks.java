@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <h2>Admission</h2>
  *
  * A candidate is admitted if its estimated frequency is strictly higher than the victim's. In
- * addition, a warm candidate, with a frequency of at least {@value #WARM}, is admitted anyway with
- * a probability of 1 in {@value #LUCKY_ONE_IN}. Otherwise an attacker who knows a key that shares
- * the counters of main's oldest entries could keep all other keys out.
+ * addition, a warm candidate, with a frequency of at least {@value #WARM_FREQUENCY}, is admitted
+ * anyway with a probability of 1 in {@value #RANDOM_ADMISSION_ONE_IN}. Otherwise an attacker who
+ * knows a key that shares the counters of main's oldest entries could keep all other keys out.
  *
  * <h2>The window's size</h2>
  *
@@ -71,8 +71,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TinyLfuClocks<N extends ClockNode<N>> {
   private static final int SKETCH_BYTES_PER_ENTRY = 4;
-  private static final int WARM = 6;
-  private static final int LUCKY_ONE_IN = 128;
+  private static final int WARM_FREQUENCY = 6;
+  private static final int RANDOM_ADMISSION_ONE_IN = 128;
   private static final int CLEANUP_THRESHOLD = 32;
 
   /**
@@ -199,7 +199,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (gone > CLEANUP_THRESHOLD) {
       ClockQueue<N> queue = cleansWindow ? window : main;
       gone -= queue.clean(CLEANUP_BATCH);
-      if (queue.isAtOldest()) {
+      if (queue.isCleanCursorAtStart()) {
         cleansWindow = !cleansWindow;
       }
     }
@@ -238,7 +238,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    */
   public boolean admits(N newcomer, long missing) {
     int requests = sketch.frequency(newcomer.hash());
-    if (newcomer.weight() <= windowTarget || requests == FrequencySketch.HIGHEST) {
+    if (newcomer.weight() <= windowTarget || requests == FrequencySketch.MAX_COUNT) {
       return true; // a count at the limit may stand for any number of requests
     }
     int worth = requests - 1 + newcomer.uses();
@@ -284,7 +284,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
       // too small, and main would give up entries without a contest.
       boolean windowIsFull = window.weight() > windowTarget - Math.max(1, newcomer);
       if (window.oldest() != null && (windowIsFull || main.oldest() == null)) {
-        N candidate = advanceToUnused(window, true);
+        N candidate = advanceToUnused(window, /* clearsUses= */ true);
         if (candidate == null) {
           continue;
         }
@@ -294,7 +294,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
         }
         main.add(candidate);
       } else {
-        N victim = advanceToUnused(main, false);
+        N victim = advanceToUnused(main, /* clearsUses= */ false);
         if (victim != null) {
           main.removeOldest(victim);
           return victim;
@@ -304,15 +304,17 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     return null;
   }
 
+  /** Admits the candidate to main if it beats the victim, and returns the loser to be evicted. */
   private N contest(N candidate, long mainTarget) {
-    N victim = advanceToUnused(main, false);
+    N victim = advanceToUnused(main, /* clearsUses= */ false);
     if (victim == null) {
       return candidate;
     }
     int candidateFrequency = sketch.frequency(candidate.hash());
     boolean wins =
         candidateFrequency > requestsOfVictims(victim, candidate, candidateFrequency, mainTarget)
-            || (candidateFrequency >= WARM && (nextRandom() >>> 32) % LUCKY_ONE_IN == 0);
+            || (candidateFrequency >= WARM_FREQUENCY
+                && (nextRandom() >>> 32) % RANDOM_ADMISSION_ONE_IN == 0);
     if (!wins) {
       return candidate;
     }

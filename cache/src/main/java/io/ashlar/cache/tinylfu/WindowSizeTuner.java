@@ -142,16 +142,16 @@ final class WindowSizeTuner {
 
   private void adjustWindow() {
     int best = 0;
-    int present = 0;
+    int closest = 0;
     for (int i = 1; i < trials.length; i++) {
       if (trials[i].hits() > trials[best].hits()) {
         best = i;
       }
-      if (Math.abs(SHARES[i] - share) < Math.abs(SHARES[present] - share)) {
-        present = i;
+      if (Math.abs(SHARES[i] - share) < Math.abs(SHARES[closest] - share)) {
+        closest = i;
       }
     }
-    double lead = trials[best].hits() - trials[present].hits();
+    double lead = trials[best].hits() - trials[closest].hits();
     if (lead > NOISE * Math.sqrt(trials[best].hits())) {
       share += Math.max(-STEP, Math.min(STEP, SHARES[best] - share));
       publishedShare = share;

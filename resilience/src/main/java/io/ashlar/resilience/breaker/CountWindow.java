@@ -38,7 +38,7 @@ final class CountWindow extends CallWindow {
   /** The number of slots that have been claimed so far. */
   private volatile long cursor;
 
-  /** Slots whose outcome has the flag. */
+  /** The number of slots that hold a failed call. */
   private volatile int failedCalls;
 
   private volatile int slowCalls;
@@ -77,7 +77,7 @@ final class CountWindow extends CallWindow {
   Counts counts(long nowNanos) {
     int failed = failedCalls;
     int slow = slowCalls;
-    // Last: a bad call is in the cursor before it is among the bad ones.
+    // Read the cursor last: a call advances it before being counted as failed or slow.
     long total = Math.min(cursor, outcomes.length);
     return new Counts(total, failed, slow);
   }

@@ -11,15 +11,16 @@ abstract sealed class Phase permits Phase.Passing, Phase.Waiting, HalfOpenPhase 
 
   final CircuitState state;
 
-  /** The phase's name, and the permit of its calls where they are not probes. */
+  /** Identifies this phase, and is the permit of all its calls except probes. */
   final long permit;
 
-  /** Copied from the options, because each call reads them. */
+  /** Whether slow calls are detected. Copied from the options, because each call reads it. */
   final boolean timesCalls;
 
   /** Whether the start of calls is needed: also for probes, whose latency sets the next lease. */
   final boolean timesStarts;
 
+  /** Whether the end time of calls is needed, for slow calls or for a time-based window. */
   final boolean datesCalls;
 
   /** How often the circuit has opened without having been stable since. */

@@ -12,7 +12,7 @@ record Thresholds(long failedMillionths, long slowMillionths) {
 
   private static final long MILLION = 1_000_000;
 
-  /** Converts a share. A percentage is rejected, except for 1. */
+  /** Converts a fraction above 0 and at most 1 to millionths. */
   static long millionths(String option, double share) {
     if (!(share > 0 && share <= 1)) {
       throw new IllegalArgumentException(

@@ -72,16 +72,16 @@ final class TimeWindow extends CallWindow {
       super(Integer.highestOneBit(2 * slices - 1));
     }
 
-    /** The slice of a number, made if it is not there; or a later one that has taken its place. */
+    /** Returns the given slice, creating it if necessary, or a later one that has replaced it. */
     Slice slice(long number) {
       int index = (int) number & (length() - 1);
       while (true) {
-        Slice present = get(index);
-        if (present != null && present.number >= number) {
-          return present;
+        Slice current = get(index);
+        if (current != null && current.number >= number) {
+          return current;
         }
         Slice fresh = new Slice(number);
-        if (compareAndSet(index, present, fresh)) {
+        if (compareAndSet(index, current, fresh)) {
           return fresh;
         }
       }
@@ -92,7 +92,7 @@ final class TimeWindow extends CallWindow {
   private final int minimumCalls;
   private final long sliceNanos;
   private final long origin;
-  private final int mostStripes;
+  private final int maxStripes;
 
   /**
    * The number of the latest slice, which keeps the window from moving backward if the clock does.
@@ -100,35 +100,36 @@ final class TimeWindow extends CallWindow {
   private volatile long latest;
 
   /** The latest slice with a bad outcome. Lags behind by a race at worst. */
-  private volatile long troubled = NEVER;
+  private volatile long lastBadSlice = NEVER;
 
   /** The latest slice in which the window held the minimum number of calls. */
-  private volatile long enough = NEVER;
+  private volatile long lastSliceWithMinimum = NEVER;
 
   /** An odd number. The product with the id of a thread selects its stripe. */
   private volatile long factor = GOLDEN_RATIO;
 
   // Written by threads that shared a stripe. Lost updates do no harm.
-  private long shuffled = NEVER;
+  private long lastShuffledSlice = NEVER;
   private int shuffles;
 
   /** Grows by being replaced as a whole. The length is always a power of two. */
   private volatile Ring[] stripes;
 
-  TimeWindow(long windowNanos, int slices, int minimumCalls, int mostStripes, long nowNanos) {
+  TimeWindow(long windowNanos, int slices, int minimumCalls, int maxStripes, long nowNanos) {
     this.slices = slices;
     this.minimumCalls = minimumCalls;
     this.sliceNanos = (windowNanos + slices - 1) / slices;
     this.origin = nowNanos;
-    this.mostStripes = mostStripes;
+    this.maxStripes = maxStripes;
     this.stripes = new Ring[] {new Ring(slices)};
   }
 
-  private long number(long nowNanos) {
-    long present = latest;
+  /** Moves the window forward to the given time, and returns the number of the latest slice. */
+  private long advanceTo(long nowNanos) {
+    long current = latest;
     long age = nowNanos - origin;
-    if (age - present * sliceNanos < sliceNanos) {
-      return present;
+    if (age - current * sliceNanos < sliceNanos) {
+      return current;
     }
     long number = age / sliceNanos;
     while (true) {
@@ -144,15 +145,17 @@ final class TimeWindow extends CallWindow {
 
   @Override
   boolean add(int outcome, long nowNanos) {
-    long number = number(nowNanos);
+    long number = advanceTo(nowNanos);
     Slice slice = stripe().slice(number);
     long total = slice.total;
     if (!TOTAL.compareAndSet(slice, total, total + 1)) {
       TOTAL.getAndAdd(slice, 1L);
-      part(number);
+      resolveContention(number);
     }
     if (outcome == GOOD) {
-      return number - troubled < slices && enough != number && tryMarkMinimumReached(number);
+      return number - lastBadSlice < slices
+          && lastSliceWithMinimum != number
+          && tryMarkMinimumReached(number);
     }
     // After the total: a thread that reads the bad ones first never finds more of them than calls.
     if ((outcome & FAILED) != 0) {
@@ -161,8 +164,8 @@ final class TimeWindow extends CallWindow {
     if ((outcome & SLOW) != 0) {
       SLOW_CALLS.getAndAdd(slice, 1L);
     }
-    if (troubled < number) {
-      troubled = number;
+    if (lastBadSlice < number) {
+      lastBadSlice = number;
     }
     return true;
   }
@@ -175,7 +178,7 @@ final class TimeWindow extends CallWindow {
     if (sum(number).total() < minimumCalls) {
       return false;
     }
-    enough = number;
+    lastSliceWithMinimum = number;
     return true;
   }
 
@@ -187,12 +190,12 @@ final class TimeWindow extends CallWindow {
   }
 
   /** Resolves contention by adding stripes, or by reassigning threads to the existing ones. */
-  private void part(long number) {
+  private void resolveContention(long number) {
     Ring[] all = stripes;
-    if (all.length >= mostStripes) {
-      if (shuffled != number || shuffles < MAX_SHUFFLES) {
-        shuffles = shuffled == number ? shuffles + 1 : 1;
-        shuffled = number;
+    if (all.length >= maxStripes) {
+      if (lastShuffledSlice != number || shuffles < MAX_SHUFFLES) {
+        shuffles = lastShuffledSlice == number ? shuffles + 1 : 1;
+        lastShuffledSlice = number;
         factor *= GOLDEN_RATIO;
       }
       return;
@@ -206,7 +209,7 @@ final class TimeWindow extends CallWindow {
 
   @Override
   Counts counts(long nowNanos) {
-    return sum(number(nowNanos));
+    return sum(advanceTo(nowNanos));
   }
 
   private Counts sum(long number) {

@@ -79,7 +79,7 @@ final class AdmissionQueue {
   /** Adds a request, or rejects it, or rejects another one in its favor. */
   void offer(Waiter waiter, long nowNanos) {
     shedOverdue(nowNanos);
-    if (size >= capacity && !makeRoom(waiter.criticality, nowNanos)) {
+    if (size >= capacity && !tryMakeRoom(waiter.criticality, nowNanos)) {
       settle(waiter, Waiter.State.REJECTED);
       return;
     }
@@ -87,18 +87,18 @@ final class AdmissionQueue {
     size++;
   }
 
-  private boolean makeRoom(Criticality newcomer, long nowNanos) {
+  private boolean tryMakeRoom(Criticality newcomer, long nowNanos) {
     int minLaneSize = newcomer == Criticality.CRITICAL ? 1 : 2;
     for (int i = 0; i < rank(newcomer); i++) {
       if (lanes[i].size() >= minLaneSize) {
-        return evict(lanes[i].last(nowNanos));
+        return tryEvict(lanes[i].last(nowNanos));
       }
     }
     CoDelQueue own = lane(newcomer);
-    return own.isNewestFirst(nowNanos) && evict(own.oldest());
+    return own.isNewestFirst(nowNanos) && tryEvict(own.oldest());
   }
 
-  private boolean evict(@Nullable Waiter victim) {
+  private boolean tryEvict(@Nullable Waiter victim) {
     if (victim == null) {
       return false;
     }

@@ -297,7 +297,7 @@ public final class Bulkhead implements Guard {
         return start(call);
       }
       try {
-        long wait = CallContext.current().asyncWait(maxWaitNanos);
+        long wait = CallContext.current().asyncWaitNanos(maxWaitNanos);
         return wait == 0
             ? CompletableFuture.failedFuture(reject(criticality))
             : new WaitingCall<T>(criticality, wait, () -> start(call)).enqueue(wait);
@@ -365,7 +365,7 @@ public final class Bulkhead implements Guard {
     }
     Waiter waiter = new WaitingThread(criticality, ticker.getAsLong(), waitNanos);
     CallContext context = CallContext.current();
-    context.addWaiting(1);
+    context.beginWait();
     try {
       admit(waiter);
       for (long left = waitNanos; left > 0 && waiter.state() == Waiter.State.WAITING; ) {
@@ -382,7 +382,7 @@ public final class Bulkhead implements Guard {
       }
       throw interrupt;
     } finally {
-      context.addWaiting(-1);
+      context.endWait();
     }
     if (leave(waiter) != Waiter.State.ADMITTED) {
       throw reject(criticality);

@@ -5,7 +5,7 @@ import java.util.Objects;
 
 /** The checks that the builders of all guards share. */
 public final class Arguments {
-  private static final Duration LONGEST = Duration.ofDays(366);
+  private static final Duration MAX_DURATION = Duration.ofDays(366);
 
   private Arguments() {}
 
@@ -21,9 +21,9 @@ public final class Arguments {
   /** Returns a duration in nanoseconds if it is from 1 nanosecond to 366 days. */
   public static long positive(String option, Duration value) {
     Objects.requireNonNull(value, option);
-    if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
+    if (value.isNegative() || value.isZero() || value.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          option + "=" + value + ", must be from 1 ns to " + LONGEST);
+          option + "=" + value + ", must be from 1 ns to " + MAX_DURATION);
     }
     return value.toNanos();
   }

@@ -145,8 +145,9 @@ public final class Attempt {
   }
 
   /**
-   * A wait that lasts until the limit stays counted. The waiter and the caller wake at the same
-   * moment, and the caller must not take the wait for a slow call.
+   * Adjusts the number of calls that wait for a permit, but ignores a decrement after the expiry.
+   * The waiter and the caller wake at the same moment, and the caller must not mistake the wait for
+   * a slow call.
    */
   void addWaiting(int change) {
     if (change < 0 && hasExpired()) {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The state that guards share about the call that the current thread is making. This is their only
  * thread-local state. Immutable.
  *
- * <p>A {@link Deadline} binds all work that begins under it. The limit of an {@link Attempt} binds
- * only while that attempt runs, because asynchronous work may outlive it. So a blocking wait is
- * planned with {@link #earliest}, and an asynchronous wait with {@link #deadline}.
+ * <p>A {@link Deadline} applies to all work that begins under it. The limit of an {@link Attempt}
+ * applies only while that attempt runs, because asynchronous work may outlive it. So a blocking
+ * wait is planned with {@link #earliest}, and an asynchronous wait with {@link #deadline}.
  *
  * @param deadline the earliest deadline that was set with {@link Deadline#call} or {@link
  *     Deadline#callAsync}
@@ -94,7 +94,7 @@ public record CallContext(
   }
 
   /** Returns the context of the attempt after this one, which avoids the endpoints used so far. */
-  public CallContext repeated() {
+  public CallContext forNextAttempt() {
     return new CallContext(deadline, attempt, Objects.requireNonNull(tried).next(), queueTime);
   }
 
@@ -136,27 +136,41 @@ public record CallContext(
     return false;
   }
 
-  /**
-   * Returns how long an asynchronous call may wait: less than it wants if the deadline is closer.
-   */
-  public long asyncWait(long maxWaitNanos) {
+  /** Returns {@code maxWaitNanos}, capped at the time until the deadline. */
+  public long asyncWaitNanos(long maxWaitNanos) {
     return deadline == null
         ? maxWaitNanos
         : Math.max(0, Math.min(maxWaitNanos, deadline.leftNanos()));
   }
 
-  /** Notes that a call begins (1) or ceases (-1) to wait for a permit. */
-  public void addWaiting(int change) {
+  /** Records that a call begins to wait for a permit, which also counts as queue time. */
+  public void beginWait() {
+    addWaiting(1);
+  }
+
+  /** Undoes {@link #beginWait}. */
+  public void endWait() {
+    addWaiting(-1);
+  }
+
+  /** Records that a call enters one of its caller's queues, for example to wait for a thread. */
+  public void enterQueue() {
+    addQueued(1);
+  }
+
+  /** Undoes {@link #enterQueue}. */
+  public void leaveQueue() {
+    addQueued(-1);
+  }
+
+  private void addWaiting(int change) {
     for (Attempt each = attempt; each != null; each = each.outer()) {
       each.addWaiting(change);
     }
     addQueued(change);
   }
 
-  /**
-   * Notes that a call enters (1) or leaves (-1) any queue of its caller, for a permit or a thread.
-   */
-  public void addQueued(int change) {
+  private void addQueued(int change) {
     for (QueueTime each = queueTime; each != null; each = each.outer()) {
       each.addWaiting(change);
     }

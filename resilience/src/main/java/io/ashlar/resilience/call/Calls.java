@@ -109,7 +109,7 @@ public final class Calls {
         || Thread.currentThread().isInterrupted();
   }
 
-  /** Throws what a call of exceptions {@code X} has thrown in another thread, as it is. */
+  /** Rethrows, without wrapping it, the exception that a call has thrown in another thread. */
   @SuppressWarnings("unchecked") // the call throws only X and unchecked exceptions
   public static <X extends Exception> RuntimeException rethrow(@Nullable Throwable failure)
       throws X {

@@ -26,7 +26,10 @@ public final class CancellingFuture<T extends @Nullable Object> extends GuardFut
     cancel(stage);
   }
 
-  /** The future of a guard or of a load balancer only follows the work, so this goes on to that. */
+  /**
+   * Cancels a stage. A {@link GuardFuture} does no work itself, so the stages that it follows are
+   * cancelled too.
+   */
   private static void cancel(CompletionStage<?> stage) {
     if (stage instanceof GuardFuture<?> follower) {
       follower.followed().forEach(CancellingFuture::cancel);

@@ -25,7 +25,7 @@ public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
   /** Creates the future of a call that waits from now on. */
   public QueuedFuture(Call<? extends CompletionStage<T>, ?> call) {
     this.call = call;
-    caller.context().addWaiting(1);
+    caller.context().beginWait();
   }
 
   /** Called if the caller leaves while the call waits. */
@@ -82,7 +82,7 @@ public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isWaiting.getAndSet(false)) {
       return false;
     }
-    caller.context().addWaiting(-1);
+    caller.context().endWait();
     stopTimer();
     return true;
   }

@@ -68,8 +68,8 @@ public final class SharedThreads {
   }
 
   /**
-   * Runs a task here if the executor rejects it or no thread can be created: late is better than
-   * never.
+   * Submits a task, or runs it in the calling thread if the executor rejects it or cannot create a
+   * thread.
    */
   public static void handOver(Runnable task, Executor workers) {
     try {

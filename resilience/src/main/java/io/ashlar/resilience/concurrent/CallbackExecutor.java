@@ -54,13 +54,13 @@ public final class CallbackExecutor implements Executor {
     queue.add(callback);
     if (worker.get() == null) {
       Object token = new Object();
-      if (worker.compareAndSet(null, token) && !start(token) && !isElastic) {
+      if (worker.compareAndSet(null, token) && !tryStart(token) && !isElastic) {
         drain(token); // The application has shut its executor down, and callers still wait.
       }
     }
   }
 
-  private boolean start(Object token) {
+  private boolean tryStart(Object token) {
     try {
       threads.execute(() -> drain(token));
       return true;
@@ -90,7 +90,7 @@ public final class CallbackExecutor implements Executor {
     if (isElastic && head != null && head.equals(lastHead)) {
       Object token = new Object();
       worker.set(token);
-      start(token); // otherwise at the next check
+      tryStart(token); // If this fails, the next check tries again.
     }
     lastHead = head;
   }

@@ -51,7 +51,7 @@ public final class Waits {
         : Math.max(0, Math.min(maxWaitNanos, deadline.leftNanos()));
   }
 
-  /** Returns the end of a time of any length. More than a year counts as a year. */
+  /** Returns a deadline that is the given duration from now, but at most 366 days. */
   public static Deadline after(Duration time) {
     if (time.isNegative() || time.isZero()) {
       return passed();
@@ -64,7 +64,7 @@ public final class Waits {
     return Deadline.at(System.nanoTime() - 1, System::nanoTime);
   }
 
-  /** Returns the earlier of the current deadline and the end of a time. */
+  /** Returns the earlier of the current deadline and {@code maxWait} from now. */
   public static Deadline within(Duration maxWait) {
     return after(maxWait).orEarlier(Deadline.current());
   }

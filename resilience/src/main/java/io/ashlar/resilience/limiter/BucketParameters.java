@@ -37,7 +37,7 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
     return Math.max(tolerance, cost);
   }
 
-  /** Returns the longest wait in nanoseconds: a leaky bucket overflows. */
+  /** Returns the longest wait in nanoseconds. A leaky bucket overflows beyond this wait. */
   long longestWaitNanos() {
     return limit.isLeakyBucket()
         ? spacing.toNanos(limit.size() * spacing.units())
@@ -45,8 +45,8 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
   }
 
   /**
-   * Converts a debt to different parameters: as many permits stay used, but not more than refill in
-   * the time that the other limit needs. So a raised limit helps immediately.
+   * Converts a debt to different parameters: the same number of permits stays used, up to the new
+   * bucket's capacity. So a raised limit helps immediately.
    */
   long debtFor(BucketParameters other, long debt) {
     BigInteger[] units =

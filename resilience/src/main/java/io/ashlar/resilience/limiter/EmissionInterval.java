@@ -33,15 +33,16 @@ record EmissionInterval(long unitsPerNano, long units) {
     BigInteger period = BigInteger.valueOf(rate.periodNanos());
     BigInteger permits = BigInteger.valueOf(rate.permits());
     BigInteger divisor = period.gcd(permits);
-    BigInteger most = BigInteger.valueOf(MAX_UNITS);
+    BigInteger maxUnits = BigInteger.valueOf(MAX_UNITS);
     BigInteger p = period.divide(divisor);
     BigInteger q = permits.divide(divisor);
     if (q.compareTo(BigInteger.valueOf(MAX_UNITS_PER_NANO)) <= 0
-        && p.multiply(BigInteger.valueOf(burst)).compareTo(most) <= 0) {
+        && p.multiply(BigInteger.valueOf(burst)).compareTo(maxUnits) <= 0) {
       return new EmissionInterval(q.longValueExact(), p.longValueExact());
     }
     BigInteger finest =
-        most.multiply(permits)
+        maxUnits
+            .multiply(permits)
             .divide(period.multiply(BigInteger.valueOf(burst)))
             .min(BigInteger.valueOf(MAX_UNITS_PER_NANO));
     BigInteger[] rounded = period.multiply(finest).divideAndRemainder(permits);

@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param period from 1 nanosecond to 100 years
  */
 public record Rate(long permits, Duration period) {
-  private static final Duration LONGEST = Duration.ofDays(36_525);
+  private static final Duration MAX_PERIOD = Duration.ofDays(36_525);
 
   /**
    * Creates a rate.
@@ -25,8 +25,8 @@ public record Rate(long permits, Duration period) {
     if (permits < 1) {
       throw new IllegalArgumentException("permits=" + permits + ", must be >= 1");
     }
-    if (period.isNegative() || period.isZero() || period.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("period=" + period + ", must be from 1 ns to " + LONGEST);
+    if (period.isNegative() || period.isZero() || period.compareTo(MAX_PERIOD) > 0) {
+      throw new IllegalArgumentException("period=" + period + ", must be from 1 ns to 100 years");
     }
   }
 

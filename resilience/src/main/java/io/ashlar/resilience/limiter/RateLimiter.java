@@ -211,7 +211,7 @@ public final class RateLimiter implements Guard {
       return;
     }
     CallContext context = CallContext.current();
-    context.addWaiting(1);
+    context.beginWait();
     try {
       long end = ticker.getAsLong() + nanos;
       for (long left = nanos; left > 0; left = end - ticker.getAsLong()) {
@@ -221,7 +221,7 @@ public final class RateLimiter implements Guard {
         }
       }
     } finally {
-      context.addWaiting(-1);
+      context.endWait();
     }
   }
 
@@ -237,7 +237,7 @@ public final class RateLimiter implements Guard {
       Call<? extends CompletionStage<T>, ?> call) {
     Objects.requireNonNull(call, "call");
     try {
-      long wait = reserve(1, CallContext.current().asyncWait(maxWaitNanos), maxWait);
+      long wait = reserve(1, CallContext.current().asyncWaitNanos(maxWaitNanos), maxWait);
       if (wait == 0) {
         return GuardFuture.of(Calls.<T>begin(call));
       }

@@ -96,7 +96,7 @@ public interface Backoff {
     return (attempt, lastNanos, random) -> {
       long low = ceiling.firstNanos();
       long high = Math.max(3 * Math.max(lastNanos, low), low);
-      return Math.min(ceiling.mostNanos(), low + ExponentialDelay.upTo(high - low, random));
+      return Math.min(ceiling.maxNanos(), low + ExponentialDelay.upTo(high - low, random));
     };
   }
 }

@@ -5,28 +5,28 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * The exponential wait, and its random shares.
+ * A delay that doubles with each attempt, up to a maximum.
  *
  * @param firstNanos the first wait
- * @param mostNanos the longest wait
+ * @param maxNanos the longest wait
  */
-record ExponentialDelay(long firstNanos, long mostNanos) {
-  private static final Duration LONGEST = Duration.ofDays(366);
+record ExponentialDelay(long firstNanos, long maxNanos) {
+  private static final Duration MAX_DELAY = Duration.ofDays(366);
 
   static ExponentialDelay of(Duration initialDelay, Duration maxDelay) {
     long firstNanos = checked("initialDelay", initialDelay);
-    long mostNanos = checked("maxDelay", maxDelay);
-    if (mostNanos < firstNanos) {
+    long maxNanos = checked("maxDelay", maxDelay);
+    if (maxNanos < firstNanos) {
       throw new IllegalArgumentException(
           "maxDelay=" + maxDelay + ", must be >= initialDelay=" + initialDelay);
     }
-    return new ExponentialDelay(firstNanos, mostNanos);
+    return new ExponentialDelay(firstNanos, maxNanos);
   }
 
   static long checked(String option, Duration value) {
     Objects.requireNonNull(value, option);
-    if (value.isNegative() || value.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(option + "=" + value + ", must be from 0 to " + LONGEST);
+    if (value.isNegative() || value.compareTo(MAX_DELAY) > 0) {
+      throw new IllegalArgumentException(option + "=" + value + ", must be from 0 to " + MAX_DELAY);
     }
     return value.toNanos();
   }
@@ -34,11 +34,11 @@ record ExponentialDelay(long firstNanos, long mostNanos) {
   long nanos(int attempt) {
     int doublings = Math.max(attempt, 1) - 1;
     return firstNanos > 0 && doublings >= Long.numberOfLeadingZeros(firstNanos) - 1
-        ? mostNanos
-        : Math.min(mostNanos, firstNanos << doublings);
+        ? maxNanos
+        : Math.min(maxNanos, firstNanos << doublings);
   }
 
-  /** From 0 to a number of nanoseconds, both included. */
+  /** Returns a uniformly random delay from 0 to {@code nanos}, inclusive. */
   static long upTo(long nanos, RandomGenerator random) {
     return random.nextLong(nanos + 1);
   }

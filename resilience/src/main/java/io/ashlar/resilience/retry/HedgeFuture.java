@@ -72,7 +72,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
             hedge
                 .scheduler()
                 .schedule(
-                    () -> attemptAgain(number + 1, context.repeated()),
+                    () -> attemptAgain(number + 1, context.forNextAttempt()),
                     delay,
                     TimeUnit.NANOSECONDS);
       }

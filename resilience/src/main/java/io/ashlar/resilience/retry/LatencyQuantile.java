@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class LatencyQuantile {
   private static final int SUB_BITS = 3;
   private static final int BUCKETS = (Long.SIZE - SUB_BITS) << SUB_BITS;
+  private static final int TOTAL_INDEX = BUCKETS;
 
   private final double quantile;
   private final int generation;
@@ -40,7 +41,7 @@ final class LatencyQuantile {
     AtomicLongArray counts = current;
     counts.incrementAndGet(bucketOf(Math.max(nanos, 0)));
     int needed = value < 0 ? firstGeneration : generation;
-    if (counts.incrementAndGet(BUCKETS) >= needed && lock.tryLock()) {
+    if (counts.incrementAndGet(TOTAL_INDEX) >= needed && lock.tryLock()) {
       try {
         endGeneration(counts);
       } finally {

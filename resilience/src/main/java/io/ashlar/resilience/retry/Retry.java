@@ -154,7 +154,7 @@ public final class Retry implements Guard {
         return giveUp(attempt, last.after(executed));
       }
       executed = last.maybeExecuted() ? last : executed;
-      CallContext.current().repeated().enter(); // restored with the first one
+      CallContext.current().forNextAttempt().enter(); // restored with the first one
       last = attempt(call);
       if (tryFinish(last.result(), last.failure(), true)) {
         return last.failure() == null ? last : giveUp(attempt + 1, last.after(executed));

@@ -60,7 +60,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
         deliver(result, null);
         return;
       }
-      if (!isFinal && !isUnwanted() && planNext(last)) {
+      if (!isFinal && !isUnwanted() && tryScheduleNext(last)) {
         return;
       }
     } catch (RuntimeException | Error noTimer) {
@@ -69,7 +69,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     giveUp(last.after(executed));
   }
 
-  private boolean planNext(Retry.AttemptResult<T> last) {
+  private boolean tryScheduleNext(Retry.AttemptResult<T> last) {
     delay = retry.nextDelay(attempt, delay, begin, last, context, context.deadline());
     if (delay == Retry.GIVES_UP) {
       return false;
@@ -91,7 +91,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
       giveUp(last.after(executed));
     } else {
       attempt++;
-      context = context.repeated();
+      context = context.forNextAttempt();
       var unused = follow(caller.begin(() -> context.<T>begin(call)));
     }
   }

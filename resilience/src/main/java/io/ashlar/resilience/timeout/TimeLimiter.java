@@ -235,7 +235,7 @@ public final class TimeLimiter implements Guard {
             }
             return carried.call(() -> Calls.make(call));
           });
-      callerContext.addQueued(1);
+      callerContext.enterQueue();
       try {
         workers.execute(() -> runAndClearInterrupt(task));
         return task.get(nanos, TimeUnit.NANOSECONDS);
@@ -270,7 +270,7 @@ public final class TimeLimiter implements Guard {
       if (claimed.getAndSet(true)) {
         return false;
       }
-      callerContext.addQueued(-1);
+      callerContext.leaveQueue();
       return true;
     }
 
@@ -334,7 +334,7 @@ public final class TimeLimiter implements Guard {
 
     <T extends @Nullable Object> CompletableFuture<T> start(
         Call<? extends CompletionStage<T>, ?> call) {
-      long nanos = context.asyncWait(limitNanos);
+      long nanos = context.asyncWaitNanos(limitNanos);
       CompletionStage<T> stage = context.begin(call);
       if (Calls.hasSucceeded(stage)) {
         attempt.end();
