@@ -49,21 +49,21 @@ final class ActiveProber {
     this.change = change;
   }
 
-  /** Starts series for new members and ends those of members that have left. */
+  /** Starts probing new members, and stops probing members that have left. */
   void follow(Set<Member> members) {
     running
         .entrySet()
         .removeIf(entry -> {
           boolean left = !members.contains(entry.getKey());
-          entry.getValue().over |= left;
+          entry.getValue().isStopped |= left;
           return left;
         });
     for (Member member : members) {
       if (!running.containsKey(member)) {
-        ProbeTask series = new ProbeTask(member);
-        running.put(member, series);
+        ProbeTask task = new ProbeTask(member);
+        running.put(member, task);
         // Spread over an interval, so that members which joined together are not probed together.
-        series.next((long) (random.get().nextDouble() * checks.fastInterval().toNanos()));
+        task.scheduleProbe((long) (random.get().nextDouble() * checks.fastInterval().toNanos()));
       }
     }
   }
@@ -75,24 +75,24 @@ final class ActiveProber {
     private int contradictions;
 
     /** Used by one probe at a time. */
-    private boolean asked;
+    private boolean hasProbed;
 
-    private volatile boolean over;
+    private volatile boolean isStopped;
 
     ProbeTask(Member member) {
       this.member = member;
     }
 
-    void next(long delayNanos) {
+    void scheduleProbe(long delayNanos) {
       try {
         var unused = scheduler.schedule(this::probe, delayNanos, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
-        over = true; // The owner of the scheduler has shut it down.
+        isStopped = true; // The owner of the scheduler has shut it down.
       }
     }
 
     private void probe() {
-      if (over) {
+      if (isStopped) {
         return;
       }
       CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -104,7 +104,7 @@ final class ActiveProber {
             timer.cancel(false);
             onResult(Boolean.TRUE.equals(healthy), failure);
           });
-      ask()
+      sendProbe()
           .whenComplete((healthy, failure) -> {
             if (failure == null) {
               result.complete(healthy);
@@ -114,7 +114,7 @@ final class ActiveProber {
           });
     }
 
-    private CompletionStage<Boolean> ask() {
+    private CompletionStage<Boolean> sendProbe() {
       try {
         return checks.probe().probe(member.endpoint(), checks.timeout());
       } catch (Throwable e) {
@@ -123,27 +123,29 @@ final class ActiveProber {
     }
 
     private void onResult(boolean healthy, @Nullable Throwable failure) {
-      if (over) {
+      if (isStopped) {
         return;
       }
 
+      int threshold = healthy ? checks.rise() : checks.fall();
+      int requiredProbes = hasProbed ? threshold : 1; // The first probe decides alone.
       if (healthy != member.has(HealthReason.PROBE_FAILED)) {
         contradictions = 0;
-      } else if (++contradictions >= (asked ? healthy ? checks.rise() : checks.fall() : 1)) {
+      } else if (++contradictions >= requiredProbes) {
         contradictions = 0;
-        turn(healthy, failure);
+        changeHealth(healthy, failure);
       }
-      asked = true;
+      hasProbed = true;
       clusterContext
           .now(); // Updates the weights, even if the balancer is only used through pick().
       long interval = (contradictions > 0 ? checks.fastInterval() : checks.interval()).toNanos();
-      next((long) (interval * (1 - checks.jitter() * random.get().nextDouble())));
+      scheduleProbe((long) (interval * (1 - checks.jitter() * random.get().nextDouble())));
     }
 
-    private void turn(boolean healthy, @Nullable Throwable failure) {
+    private void changeHealth(boolean healthy, @Nullable Throwable failure) {
       String why = failure == null ? "probes fail" : "probes fail: " + failure;
       change.accept(() -> {
-        if (over) {
+        if (isStopped) {
           return; // The checks have just been removed, so no later probe would clear the reason.
         }
         if (healthy) {

@@ -23,7 +23,7 @@ record ErrorPenalty(double factor, int rounds, long endCall, int startTick) {
   private static final int MAX_ROUNDS = 32;
 
   /** With very few calls, the pause ends after this time. */
-  private static final int MAX_PAUSE = PackedEwma.tick(TimeUnit.SECONDS.toNanos(30));
+  private static final int MAX_PAUSE_TICKS = PackedEwma.tick(TimeUnit.SECONDS.toNanos(30));
 
   private static final double MAX_FACTOR_AFTER_SUCCESS = 4;
   private static final double NEGLIGIBLE_FACTOR = 1.1;
@@ -48,7 +48,8 @@ record ErrorPenalty(double factor, int rounds, long endCall, int startTick) {
   }
 
   boolean allowsTrial(ClusterContext cluster) {
-    return cluster.calls() >= endCall || PackedEwma.age(cluster.tick(), startTick) > MAX_PAUSE;
+    return cluster.calls() >= endCall
+        || PackedEwma.age(cluster.tick(), startTick) > MAX_PAUSE_TICKS;
   }
 
   ErrorPenalty afterTrialBegan(Member member) {

@@ -41,12 +41,12 @@ final class Membership {
     }
     requireDistinctIds(latest);
     forgetDeparted(); // Their calls may have ended since the last update.
-    members = latest.stream().map(this::member).toList();
+    members = latest.stream().map(this::updateOrCreateMember).toList();
     indices =
         IntStream.range(0, latest.size())
             .boxed()
             .collect(Collectors.toMap(index -> latest.get(index).id(), index -> index));
-    if (!places(latest).equals(places(endpoints))) {
+    if (!topologyKey(latest).equals(topologyKey(endpoints))) {
       topology++;
     }
     endpoints = latest;
@@ -87,7 +87,7 @@ final class Membership {
   }
 
   /** A new server under a known id starts with new counts, but a drain belongs to the id. */
-  private Member member(Endpoint endpoint) {
+  private Member updateOrCreateMember(Endpoint endpoint) {
     Member member = known.get(endpoint.id());
     if (member == null || !isSameServer(member.endpoint().address(), endpoint.address())) {
       Member next = newMember.apply(endpoint);
@@ -110,12 +110,12 @@ final class Membership {
   }
 
   /** Returns everything on which tables of all members depend. */
-  private static List<Object> places(List<Endpoint> endpoints) {
-    List<Object> places = new ArrayList<>();
+  private static List<Object> topologyKey(List<Endpoint> endpoints) {
+    List<Object> topologyKey = new ArrayList<>();
     for (Endpoint endpoint : endpoints) {
-      places.addAll(Arrays.asList(endpoint.id(), endpoint.address(), endpoint.weight()));
+      topologyKey.addAll(Arrays.asList(endpoint.id(), endpoint.address(), endpoint.weight()));
     }
-    return places;
+    return topologyKey;
   }
 
   /** Returns the members in the order of the source. */

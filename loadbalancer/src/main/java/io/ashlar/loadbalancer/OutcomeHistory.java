@@ -41,7 +41,8 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
   }
 
   /**
-   * Returns the history up to the last good call. That of a server which has just died is clean.
+   * Returns the history up to the last good call. This leaves out the failures of a server's
+   * current outage.
    */
   OutcomeHistory beforeStreak() {
     return streak >= size

@@ -21,21 +21,21 @@ import org.slf4j.LoggerFactory;
 final class PolledSource implements EndpointSource {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointSource.class);
 
-  private final String what;
-  private final Callable<List<Endpoint>> question;
+  private final String sourceName;
+  private final Callable<List<Endpoint>> reader;
   private final Duration interval;
   private final ScheduledExecutorService scheduler;
 
   PolledSource(
-      String what,
-      Callable<List<Endpoint>> question,
+      String sourceName,
+      Callable<List<Endpoint>> reader,
       Duration interval,
       ScheduledExecutorService scheduler) {
     if (interval.isNegative() || interval.isZero()) {
       throw new IllegalArgumentException("interval=" + interval + ", must be above 0");
     }
-    this.what = what;
-    this.question = question;
+    this.sourceName = sourceName;
+    this.reader = reader;
     this.interval = interval;
     this.scheduler = scheduler;
   }
@@ -71,15 +71,15 @@ final class PolledSource implements EndpointSource {
 
   private List<Endpoint> first() {
     try {
-      List<Endpoint> endpoints = question.call();
+      List<Endpoint> endpoints = reader.call();
       if (endpoints.isEmpty()) {
-        throw new LoadBalancerException("no endpoints in " + what, null);
+        throw new LoadBalancerException("no endpoints in " + sourceName, null);
       }
       return endpoints;
     } catch (LoadBalancerException e) {
       throw e;
     } catch (Exception e) {
-      throw new LoadBalancerException("cannot read endpoints from " + what, e);
+      throw new LoadBalancerException("cannot read endpoints from " + sourceName, e);
     }
   }
 
@@ -98,9 +98,9 @@ final class PolledSource implements EndpointSource {
     @Override
     public void run() {
       try {
-        List<Endpoint> endpoints = question.call();
+        List<Endpoint> endpoints = reader.call();
         if (endpoints.isEmpty()) {
-          warn("no endpoints in {}, keeping the previous {}", what, latest.size());
+          warn("no endpoints in {}, keeping the previous {}", sourceName, latest.size());
         } else if (!endpoints.equals(latest)) {
           listener.accept(endpoints);
           latest = endpoints;
@@ -108,7 +108,7 @@ final class PolledSource implements EndpointSource {
       } catch (Throwable e) { // Even an error must not end the schedule.
         warn(
             "cannot read endpoints from {}, keeping the previous {}: {}",
-            what,
+            sourceName,
             latest.size(),
             e.toString());
       }

@@ -61,10 +61,12 @@ final class WeightAdjuster {
 
   int share(Member member, long now) {
     return (int)
-        Math.max(1, Math.round(ClusterSnapshot.WEIGHT_UNIT * Math.min(started(member, now), 1)));
+        Math.max(
+            1,
+            Math.round(ClusterSnapshot.WEIGHT_UNIT * Math.min(slowStartProgress(member, now), 1)));
   }
 
-  private double started(Member member, long now) {
+  private double slowStartProgress(Member member, long now) {
     Long since = serving.get(member);
     return since == null || slowStartNanos == 0 ? 1 : (now - since) / (double) slowStartNanos;
   }

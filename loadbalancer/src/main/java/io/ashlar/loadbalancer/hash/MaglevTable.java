@@ -55,7 +55,7 @@ public final class MaglevTable<T> implements Placement<T> {
     if (!BigInteger.valueOf(slots).isProbablePrime(50)) {
       throw new IllegalArgumentException("slots=" + slots + ", must be prime");
     }
-    return new MaglevTable<>(checked, new TableBuilder(checked, slots).play());
+    return new MaglevTable<>(checked, new TableBuilder(checked, slots).build());
   }
 
   @Override
@@ -103,17 +103,17 @@ public final class MaglevTable<T> implements Placement<T> {
       steps = new int[players.length];
       turnsPerRound = new double[players.length];
       credit = new double[players.length];
-      double most = members.stream().mapToDouble(KeyOwner::weight).max().orElseThrow();
+      double maxWeight = members.stream().mapToDouble(KeyOwner::weight).max().orElseThrow();
       for (int player = 0; player < players.length; player++) {
         KeyOwner<?> member = members.get(players[player]);
         long hash = Murmur3.hash64(member.id());
         positions[player] = KeyOwners.reduce(hash, slots);
         steps[player] = 1 + KeyOwners.reduce(Murmur3.mix(hash), slots - 1);
-        turnsPerRound[player] = member.weight() / most;
+        turnsPerRound[player] = member.weight() / maxWeight;
       }
     }
 
-    int[] play() {
+    int[] build() {
       int[] owners = new int[slots];
       int left = slots;
       while (true) {

@@ -10,16 +10,16 @@ import java.util.random.RandomGenerator;
  * an urn and makes one comparison (Walker's alias method, 1977, with Vose's construction).
  */
 final class AliasSampler {
-  /** After as many draws of the same place, another one is taken without regard to weights. */
+  /** After this many draws of the same place, another one is taken without regard to weights. */
   private static final int MAX_DRAWS = 4;
 
   private final int size;
 
   /** The part of each urn that belongs to its member, of 2^32; empty if all weights are equal. */
-  private final long[] own;
+  private final long[] threshold;
 
   /** By urn, the place of the member that owns the rest. */
-  private final int[] rest;
+  private final int[] alias;
 
   AliasSampler(CandidateSet choice) {
     size = choice.size();
@@ -29,8 +29,8 @@ final class AliasSampler {
       content[place] = 1 / choice.scale(place);
       equal &= choice.scale(place) == choice.scale(0);
     }
-    own = new long[equal ? 0 : size];
-    rest = new int[own.length];
+    threshold = new long[equal ? 0 : size];
+    alias = new int[threshold.length];
     if (!equal) {
       fill(content);
     }
@@ -38,26 +38,26 @@ final class AliasSampler {
 
   private void fill(double[] content) {
     int[] order = new int[size]; // members below the average first
-    int rich = 0; // the first member above the average
+    int firstAboveAverage = 0; // an index into order
     int end = size;
     for (int place = 0; place < size; place++) {
-      own[place] = 1L << 32;
-      order[content[place] < 1 ? rich++ : --end] = place;
+      threshold[place] = 1L << 32;
+      order[content[place] < 1 ? firstAboveAverage++ : --end] = place;
     }
-    for (int next = 0; next < rich && rich < size; next++) {
+    for (int next = 0; next < firstAboveAverage && firstAboveAverage < size; next++) {
       int receiver = order[next];
-      int giver = order[rich];
-      own[receiver] = (long) (content[receiver] * (1L << 32));
-      rest[receiver] = giver;
+      int giver = order[firstAboveAverage];
+      threshold[receiver] = (long) (content[receiver] * (1L << 32));
+      alias[receiver] = giver;
       content[giver] -= 1 - content[receiver];
       if (content[giver] < 1) {
-        rich++; // It is below the average from now on.
+        firstAboveAverage++; // It is below the average from now on.
       }
     }
   }
 
   boolean hasEqualWeights() {
-    return own.length == 0;
+    return threshold.length == 0;
   }
 
   /**
@@ -67,7 +67,9 @@ final class AliasSampler {
    */
   int draw(long randomBits) {
     int place = below(randomBits >>> 32, size);
-    return own.length == 0 || (randomBits & 0xffff_ffffL) < own[place] ? place : rest[place];
+    return threshold.length == 0 || (randomBits & 0xffff_ffffL) < threshold[place]
+        ? place
+        : alias[place];
   }
 
   /**
@@ -76,7 +78,7 @@ final class AliasSampler {
    * @param randomBits the bits by which the first was sampled
    */
   int drawOther(int first, long randomBits, RandomGenerator random) {
-    if (own.length > 0) {
+    if (threshold.length > 0) {
       for (int draws = 0; draws < MAX_DRAWS; draws++) {
         int place = draw(random.nextLong());
         if (place != first) {

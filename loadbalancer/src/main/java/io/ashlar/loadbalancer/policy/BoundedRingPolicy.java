@@ -18,6 +18,9 @@ import java.util.function.IntToLongFunction;
 final class BoundedRingPolicy implements BalancingPolicy {
   private static final double FACTOR = 1.25;
 
+  /** A negative load makes {@link BoundedLoad} skip the member. */
+  private static final int UNAVAILABLE = -1;
+
   private final PlacementPolicy ring;
   private final PolicyContext context;
 
@@ -50,18 +53,18 @@ final class BoundedRingPolicy implements BalancingPolicy {
       this.snapshot = snapshot;
 
       this.context = context;
-      double all = 0;
-      double there = 0;
+      double totalWeight = 0;
+      double availableWeight = 0;
       for (int index = 0; index < snapshot.size(); index++) {
         int weight = snapshot.member(index).endpoint().weight();
-        all += weight;
-        there += snapshot.isAvailable(index) ? weight : 0;
+        totalWeight += weight;
+        availableWeight += snapshot.isAvailable(index) ? weight : 0;
       }
-      this.scale = there == 0 ? 1 : all / there;
+      this.scale = availableWeight == 0 ? 1 : totalWeight / availableWeight;
     }
 
     private long load(int index) {
-      return snapshot.isAvailable(index) ? snapshot.member(index).inFlight() : -1;
+      return snapshot.isAvailable(index) ? snapshot.member(index).inFlight() : UNAVAILABLE;
     }
 
     /** Returns the running calls, extrapolated to the members that cannot be picked. */
@@ -86,7 +89,8 @@ final class BoundedRingPolicy implements BalancingPolicy {
 
     @Override
     public int pick(long hash, IntPredicate rejected) {
-      return bound.ownerIndex(hash, index -> rejected.test(index) ? -1 : load(index), total());
+      return bound.ownerIndex(
+          hash, index -> rejected.test(index) ? UNAVAILABLE : load(index), total());
     }
 
     @Override

@@ -31,7 +31,7 @@ enum CostFunction {
    * A member is only better if its cost is below this share of another one's. Otherwise a random
    * difference would always decide, and the other member would never get a call that corrects it.
    */
-  static final double CLEARLY = 0.9;
+  static final double CLEARLY_CHEAPER_RATIO = 0.9;
 
   /** A member with a higher error penalty is worth a search for another one. */
   private static final double HIGH_PENALTY = 2;

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * rejected members before it in addition to its own.
  */
 final class FallbackSampler {
-  /** After as many rejected samples, only few members are accepted, and all are examined once. */
+  /** After this many rejected samples, we assume that few members qualify and scan them all. */
   private static final int MAX_DRAWS = 8;
 
   private FallbackSampler() {}

@@ -56,7 +56,8 @@ final class LeastTimePolicy implements BalancingPolicy {
       for (int tried = 0; tried < size && (tried < MAX_COMPARED || best == NONE); tried++) {
         int place = start + tried < size ? start + tried : start + tried - size;
         double cost = CostFunction.LATENCY.of(choice.member(place), choice.load(place));
-        if (cost < CostFunction.CLEARLY * least && !rejected.test(choice.index(place))) {
+        if (cost < CostFunction.CLEARLY_CHEAPER_RATIO * least
+            && !rejected.test(choice.index(place))) {
           least = cost;
           best = place;
         }

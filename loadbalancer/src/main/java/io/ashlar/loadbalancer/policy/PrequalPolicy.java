@@ -41,10 +41,10 @@ final class PrequalPolicy implements BalancingPolicy {
    * The size of the pool; a power of two. The paper uses 16, but with few calls, a response from
    * sixteen probes ago is outdated.
    */
-  private static final int POOL = 8;
+  private static final int POOL_SIZE = 8;
 
   /** The share of cold members. */
-  private static final double COLD = 0.84;
+  private static final double COLD_QUANTILE = 0.84;
 
   /** The relative change of the limit by one observation. */
   private static final double STEP = 0.05;
@@ -83,7 +83,8 @@ final class PrequalPolicy implements BalancingPolicy {
     void observe(double seen) {
       double now = inFlight;
       double step = STEP * (1 + now);
-      inFlight = seen > now ? now + COLD * step : Math.max(0, now - (1 - COLD) * step);
+      inFlight =
+          seen > now ? now + COLD_QUANTILE * step : Math.max(0, now - (1 - COLD_QUANTILE) * step);
     }
   }
 
@@ -95,7 +96,7 @@ final class PrequalPolicy implements BalancingPolicy {
     private final PolicyContext context;
 
     /** The places of the latest probed members. */
-    private final AtomicIntegerArray pool = new AtomicIntegerArray(POOL);
+    private final AtomicIntegerArray pool = new AtomicIntegerArray(POOL_SIZE);
 
     private final AtomicInteger asked = new AtomicInteger();
 
@@ -115,7 +116,7 @@ final class PrequalPolicy implements BalancingPolicy {
         reports.add(choice.member(place)::report);
       }
       RandomGenerator random = context.random().get();
-      for (int slot = 0; slot < POOL && choice.size() > 0; slot++) {
+      for (int slot = 0; slot < POOL_SIZE && choice.size() > 0; slot++) {
         pool.set(slot, sampler.draw(random.nextLong()));
       }
     }
@@ -131,13 +132,13 @@ final class PrequalPolicy implements BalancingPolicy {
         return NONE;
       }
       RandomGenerator random = context.random().get();
-      int place = best(rejected, true);
+      int place = takeBest(rejected, /* reported= */ true);
       if (place == NONE) {
-        place = best(rejected, false);
+        place = takeBest(rejected, /* reported= */ false);
       }
-      for (int question = 0; question < PROBES; question++) {
+      for (int sent = 0; sent < PROBES; sent++) {
         int next = sampler.draw(random.nextLong());
-        pool.set(asked.getAndIncrement() & (POOL - 1), next);
+        pool.set(asked.getAndIncrement() & (POOL_SIZE - 1), next);
         probe.send(choice.member(next).endpoint(), reports.get(next));
       }
       if (place == NONE) {
@@ -147,11 +148,12 @@ final class PrequalPolicy implements BalancingPolicy {
     }
 
     /**
-     * Returns the best place of the pool.
+     * Removes the best place from the pool and returns it, or {@link Picker#NONE} if no member
+     * qualifies. Also updates the limit between hot and cold.
      *
      * @param reported whether only members with a report are considered
      */
-    private int best(IntPredicate rejected, boolean reported) {
+    private int takeBest(IntPredicate rejected, boolean reported) {
       double hot = bound.inFlight;
       int best = NONE;
       int bestSlot = 0;
@@ -159,8 +161,8 @@ final class PrequalPolicy implements BalancingPolicy {
       double fastest = Double.POSITIVE_INFINITY; // of the cold members
       int start = asked.get();
       // The newest one first: it was not used yet, so the limit sees all members equally often.
-      for (int age = 1; age <= POOL; age++) {
-        int slot = (start - age) & (POOL - 1);
+      for (int age = 1; age <= POOL_SIZE; age++) {
+        int slot = (start - age) & (POOL_SIZE - 1);
         int place = pool.get(slot);
         if (place == NONE) {
           continue;
@@ -201,7 +203,7 @@ final class PrequalPolicy implements BalancingPolicy {
     @Override
     public String reason(int index) {
       return "best of the last "
-          + POOL
+          + POOL_SIZE
           + " asked: the fastest with at most "
           + Math.round(bound.inFlight)
           + " calls in flight, or else the one with the fewest";

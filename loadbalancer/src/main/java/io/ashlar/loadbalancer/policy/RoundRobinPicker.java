@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  */
 final class RoundRobinPicker implements Picker {
   /** Short cycles are repeated, so that the counter is rarely reduced. */
-  private static final int SHORTEST = 1024;
+  private static final int MIN_TURNS = 1024;
 
   private static final int NEXT = 32;
 
@@ -69,7 +69,7 @@ final class RoundRobinPicker implements Picker {
     this.indexes = indexes;
     this.cycle = cycle;
     this.context = context;
-    int times = cycle.length == 0 ? 0 : (SHORTEST + cycle.length - 1) / cycle.length;
+    int times = cycle.length == 0 ? 0 : (MIN_TURNS + cycle.length - 1) / cycle.length;
     this.turns = new int[times * cycle.length];
     for (int turn = 0; turn < turns.length; turn++) {
       int place = cycle[turn % cycle.length];

@@ -30,6 +30,8 @@ final class RoundRobinPolicy implements BalancingPolicy {
   /** Computing a cycle takes as many steps as it has turns, times the different weights. */
   static final int MAX_CYCLE_LENGTH = 1 << 15;
 
+  private static final double ROUNDING_TOLERANCE = 1e-9;
+
   private final RoundRobinAlgorithm rule;
   private final PolicyContext context;
 
@@ -73,14 +75,15 @@ final class RoundRobinPolicy implements BalancingPolicy {
       next.enter(randomStart(cycle), Map.of());
     } else {
       Map<Member, Double> credits = latest.credits();
-      next.enter(alike(cycle, scaled.turns, members, credits), credits);
+      next.enter(closestTurn(cycle, scaled.turns, members, credits), credits);
     }
     latest = next;
     return next;
   }
 
   /**
-   * Round robin ignores the weight of the endpoint, but not that the member has only a part of it.
+   * Returns a member's weight in the cycle. Plain round robin ignores the endpoint's configured
+   * weight, but still applies the reduction during a slow start.
    */
   private int weight(ClusterSnapshot snapshot, int index) {
     double part =
@@ -99,7 +102,7 @@ final class RoundRobinPolicy implements BalancingPolicy {
    * differences. The sum is updated from turn to turn in constant time: if x are the differences
    * and u is the change of the credits in a turn, the sum changes by 2xu + u².
    */
-  private static int alike(
+  private static int closestTurn(
       int[] cycle, int[] weights, Member[] members, Map<Member, Double> credits) {
     double sum = cycle.length;
     double[] apart = new double[weights.length];
@@ -121,7 +124,7 @@ final class RoundRobinPolicy implements BalancingPolicy {
       distance += 2 * (drift - difference) + squares - 2 * share + 1;
       drift += squares - share;
       apart[taker]--;
-      if (distance < least - 1e-9) {
+      if (distance < least - ROUNDING_TOLERANCE) {
         least = distance;
         best = turn + 1;
       }

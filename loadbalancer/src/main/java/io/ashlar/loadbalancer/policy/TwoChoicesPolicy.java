@@ -95,7 +95,8 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     private int cheaper(int first, int second) {
       double costOfFirst = cost.of(candidates.member(first), candidates.load(first));
       double costOfSecond = cost.of(candidates.member(second), candidates.load(second));
-      return costOfSecond < CostFunction.CLEARLY * costOfFirst && mayTakeOver(second, first)
+      return costOfSecond < CostFunction.CLEARLY_CHEAPER_RATIO * costOfFirst
+              && mayTakeOver(second, first)
           ? second
           : first;
     }

@@ -33,7 +33,7 @@ public final class DeadlineWheel {
   private final LongSupplier ticker;
   private final long origin;
 
-  /** One more than there are ticks in a revolution: the last one has what is being fired. */
+  /** One slot for each tick of a revolution, and an extra slot for the timers being fired. */
   private final @Nullable Timer[] slots = new @Nullable Timer[SLOTS + 1];
 
   /** The last tick whose deadlines have fired. */
@@ -174,8 +174,9 @@ public final class DeadlineWheel {
   }
 
   /**
-   * Fires what is due. A callback may add and remove any other object, so nothing can be fired
-   * during the one pass over the slot. When a server hangs, a slot has thousands of entries.
+   * Moves the expired timers to the extra slot in one pass, and then fires them. They cannot fire
+   * during that pass, because a callback may add or remove any other timer. When a server hangs, a
+   * slot has thousands of entries.
    */
   private void fire(int slot, long now) {
     Timer timer = slots[slot];

@@ -38,6 +38,7 @@ final class DeclaredException {
   // The values of an exception are its message, its fields and its cause, in this order.
   private static final int MESSAGE = 0;
   private static final int FIRST_FIELD = 1;
+  private static final int NO_VALUE = -1;
 
   final Class<?> type;
   private final List<Field> fields = new ArrayList<>();
@@ -98,13 +99,16 @@ final class DeclaredException {
         arguments.add(isMessage ? MESSAGE : indexOfValue(parameters[i], arguments));
       }
       Creator creator = new Creator(constructor, arguments);
-      if (!arguments.contains(-1) && !creators.contains(creator)) {
+      if (!arguments.contains(NO_VALUE) && !creators.contains(creator)) {
         creators.add(creator);
       }
     }
   }
 
-  /** Returns the index of the first unused field of a type, or else that of the cause, or -1. */
+  /**
+   * Returns the index of the first unused field of a type, or else the cause's index, or {@link
+   * #NO_VALUE} if neither fits.
+   */
   private int indexOfValue(Class<?> parameter, List<Integer> used) {
     for (int i = 0; i < fields.size(); i++) {
       if (fields.get(i).getType() == parameter && !used.contains(FIRST_FIELD + i)) {
@@ -114,7 +118,7 @@ final class DeclaredException {
     boolean isCause =
         Throwable.class.isAssignableFrom(parameter)
             && parameter.isAssignableFrom(RpcException.class);
-    return isCause ? FIRST_FIELD + fields.size() : -1;
+    return isCause ? FIRST_FIELD + fields.size() : NO_VALUE;
   }
 
   private static boolean isState(Field field) {
@@ -162,8 +166,8 @@ final class DeclaredException {
   }
 
   /**
-   * Parameter types do not tell what a constructor does, so the one that gives the sent message
-   * wins.
+   * Recreates the server's exception. Parameter types do not reveal what a constructor does, so we
+   * try each constructor and prefer the first that reproduces the original message.
    */
   Throwable create(byte[] detail, Throwable cause) throws ReflectiveOperationException {
     @Nullable Object[] sent = Objects.requireNonNull(Failure.readDescribed(format, detail));

@@ -7,7 +7,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Default methods of a service run in the client, so a handler's override would never be called.
+ * Rejects handlers that override a default method. Default methods of a service run in the client,
+ * so a handler's override would never be called.
  */
 public final class DefaultMethods {
   private DefaultMethods() {}
@@ -18,16 +19,16 @@ public final class DefaultMethods {
    * @throws IllegalArgumentException if it does
    */
   public static void requireNotOverridden(Class<?> service, Class<?> handler) {
-    Class<?> written = handler;
-    while (isGenerated(written)) {
-      written = Objects.requireNonNull(written.getSuperclass());
+    Class<?> userClass = handler;
+    while (isGenerated(userClass)) {
+      userClass = Objects.requireNonNull(userClass.getSuperclass());
     }
     for (Method method : service.getMethods()) {
       if (method.isDefault()
           && !method.isBridge()
-          && Stream.of(written.getMethods()).anyMatch(own -> overrides(own, method))) {
+          && Stream.of(userClass.getMethods()).anyMatch(own -> overrides(own, method))) {
         throw new IllegalArgumentException(
-            written.getName()
+            userClass.getName()
                 + " overrides the default method "
                 + method.getName()
                 + ", which runs in the client and never reaches the server. Make the method abstract, or remove the override.");

@@ -92,7 +92,10 @@ public record Failure(
     return new Failure(code, message, true, null, null, cause);
   }
 
-  /** Details are rare, so each has its description with it. */
+  /**
+   * Encodes a value after its type description. Details are rare, so the description is sent each
+   * time.
+   */
   public static <T> byte[] describedValue(Format<T> format, T value) {
     ByteOutput out = new ByteOutput(128);
     out.writeArray(format.description());

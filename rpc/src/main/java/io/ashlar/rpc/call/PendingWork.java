@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * @param <T> the type of the work
  */
 public final class PendingWork<T> {
-  private static final int FEW = 16;
+  private static final int MIN_CLEANUP_THRESHOLD = 16;
 
   private final Predicate<? super T> hasEnded;
 
@@ -23,16 +23,16 @@ public final class PendingWork<T> {
   private List<T> work = new ArrayList<>();
 
   @GuardedBy("this")
-  private int limit = FEW;
+  private int cleanupThreshold = MIN_CLEANUP_THRESHOLD;
 
   public PendingWork(Predicate<? super T> hasEnded) {
     this.hasEnded = hasEnded;
   }
 
   public synchronized void add(T one) {
-    if (work.size() >= limit) {
+    if (work.size() >= cleanupThreshold) {
       work.removeIf(hasEnded);
-      limit = Math.max(FEW, 2 * work.size());
+      cleanupThreshold = Math.max(MIN_CLEANUP_THRESHOLD, 2 * work.size());
     }
     work.add(one);
   }

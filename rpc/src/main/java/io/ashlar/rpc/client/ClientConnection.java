@@ -60,6 +60,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private static final long HANDSHAKE_SECONDS = 5;
   private static final long IDLE_CHECK_SECONDS = 1;
+  private static final long NO_PING = 0;
 
   private enum State {
     ACTIVE,
@@ -101,8 +102,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   private long lastReadNanos;
 
-  /** When the outstanding ping was sent, or 0 if there is none. */
-  private long pingNanos;
+  /** When the outstanding ping was sent, or {@link #NO_PING}. */
+  private long pingNanos = NO_PING;
 
   private @Nullable String goAwayReason;
 
@@ -147,7 +148,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   protected void goAway(StatusCode code, String reason) {
     beginDraining();
     failure = reason;
-    link.retire(this, false);
+    link.retire(this, /* reopens= */ false);
     super.goAway(code, reason);
   }
 
@@ -189,12 +190,12 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     now = ticker.getAsLong();
     boolean busy = streams.size() > 0;
-    if (pingNanos != 0 && now - pingNanos >= settings.keepAliveNanos()) {
+    if (pingNanos != NO_PING && now - pingNanos >= settings.keepAliveNanos()) {
       reset("no response to a ping");
       return;
     }
     // Beats are half a keep-alive apart, so an idle connection gets a ping at each of them.
-    if (pingNanos == 0 && now - lastReadNanos >= settings.keepAliveNanos() / (busy ? 1 : 4)) {
+    if (pingNanos == NO_PING && now - lastReadNanos >= settings.keepAliveNanos() / (busy ? 1 : 4)) {
       ping();
       connection.flush();
     }
@@ -205,7 +206,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   private void ping() {
-    pingNanos = now == 0 ? 1 : now;
+    pingNanos = now == NO_PING ? now + 1 : now;
     beginFrame().writeLong(now);
     endFrame(FrameLayout.PING, 0, 0);
   }
@@ -368,7 +369,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     if (stream == Integer.MAX_VALUE) {
       beginDraining(); // The stream ids are exhausted.
-      link.retire(this, true);
+      link.retire(this, /* reopens= */ true);
     }
   }
 
@@ -526,7 +527,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   private void onPong() {
-    pingNanos = 0;
+    pingNanos = NO_PING;
     if (state == State.CHECKING) {
       state = State.ACTIVE;
     }

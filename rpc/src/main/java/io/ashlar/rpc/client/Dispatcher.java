@@ -116,7 +116,7 @@ final class Dispatcher implements ClientCall.Router {
       call.abandon(
           Failure.lost(false, call.moves + " connections were closed before the call", null));
     } else {
-      ClientConnection connection = choose(call);
+      ClientConnection connection = tryAssignConnection(call);
       TriedEndpoints tried = call.tried();
       if (connection != null) {
         connection.enqueue(call);
@@ -128,7 +128,7 @@ final class Dispatcher implements ClientCall.Router {
     }
   }
 
-  private @Nullable ClientConnection choose(ClientCall call) {
+  private @Nullable ClientConnection tryAssignConnection(ClientCall call) {
     try {
       Lease lease = lease(call.tried());
       ClientConnection ready = link(lease.endpoint()).ready();
@@ -186,7 +186,8 @@ final class Dispatcher implements ClientCall.Router {
   private void park(ClientCall call) {
     boolean accepted =
         execute(() -> {
-          ClientConnection connection = call.hasEnded() || closed ? null : choose(call);
+          ClientConnection connection =
+              call.hasEnded() || closed ? null : tryAssignConnection(call);
           if (connection != null) {
             connection.enqueue(call);
           } else if (closed) {

@@ -36,15 +36,15 @@ final class EndpointLink {
   private final ScheduledExecutorService control;
   private final RandomGenerator random;
 
-  /** Thousandths by which the connections of this link live longer than others. */
-  private final int ageShare;
+  /** How far this link's maximum connection age deviates from the setting, from -100 to 100. */
+  private final int ageJitterPerMille;
 
   /** The connection for new calls. Set by the control thread, cleared by any thread. */
   private final AtomicReference<@Nullable ClientConnection> ready = new AtomicReference<>();
 
   private volatile String lastFailure = "the first attempt is running";
   private @Nullable ClientConnection candidate;
-  private boolean resting;
+  private boolean isBackingOff;
   private int failures;
   private boolean removed;
   private long lastDelay;
@@ -61,7 +61,7 @@ final class EndpointLink {
     this.settings = settings;
     this.control = transport.executor();
     this.random = random;
-    this.ageShare = random.nextInt(201) - 100;
+    this.ageJitterPerMille = random.nextInt(201) - 100;
   }
 
   Endpoint endpoint() {
@@ -84,7 +84,7 @@ final class EndpointLink {
 
   /** Returns the age at which a connection is replaced, with 10% jitter to spread reconnects. */
   long maxAgeNanos() {
-    return settings.maxAgeNanos() / 1_000 * (1_000 + ageShare);
+    return settings.maxAgeNanos() / 1_000 * (1_000 + ageJitterPerMille);
   }
 
   private String address() {
@@ -92,8 +92,8 @@ final class EndpointLink {
   }
 
   /**
-   * The server has accepted a connection, which is not enough: any process may have done so. What
-   * is known from an earlier connection tells more.
+   * Records that the connection was accepted but has no preface yet, so the peer may not be an RPC
+   * server. If an earlier connection ended without a preface, that more specific reason is kept.
    */
   void onAccepted() {
     if (!lastFailure.startsWith(ClientConnection.ENDED_WITHOUT_PREFACE)) {
@@ -103,7 +103,7 @@ final class EndpointLink {
 
   /** Opens a connection unless there is one. Called by the control thread. */
   void open() {
-    if (removed || ready.get() != null || candidate != null || resting) {
+    if (removed || ready.get() != null || candidate != null || isBackingOff) {
       return;
     }
     connect();
@@ -148,7 +148,7 @@ final class EndpointLink {
   /** Opens another connection, which will take the place of this one. */
   void replace(ClientConnection connection) {
     dispatcher.execute(() -> {
-      if (ready.get() == connection && candidate == null && !removed && !resting) {
+      if (ready.get() == connection && candidate == null && !removed && !isBackingOff) {
         connect();
       }
     });
@@ -169,14 +169,14 @@ final class EndpointLink {
    * A connection has ended.
    *
    * @param reason explains it to people; null if both sides wanted it
-   * @param useful whether it has brought the response to a call
+   * @param hasServedCall whether the server has responded to a call on this connection
    */
-  void onClosed(ClientConnection connection, @Nullable String reason, boolean useful) {
+  void onClosed(ClientConnection connection, @Nullable String reason, boolean hasServedCall) {
     ready.compareAndSet(connection, null);
-    dispatcher.execute(() -> onLoss(connection, reason, useful));
+    dispatcher.execute(() -> onLoss(connection, reason, hasServedCall));
   }
 
-  private void onLoss(ClientConnection connection, @Nullable String reason, boolean useful) {
+  private void onLoss(ClientConnection connection, @Nullable String reason, boolean hasServedCall) {
     // The connection may have ended while onReady was publishing it.
     ready.compareAndSet(connection, null);
     if (candidate == connection) {
@@ -188,18 +188,19 @@ final class EndpointLink {
     if (removed) {
       return;
     }
-    if (useful) {
+    if (hasServedCall) {
       failures = 0;
       lastDelay = 0;
       open();
       return;
     }
     failures++;
-    if ((failures & (failures - 1)) == 0) {
+    boolean isPowerOfTwo = (failures & (failures - 1)) == 0;
+    if (isPowerOfTwo) {
       LOG.info("no connection with {} after {} attempts: {}", address(), failures, lastFailure);
     }
     lastDelay = BACKOFF.nanos(failures, lastDelay, random);
-    resting = true;
+    isBackingOff = true;
     if (settings.failFast()) {
       dispatcher.admitWaiting();
     }
@@ -207,7 +208,7 @@ final class EndpointLink {
       ScheduledFuture<?> unused =
           control.schedule(
               () -> {
-                resting = false;
+                isBackingOff = false;
                 open();
               },
               lastDelay,

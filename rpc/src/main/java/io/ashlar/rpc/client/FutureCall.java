@@ -83,7 +83,7 @@ final class FutureCall extends ClientCall implements Runnable {
     try {
       executor.execute(this);
     } catch (RejectedExecutionException e) {
-      run(); // late is worse than in the wrong thread
+      run(); // The future must complete, even if in the wrong thread.
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection that carries nothing but pings. The server responds to them in their order. */
 public final class ProbeConnection extends FramedConnection<ProbeConnection.Ping> {
-  private static final int SMALLEST = 1_024;
+  private static final int MAX_MESSAGE_BYTES = 1_024;
 
   private final ArrayDeque<Ping> sent = new ArrayDeque<>();
   private volatile boolean lost;
@@ -40,7 +40,11 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ping
   record Ping(long id, Consumer<@Nullable Pong> callback) {}
 
   public ProbeConnection(Connection connection, LongSupplier ticker) {
-    super(connection, ticker, Preface.of(SMALLEST, 1), false);
+    super(
+        connection,
+        ticker,
+        Preface.of(MAX_MESSAGE_BYTES, /* maxCalls= */ 1),
+        /* checksums= */ false);
   }
 
   public boolean isLost() {

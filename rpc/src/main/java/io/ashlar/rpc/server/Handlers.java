@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * limits. Thread-safe.
  */
 public final class Handlers {
+  /** Marks a call that the load meter does not count. */
+  static final int NOT_MEASURED = -1;
+
   private final ServerSettings settings;
   private final Transport transport;
   private final ServerInterceptor[] interceptors;
@@ -111,16 +114,19 @@ public final class Handlers {
   }
 
   /**
-   * Returns the load for a client that asks. From then on it is measured, which costs each call.
+   * Returns the load, and turns measuring on. Measuring adds a cost to every call, so it stays off
+   * until a client first requests the load.
    */
   LoadReport measuredLoad() {
     measuring = true;
     return meter.report();
   }
 
-  /** Counts a call that begins; returns the argument of {@link #endLoad}, or -1. */
+  /**
+   * Counts a call that begins; returns the argument of {@link #endLoad}, or {@link #NOT_MEASURED}.
+   */
   int beginLoad() {
-    return measuring ? meter.begin() : -1;
+    return measuring ? meter.begin() : NOT_MEASURED;
   }
 
   void endLoad(int before, long latencyNanos) {

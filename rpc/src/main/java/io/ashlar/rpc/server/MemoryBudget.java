@@ -42,7 +42,10 @@ public final class MemoryBudget {
     }
 
     private boolean fits(long own, long total) {
-      return own <= limit / 2 && total <= (own <= limit / 64 ? limit : limit - limit / 8);
+      long maxPerConnection = limit / 2;
+      boolean mayUseReserve = own <= limit / 64;
+      long reserve = limit / 8;
+      return own <= maxPerConnection && total <= (mayUseReserve ? limit : limit - reserve);
     }
   }
 

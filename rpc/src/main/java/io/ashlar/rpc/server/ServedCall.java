@@ -105,8 +105,8 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** The call's number on the connection. */
   final int stream;
 
-  /** The calls that were running when this one began, or -1 if they are not counted. */
-  private int loadBefore = -1;
+  /** The calls that were running when this one began, or {@link Handlers#NOT_MEASURED}. */
+  private int loadBefore = Handlers.NOT_MEASURED;
 
   /** The encoded arguments, or null once they have been decoded. */
   private @Nullable ByteInput request;
@@ -184,7 +184,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
    */
   final void start(ByteInput bytes, long now) {
     request = bytes;
-    loadBefore = isStreaming() ? -1 : handlers.beginLoad();
+    loadBefore = isStreaming() ? Handlers.NOT_MEASURED : handlers.beginLoad();
     Bulkhead shedder = handlers.shedder();
     Executor batch = handlers.batch();
     if (shedder != null) {

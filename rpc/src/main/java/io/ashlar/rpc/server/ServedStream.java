@@ -42,7 +42,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   private final @Nullable Outbound results;
   private final Decoder<Object> messages;
 
-  /** That of the handler, within the interceptors. */
+  /** The handler's thread context, including anything that the interceptors have set. */
   private volatile ThreadContext context = ThreadContext.NONE;
 
   /** Why a message of the caller was rejected, or null. */

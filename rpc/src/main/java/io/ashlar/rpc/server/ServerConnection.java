@@ -66,6 +66,9 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** Caps a client's timeout, so that arithmetic in nanoseconds does not overflow. */
+  private static final long MAX_TIMEOUT_MICROS = Long.MAX_VALUE / 8_000;
+
   private final ServerEngine server;
   private final Handlers handlers;
   private final Admission admission;
@@ -286,7 +289,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     lastStream = stream;
     int number = (int) Math.min(body.readVarint(), MAX_METHODS);
     long micros = body.readVarint();
-    long left = micros <= 0 ? 0 : Math.min(micros, Long.MAX_VALUE / 8_000) * 1_000;
+    long left = micros <= 0 ? 0 : Math.min(micros, MAX_TIMEOUT_MICROS) * 1_000;
     Metadata metadata =
         (flags & FrameLayout.METADATA) != 0 ? metadataFormat.read(body) : Metadata.empty();
     Announced announced = number >= 0 && number < methods.length ? methods[number] : null;

@@ -239,8 +239,9 @@ public final class ServerEngine {
   }
 
   /**
-   * Ends the connections that remain then. This is never cancelled: without connections it does
-   * nothing, and Netty's threads reject a cancellation once they have ended.
+   * Schedules a task that closes the connections still open after the drain time. The task is never
+   * cancelled: without connections it does nothing, and Netty's threads reject a cancellation once
+   * they have ended.
    */
   private void endAfterDrainTime() {
     try {

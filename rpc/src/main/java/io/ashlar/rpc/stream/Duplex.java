@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * connection's thread.
  */
 public final class Duplex implements FrameSource {
-  /** How often a timeout is checked within its length. */
-  private static final int CHECKS = 4;
+  /** A stream times out after this many consecutive checks without progress. */
+  private static final int CHECKS_PER_TIMEOUT = 4;
 
   /** Whether the connection will call {@link #transmit}. Set by any thread. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -92,7 +92,7 @@ public final class Duplex implements FrameSource {
     if (inbound != null) {
       to.windows.open();
     }
-    long period = Math.max(idleNanos / CHECKS, TimeUnit.MILLISECONDS.toNanos(1));
+    long period = Math.max(idleNanos / CHECKS_PER_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(1));
     timer =
         to.connection
             .executor()
@@ -110,7 +110,7 @@ public final class Duplex implements FrameSource {
       idleChecks = 0;
       isHeartbeatDue = true;
       wake();
-    } else if (++idleChecks == CHECKS) {
+    } else if (++idleChecks == CHECKS_PER_TIMEOUT) {
       onIdle.run();
     }
   }

@@ -24,6 +24,9 @@ public final class Inbound {
   /** Tiny frames are joined, or their arrays would take many times the window. */
   private static final int SMALL_CHUNK = 256;
 
+  /** A message length is a varint of at most five bytes, with seven bits each. */
+  private static final int MAX_LENGTH_BITS = 35;
+
   private static final byte[] NONE = {};
 
   /** The call that receives the stream. Called by the consumer. */
@@ -216,7 +219,7 @@ public final class Inbound {
   /** Returns the next message, or null if none is complete. */
   @Nullable Object poll() {
     release();
-    while (!aborted && (chunk.remaining() > 0 || (hasLength && length == 0) || nextChunk())) {
+    while (!aborted && (chunk.remaining() > 0 || (hasLength && length == 0) || tryNextChunk())) {
       if (!hasLength) {
         readLength();
       } else if (readBody()) {
@@ -236,7 +239,7 @@ public final class Inbound {
     }
   }
 
-  private synchronized boolean nextChunk() {
+  private synchronized boolean tryNextChunk() {
     ByteInput next = chunks.poll();
     if (chunkBytes > 0) {
       quota.release(chunkBytes);
@@ -259,7 +262,7 @@ public final class Inbound {
     length |= (long) (next & 0x7F) << shift;
     shift += 7;
     hasLength = next >= 0;
-    if (shift > 35 || (hasLength && length > maxMessageBytes)) {
+    if (shift > MAX_LENGTH_BITS || (hasLength && length > maxMessageBytes)) {
       reject(
           StatusCode.OUT_OF_RANGE,
           "has " + length + " bytes, maxMessageBytes of the receiver is " + maxMessageBytes);

@@ -16,6 +16,11 @@ public final class FrameLayout {
   /** The size of a header. */
   public static final int HEADER_SIZE = 10;
 
+  static final int TYPE_OFFSET = 3;
+  static final int FLAGS_OFFSET = 4;
+  static final int CODEC_OFFSET = 5;
+  static final int STREAM_OFFSET = 6;
+
   /** The longest body that a receiver accepts. */
   public static final int MAX_BODY = 1 << 17;
 
@@ -102,12 +107,12 @@ public final class FrameLayout {
     target[0] = (byte) (length >>> 16);
     target[1] = (byte) (length >>> 8);
     target[2] = (byte) length;
-    target[3] = (byte) type;
-    target[4] = (byte) flags;
-    target[5] = (byte) codec;
-    target[6] = (byte) (stream >>> 24);
-    target[7] = (byte) (stream >>> 16);
-    target[8] = (byte) (stream >>> 8);
-    target[9] = (byte) stream;
+    target[TYPE_OFFSET] = (byte) type;
+    target[FLAGS_OFFSET] = (byte) flags;
+    target[CODEC_OFFSET] = (byte) codec;
+    target[STREAM_OFFSET] = (byte) (stream >>> 24);
+    target[STREAM_OFFSET + 1] = (byte) (stream >>> 16);
+    target[STREAM_OFFSET + 2] = (byte) (stream >>> 8);
+    target[STREAM_OFFSET + 3] = (byte) stream;
   }
 }

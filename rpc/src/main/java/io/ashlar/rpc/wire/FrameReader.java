@@ -141,7 +141,7 @@ public final class FrameReader {
       throw new ProtocolException(
           "frame length " + length + " exceeds the maximum of " + FrameLayout.MAX_BODY);
     }
-    int flags = array[position + 4];
+    int flags = array[position + FrameLayout.FLAGS_OFFSET];
     boolean isLarge =
         length >= LARGE_FRAME_BYTES
             && length <= FrameLayout.FRAGMENT
@@ -153,9 +153,9 @@ public final class FrameReader {
     if ((flags & ~FrameLayout.KNOWN_FLAGS & 0xFF) != 0) {
       throw new ProtocolException("flags=" + (flags & 0xFF) + ", one of them is unknown");
     }
-    int type = array[position + 3] & 0xFF;
-    int codec = array[position + 5] & 0xFF;
-    int stream = bytes.getInt(bytes.position() + 6);
+    int type = array[position + FrameLayout.TYPE_OFFSET] & 0xFF;
+    int codec = array[position + FrameLayout.CODEC_OFFSET] & 0xFF;
+    int stream = bytes.getInt(bytes.position() + FrameLayout.STREAM_OFFSET);
     int size =
         (flags & FrameLayout.CHECKSUM) != 0 ? verifyChecksum(array, position, length) : length;
     bytes.position(bytes.position() + FrameLayout.HEADER_SIZE + (isLarge ? 0 : length));

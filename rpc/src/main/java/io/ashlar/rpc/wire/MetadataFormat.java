@@ -14,7 +14,7 @@ import java.util.Map;
  * to the connection's thread.
  */
 public final class MetadataFormat {
-  /** No budget counts the value that is kept. */
+  /** Limits the cached value, because it does not count against any memory budget. */
   private static final int MAX_KEPT_BYTES = 4 << 10;
 
   private Metadata last = Metadata.empty();

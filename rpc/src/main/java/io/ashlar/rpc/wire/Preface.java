@@ -37,10 +37,13 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   public static final int MAGIC = 0x41534852;
 
   private static final int HEADER_SIZE = 8;
-  private static final int MAX_SETTINGS = (1 << 14) - HEADER_SIZE;
-  private static final int MAX_MESSAGE = 1;
-  private static final int MAX_CALLS = 2;
-  private static final int WINDOW = 3;
+  private static final int NEWEST_OFFSET = 4;
+  private static final int OLDEST_OFFSET = 5;
+  private static final int SETTINGS_LENGTH_OFFSET = 6;
+  private static final int MAX_SETTINGS_BYTES = (1 << 14) - HEADER_SIZE;
+  private static final int SETTING_MAX_MESSAGE_BYTES = 1;
+  private static final int SETTING_MAX_CALLS = 2;
+  private static final int SETTING_STREAM_WINDOW = 3;
 
   /** {@return the preface of this version} */
   public static Preface of(int maxMessageBytes, int maxCalls) {
@@ -54,10 +57,10 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
    */
   public byte[] encode() {
     ByteOutput settings = new ByteOutput(16);
-    write(settings, MAX_MESSAGE, maxMessageBytes);
-    write(settings, MAX_CALLS, maxCalls);
+    write(settings, SETTING_MAX_MESSAGE_BYTES, maxMessageBytes);
+    write(settings, SETTING_MAX_CALLS, maxCalls);
     if (streamWindow > 0) {
-      write(settings, WINDOW, streamWindow);
+      write(settings, SETTING_STREAM_WINDOW, streamWindow);
     }
     ByteOutput out = new ByteOutput(HEADER_SIZE + settings.size());
     out.writeInt(MAGIC);
@@ -97,16 +100,16 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
     if (available < HEADER_SIZE) {
       return null;
     }
-    int length = bytes.getShort(start + 6) & 0xFFFF;
-    if (length > MAX_SETTINGS) {
+    int length = bytes.getShort(start + SETTINGS_LENGTH_OFFSET) & 0xFFFF;
+    if (length > MAX_SETTINGS_BYTES) {
       throw new ProtocolException(
-          "settings length " + length + " exceeds the maximum of " + MAX_SETTINGS);
+          "settings length " + length + " exceeds the maximum of " + MAX_SETTINGS_BYTES);
     }
     if (available < HEADER_SIZE + length) {
       return null;
     }
-    int newest = bytes.get(start + 4) & 0xFF;
-    int oldest = bytes.get(start + 5) & 0xFF;
+    int newest = bytes.get(start + NEWEST_OFFSET) & 0xFF;
+    int oldest = bytes.get(start + OLDEST_OFFSET) & 0xFF;
     bytes.position(start + HEADER_SIZE + length);
     try {
       return withSettings(
@@ -128,11 +131,11 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
         throw new ProtocolException("setting " + number + " has " + length + " bytes");
       }
       int end = in.remaining() - (int) length;
-      if (number == MAX_MESSAGE) {
+      if (number == SETTING_MAX_MESSAGE_BYTES) {
         maxMessageBytes = limit("maxMessageBytes", in.readVarint());
-      } else if (number == MAX_CALLS) {
+      } else if (number == SETTING_MAX_CALLS) {
         maxCalls = limit("maxCalls", in.readVarint());
-      } else if (number == WINDOW) {
+      } else if (number == SETTING_STREAM_WINDOW) {
         streamWindow = limit("streamWindow", in.readVarint());
       }
       in.skip(in.remaining() - end);

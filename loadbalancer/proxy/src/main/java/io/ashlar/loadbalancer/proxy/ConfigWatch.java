@@ -114,7 +114,7 @@ final class ConfigWatch {
     try {
       proxy.reload(next);
     } catch (ProxyConfigException e) {
-      LOG.debug("the proxy has reported the error", e);
+      LOG.debug("the reload failed; the proxy has already logged the reason", e);
     }
   }
 }

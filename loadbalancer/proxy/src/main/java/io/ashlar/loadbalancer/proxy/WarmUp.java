@@ -113,7 +113,7 @@ final class WarmUp {
               try {
                 task.run();
               } catch (IOException e) {
-                LOG.debug("the warm-up has ended", e);
+                LOG.debug("a warm-up thread stopped after an I/O error", e);
               }
             });
     thread.start();

@@ -87,7 +87,7 @@ class ProxyConfigTest {
           maxBodySize: 0 | | | positive size
           rateLimit: 10 | | | not a rate
           adminToken: short | | | at least 16 characters
-          traceSampling: 2 | | | not a share
+          traceSampling: 2 | | | not a fraction
           allow: none | | | ambiguous
           accessLog: '${NO_SUCH_VARIABLE}' | | | NO_SUCH_VARIABLE is not set
           accessLog: '${oops' | | | a variable is written as
@@ -146,7 +146,7 @@ class ProxyConfigTest {
       delimiter = '|',
       value = {
         "timeout: 2m | timeout: 2w | lb: timeout at line 2, column 10: the value is not a duration",
-        "timeout: 2m | timeot: 2m | lb: the file has an unknown option at line 2, column 1; there are [accessLog, admin",
+        "timeout: 2m | timeot: 2m | lb: the file has an unknown option at line 2, column 1; the valid options are [accessLog, admin",
         "timeout: 2m | transport: fast | lb: transport at line 2, column 12: the value is not auto or nio",
         "timeout: 2m | threads: many | lb: threads at line 2, column 10: the value is not a number",
         "timeout: 2m | timeout: [1] | lb: timeout is not a single value",
@@ -159,7 +159,7 @@ class ProxyConfigTest {
         "[::1]:9002 | 127.0.0.1:9001 | endpoints: 127.0.0.1:9001 is listed twice",
         "endpoints: | servers: | lb: clusters.shop has an unknown option at line 5, column 5",
         "- cluster: shop | - path: / | lb: routes[0] needs exactly one of",
-        "- cluster: shop | - cluster: stop | there is no such cluster, only [shop]",
+        "- cluster: shop | - cluster: stop | there is no such cluster; the configured clusters are [shop]",
         "- cluster: shop | - {cluster: shop, path: a} | routes[0].path at line 7, column 27: the value does not begin with a slash",
         "- cluster: shop | [] | lb: routes is not a list with at least one item",
         "routes: | routes: { | lb: line 7, column 3: expected the node content",

@@ -52,7 +52,7 @@ public final class Affinity {
         idsByToken.put(token, endpoint.id());
       }
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+      throw new IllegalStateException("cannot sign affinity tokens with " + ALGORITHM, e);
     }
   }
 

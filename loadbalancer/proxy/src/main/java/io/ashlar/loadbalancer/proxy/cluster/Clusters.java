@@ -71,7 +71,7 @@ public final class Clusters {
         throw new IllegalArgumentException(
             "clusters."
                 + name
-                + ".source was not passed to ReverseProxy.start, only "
+                + ".source was not passed to ReverseProxy.start; the available sources are "
                 + feeds.keySet());
       }
     });

@@ -104,7 +104,8 @@ public record ClusterConfig(
   /** Tries the policy, because some fail only when a balancer creates them. */
   private static PolicyFactory policy(String name) {
     if (!Policies.names().contains(name)) {
-      throw new IllegalArgumentException("there is no such policy, only " + Policies.names());
+      throw new IllegalArgumentException(
+          "there is no such policy; the available policies are " + Policies.names());
     }
     PolicyFactory policy = Policies.named(name);
     try {
@@ -131,7 +132,7 @@ public record ClusterConfig(
     String[] words = text.strip().split("\\s+", -1);
     Endpoint endpoint = new Endpoint(text, Values.address(words[0]), 1, "", 0, Map.of());
     if (endpoint.address().getPort() == 0) {
-      throw new IllegalArgumentException("the value has the port 0");
+      throw new IllegalArgumentException("an endpoint needs a port above 0");
     }
     boolean isDrained = false;
     for (String word : List.of(words).subList(1, words.length)) {

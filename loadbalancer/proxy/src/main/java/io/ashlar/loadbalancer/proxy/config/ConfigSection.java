@@ -69,7 +69,7 @@ final class ConfigSection {
     for (Object key : map.keySet()) {
       if (!known.contains(String.valueOf(key))) {
         throw new IllegalArgumentException(
-            name() + " has an unknown option" + placeOf(key) + "; there are " + known);
+            name() + " has an unknown option" + placeOf(key) + "; the valid options are " + known);
       }
     }
   }

@@ -81,7 +81,7 @@ public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, F
     }
     Set<Integer> statuses = union(section.list("status", Values::statuses));
     if (statuses.isEmpty()) {
-      throw section.error("status", "no server could be healthy");
+      throw section.error("status", "at least one status is needed, or no server could be healthy");
     }
     return new Check(
         path.equals("tcp") ? null : path,

@@ -173,7 +173,8 @@ final class RouteParser {
     UnaryOperator<String> known =
         name -> {
           if (!clusters.contains(name)) {
-            throw new IllegalArgumentException("there is no such cluster, only " + clusters);
+            throw new IllegalArgumentException(
+                "there is no such cluster; the configured clusters are " + clusters);
           }
           return name;
         };

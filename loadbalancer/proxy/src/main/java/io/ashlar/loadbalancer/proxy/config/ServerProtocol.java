@@ -21,7 +21,7 @@ public record ServerProtocol(boolean http2, @Nullable TlsContext tls, @Nullable 
             text -> {
               if (!text.equals("http1") && !text.equals("http2")) {
                 throw new IllegalArgumentException(
-                    "the value is not http1 or http2; TLS is the option tls");
+                    "the value is not http1 or http2; to enable TLS, use the option tls");
               }
               return text.equals("http2");
             });

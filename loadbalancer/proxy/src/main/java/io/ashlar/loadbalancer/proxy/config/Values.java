@@ -63,7 +63,7 @@ final class Values {
 
   static double share(String text) {
     if (!text.matches("[01]|\\d?\\.\\d+") || Double.parseDouble(text) > 1) {
-      throw new IllegalArgumentException("the value is not a share from 0 to 1");
+      throw new IllegalArgumentException("the value is not a fraction from 0 to 1");
     }
     return Double.parseDouble(text);
   }

@@ -148,13 +148,13 @@ public final class AccessLog implements AutoCloseable {
       file.write(lines.toString().getBytes(StandardCharsets.UTF_8));
       file.flush();
       if (isBroken) {
-        LOG.info("the access log is written again; {} lines were lost so far", dropped());
+        LOG.info("the access log is writable again; {} lines were lost so far", dropped());
       }
       isBroken = false;
     } catch (IOException e) {
       dropped.add(count);
       if (!isBroken) {
-        LOG.error("the access log cannot be written, and loses lines until it can", e);
+        LOG.error("the access log cannot be written; lines are dropped until a write succeeds", e);
       }
       isBroken = true;
     }

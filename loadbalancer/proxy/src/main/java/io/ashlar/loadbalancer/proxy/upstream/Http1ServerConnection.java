@@ -187,7 +187,8 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     boolean isTunnel = head.status() == 101;
     if (isTunnel
         && (current.request().upgrade() == null || head.headers().count(HeaderName.UPGRADE) == 0)) {
-      throw new MalformedMessageException(502, "unexpected change of the protocol");
+      throw new MalformedMessageException(
+          502, "status 101 without an Upgrade header in the request or in the response");
     }
     if (isTunnel) {
       channel.allowHalfClosure();

@@ -111,15 +111,23 @@ final class Http2ServerConnection extends Http2Link {
     return new ResponseFrames();
   }
 
+  /** Returns whether another stream may be opened, not counting expired resets, which it drops. */
   boolean hasCapacity() {
+    if (!isUsable()) {
+      return false;
+    }
+    tolerance.dropExpiredResets(resources.coarseNanos());
+    return tolerance.allowsStream(connection().numActiveStreams());
+  }
+
+  private boolean isUsable() {
     return !isRetired
         && context().channel().isActive()
         && !connection().goAwayReceived()
         && !connection().goAwaySent()
         && connection().local().canOpenStream()
         && pingTimer == null
-        && hasSendWindow()
-        && tolerance.allowsStream(connection().numActiveStreams(), resources.coarseNanos());
+        && hasSendWindow();
   }
 
   /** Uploads that the server does not read can use up the window of the whole connection. */

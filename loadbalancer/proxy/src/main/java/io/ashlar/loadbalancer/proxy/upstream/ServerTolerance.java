@@ -33,11 +33,18 @@ final class ServerTolerance {
   private int tinyFrames;
   private boolean mayPing = true;
 
-  /** Returns whether another stream would be tolerated even if all streams were then reset. */
-  boolean allowsStream(int openStreams, long now) {
+  /** Drops the resets that are too old for the server to count. */
+  void dropExpiredResets(long now) {
     while (!resetTimes.isEmpty() && now - resetTimes.getFirst() > RESET_PERIOD_NANOS) {
       resetTimes.removeFirst();
     }
+  }
+
+  /**
+   * Returns whether another stream would be tolerated even if all streams were then reset. Expired
+   * resets count until {@link #dropExpiredResets} is called.
+   */
+  boolean allowsStream(int openStreams) {
     return resetTimes.size() + openStreams < MAX_RESETS && tinyFrames < MAX_TINY_FRAMES / 2;
   }
 

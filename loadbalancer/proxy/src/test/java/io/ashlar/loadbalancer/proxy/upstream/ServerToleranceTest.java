@@ -13,6 +13,6 @@ class ServerToleranceTest {
     assertThat(IntStream.rangeClosed(1, 1_000_000).allMatch(tolerance::tryTinyFrame)).isFalse();
 
     assertThat(tolerance.tryTinyFrame(1)).isTrue();
-    assertThat(tolerance.allowsStream(0, 0)).isFalse();
+    assertThat(tolerance.allowsStream(/* openStreams= */ 0)).isFalse();
   }
 }
