@@ -23,7 +23,7 @@ public final class TableIdentity {
    * differ, it has no effect and returns false.
    */
   public interface Guarded {
-    boolean run(String expectedId) throws SQLException;
+    boolean tryExecute(String expectedId) throws SQLException;
   }
 
   public TableIdentity(Database database, String part, String table) {
@@ -58,19 +58,19 @@ public final class TableIdentity {
   }
 
   /**
-   * Runs a guarded statement and returns true, or throws {@link IllegalStateException} if the
-   * statement's connection leads to a different table.
+   * Runs a guarded statement.
+   *
+   * @throws IllegalStateException if the statement's connection leads to a different table
    */
-  public boolean require(Guarded statement) throws SQLException {
-    if (statement.run(expectedId)) {
-      return true;
+  public void execute(Guarded statement) throws SQLException {
+    if (statement.tryExecute(expectedId)) {
+      return;
     }
     expectedId = lookUp(database, query); // The database may have been restored from a dump.
-    if (statement.run(expectedId)) {
-      return true;
+    if (!statement.tryExecute(expectedId)) {
+      throw new IllegalStateException(
+          "the connection leads to another database or schema than the builder's data source,"
+              + " so nothing would read this row: build one instance for each database or schema");
     }
-    throw new IllegalStateException(
-        "the connection leads to another database or schema than the builder's data source,"
-            + " so nothing would read this row: build one instance for each database or schema");
   }
 }

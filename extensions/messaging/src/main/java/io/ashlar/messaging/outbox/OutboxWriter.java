@@ -37,8 +37,9 @@ final class OutboxWriter {
                 "the connection is in auto-commit mode, so the message would not commit together"
                     + " with your data: call setAutoCommit(false), or send inside a transaction");
           }
-          return identity.require(
+          identity.execute(
               table -> Sql.update(transaction, insert, id, key, now, topic, bytes, table) > 0);
+          return id;
         });
   }
 }
