@@ -3,11 +3,11 @@ package io.ashlar.examples.course.homework;
 import java.util.Arrays;
 
 /**
- * Week 9: estimates percentiles within 10 %, in a fixed amount of memory. Latencies range from one
+ * Week 9: estimates percentiles within 10%, in a fixed amount of memory. Latencies range from one
  * microsecond to a billion. Keep all state in {@code counts}.
  */
 public final class LatencyHistogram {
-  /** Each bucket begins 10 % above the previous one, so 218 buckets reach a billion. */
+  /** Each bucket begins 10% above the previous one, so 218 buckets reach a billion. */
   private static final double GROWTH = 1.1;
 
   final long[] counts = new long[256];

@@ -30,7 +30,7 @@ public class CapacityBenchmark {
   @Param("1000")
   public int servers;
 
-  /** Returns the probability that a request waits, at a utilization of 90 %. */
+  /** Returns the probability that a request waits, at a utilization of 90%. */
   @Benchmark
   public double waitProbability() {
     return Erlang.waiting(servers, 0.9 * servers);

@@ -69,7 +69,7 @@ final class RocksDbState implements AutoCloseable {
     }
   }
 
-  /** Replaces the store by a checkpoint. */
+  /** Replaces the store with a checkpoint. */
   void restore(Path checkpoint) throws RocksDBException, IOException {
     store.close();
     RocksDB.destroyDB(directory.toString(), options);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * @param theirs the peer's median, rounded in the same way
  * @param lowestRatio the lowest ratio of a single round
  * @param highestRatio the highest ratio of a single round
- * @param noise by how much the medians of Ashlar's two runs differ, such as 0.05 for 5 %
+ * @param noise by how much the medians of Ashlar's two runs differ, such as 0.05 for 5%
  * @param origin the number of rounds, the JDK and the commit
  */
 record Comparison(

@@ -111,7 +111,7 @@ public class YcsbBenchmark {
     return store.get(popularKey());
   }
 
-  /** 95 % scans of 1 to 100 records, and 5 % inserts. */
+  /** 95% scans of 1 to 100 records, and 5% inserts. */
   @Benchmark
   public void workloadE(Blackhole entries) throws Exception {
     ThreadLocalRandom random = ThreadLocalRandom.current();

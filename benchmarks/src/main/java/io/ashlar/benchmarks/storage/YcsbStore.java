@@ -12,6 +12,6 @@ interface YcsbStore extends MeasuredStore {
   /** Returns the value of a key that exists. */
   byte[] get(byte[] key) throws Exception;
 
-  /** Passes the keys and values of at most so many entries, from a key on. */
+  /** Passes the keys and values of a limited number of entries, beginning at a key. */
   void scan(byte[] from, int count, BiConsumer<byte[], byte[]> entries) throws Exception;
 }

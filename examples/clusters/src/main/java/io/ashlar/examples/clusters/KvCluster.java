@@ -53,7 +53,7 @@ final class KvCluster implements AutoCloseable {
     return servers.member(name);
   }
 
-  /** Starts a node that is no member yet, and returns its name. */
+  /** Starts a node that is not a member yet, and returns its name. */
   String startNew() throws IOException {
     String name = allocate();
     start(name);

@@ -30,7 +30,7 @@ final class Broadcast<T> {
     subscribers.forEach(Subscriber::wake);
   }
 
-  /** Delivers the present value in this thread, and returns what ends the subscription. */
+  /** Delivers the current value in this thread, and returns what ends the subscription. */
   Runnable subscribe(Consumer<? super T> listener) {
     Subscriber subscriber = new Subscriber(Objects.requireNonNull(listener, "listener"));
     subscriber.deliver();

@@ -10,7 +10,7 @@ public interface Feed<T> extends AutoCloseable {
   Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /**
-   * {@return the present state at the first call; null if the backend has lost its history, so that
+   * {@return the current state at the first call; null if the backend has lost its history, so that
    * a new feed is needed} Later calls first wait for a change, or for {@link #MAX_WAIT}.
    */
   @Nullable T next();

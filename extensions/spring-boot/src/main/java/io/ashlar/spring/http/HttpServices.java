@@ -168,7 +168,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
     });
   }
 
-  /** Passes the present balancers and each later one to a listener. */
+  /** Passes the current balancers and each later one to a listener. */
   void follow(Consumer<LoadBalancer> listener) {
     lock.lock();
     try {

@@ -71,7 +71,7 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
     return inbox;
   }
 
-  /** Passes the present inboxes and each later one to a follower. */
+  /** Passes the current inboxes and each later one to a follower. */
   synchronized void follow(Consumer<Inbox> follower) {
     followers.add(follower);
     running.values().forEach(follower);

@@ -46,7 +46,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
     this.context = context;
   }
 
-  /** Passes the present server and each later one to a listener. */
+  /** Passes the current server and each later one to a listener. */
   void follow(Consumer<RpcServer> listener) {
     listeners.add(listener);
     Optional.ofNullable(server).ifPresent(listener);

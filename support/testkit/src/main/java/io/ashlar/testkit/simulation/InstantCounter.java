@@ -1,7 +1,7 @@
 package io.ashlar.testkit.simulation;
 
 /**
- * A count of the events at the present instant; it restarts with the next instant.
+ * A count of the events at the current instant; it restarts with the next instant.
  *
  * <p>The instant and the count together identify an event across runs. A global counter would not,
  * because it changes whenever an earlier event is added or removed.

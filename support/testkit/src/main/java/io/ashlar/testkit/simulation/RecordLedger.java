@@ -69,7 +69,7 @@ public final class RecordLedger {
         .toList();
   }
 
-  /** Whether each record would keep so many copies if this node's were destroyed. */
+  /** Whether each record would keep this many copies if this node's were destroyed. */
   boolean canLose(SimulatedNode node, int minIntactReplicas) {
     for (BitSet nodes : copies.values()) {
       if (nodes.get(node.index()) && nodes.cardinality() - 1 < minIntactReplicas) {

@@ -29,7 +29,7 @@ public final class SimulatedConnection {
   /** A connection with more unsent bytes is not writable. */
   private static final int HIGH_WATER = 1 << 16;
 
-  /** It is writable again with at most so many. */
+  /** The connection becomes writable again once at most this many bytes are pending. */
   private static final int LOW_WATER = 1 << 15;
 
   /** The longest wait between two pieces of one arrival. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An executor for the code under test that schedules tasks in virtual time.
  *
- * <p>Tasks given to {@code execute} run at the present instant, after the running task has ended,
+ * <p>Tasks given to {@code execute} run at the current instant, after the running task has ended,
  * in the order given. Methods that would block ({@code invokeAll}, {@code invokeAny}) are rejected;
  * {@code awaitTermination} returns immediately, because no time can pass while a task waits for it.
  *

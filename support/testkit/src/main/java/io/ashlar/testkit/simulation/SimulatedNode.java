@@ -288,7 +288,7 @@ public final class SimulatedNode {
   }
 
   /**
-   * Begins the next incarnation of the node at the present instant; if the node itself calls this,
+   * Begins the next incarnation of the node at the current instant; if the node itself calls this,
    * after the running event. Does nothing if the node is up.
    */
   public void restart() {

@@ -113,7 +113,7 @@ public final class Simulation {
   }
 
   /**
-   * Adds a node, which starts at the present instant.
+   * Adds a node, which starts at the current instant.
    *
    * @param name a name no other node has
    * @param program the program it runs

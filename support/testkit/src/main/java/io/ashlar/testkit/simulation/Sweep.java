@@ -23,7 +23,7 @@ final class Sweep {
   private static final int SHOWN_SEEDS = 10;
   private static final int RUNS_PER_LINE = 1_000;
 
-  /** So many runs may be complete, for each thread, while an earlier one takes long. */
+  /** How many runs may finish for each thread while an earlier run is still in progress. */
   private static final int RUNS_AHEAD = 16;
 
   private final SweepPlan plan;

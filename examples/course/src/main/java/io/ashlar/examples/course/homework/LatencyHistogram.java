@@ -3,7 +3,7 @@ package io.ashlar.examples.course.homework;
 import java.util.Arrays;
 
 /**
- * Week 9: estimates percentiles within 10 %, in a fixed amount of memory. Latencies range from one
+ * Week 9: estimates percentiles within 10%, in a fixed amount of memory. Latencies range from one
  * microsecond to a billion. Keep all state in {@code counts}.
  */
 public final class LatencyHistogram {

@@ -37,7 +37,7 @@ public final class PhotoService {
 
   /**
    * Returns the number of servers for the views, divided equally among three zones. A server can
-   * handle 1,000 views a second, and must stay within 70 % of that even while one zone is down.
+   * handle 1,000 views a second, and must stay within 70% of that even while one zone is down.
    */
   public long servers() {
     throw new Todo("Use Fleet.servers, and then add a spare zone.");

@@ -41,7 +41,7 @@ class BalancingPolicyTest {
 
   /**
    * Simulates 20 servers with one call at a time. A call takes 10 ms on average, and ten times as
-   * long on two of the servers. Calls arrive at 90 % of the total capacity.
+   * long on two of the servers. Calls arrive at 90% of the total capacity.
    */
   private static double p99Millis(PolicyFactory policy) {
     double[] now = {0};

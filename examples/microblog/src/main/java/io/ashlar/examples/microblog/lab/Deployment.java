@@ -234,7 +234,7 @@ final class Deployment implements AutoCloseable {
   }
 
   /**
-   * Starts a process that is down, and waits for it. An instance gets the present configuration.
+   * Starts a process that is down, and waits for it. An instance gets the current configuration.
    */
   void restart(String process) {
     if (instances.contains(process)) {

@@ -29,7 +29,7 @@ public interface Operations {
       Map<String, CircuitState> breakers,
       int pullThreshold) {}
 
-  /** {@return the present state} */
+  /** {@return the current state} */
   @Idempotent
   Status status();
 

@@ -26,7 +26,7 @@ public final class Mirror implements AutoCloseable {
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
   private final Thread watcher;
 
-  /** Waits for the present entries, and follows their changes. */
+  /** Waits for the current entries, and follows their changes. */
   public Mirror(ReplicatedMap map, String prefix) {
     this.map = map;
     this.prefix = prefix;

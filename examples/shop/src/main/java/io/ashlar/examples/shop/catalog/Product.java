@@ -32,7 +32,9 @@ record Product(
       @Min(1) @Max(100_000_000) long priceCents,
       @Min(0) @Max(100_000_000) int stock) {}
 
-  /** The form of version 2, which has replaced {@code priceCents} by an amount with a currency. */
+  /**
+   * The form of version 2, which has replaced {@code priceCents} with an amount and its currency.
+   */
   @Schema(name = "ProductV2")
   record V2(long id, String name, String description, String category, Price price, int stock) {}
 

@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Traffic implements AutoCloseable {
   static final int STOCK = 1_000_000;
 
-  /** So many that the limits for each customer stay out of reach. */
+  /** Enough customers that none of them reaches its rate limit. */
   private static final int CUSTOMERS = 500;
 
   private static final Duration TOKEN_USE = Duration.ofMinutes(30);

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <p>It looks up the owners of a million evenly spaced hashes. For rings and tables, this is as
  * precise as measuring their arcs. Placements that mix hashes again have a random error of {@code
- * sqrt(members / 2^20)}, which is 1 % for a hundred members.
+ * sqrt(members / 2^20)}, which is 1% for a hundred members.
  */
 public final class RingAnalyzer {
   private static final int HASHES = 1 << 20;

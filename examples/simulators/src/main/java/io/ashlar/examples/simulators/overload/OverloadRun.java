@@ -119,7 +119,7 @@ public final class OverloadRun {
 
   /**
    * Returns when the client had recovered: the first second after the overload from which more than
-   * 90 % of the requests succeeded until the end. The share is computed for each second, or for
+   * 90% of the requests succeeded until the end. The share is computed for each second, or for
    * windows of up to ten seconds, so that each contains 200 requests.
    *
    * @return seconds from the beginning; empty if the client did not recover

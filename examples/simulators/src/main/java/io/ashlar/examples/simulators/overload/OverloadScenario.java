@@ -42,7 +42,7 @@ public record OverloadScenario(Service service, Demand demand, Duration length, 
 
   /**
    * {@return a scenario of five minutes with ten workers that take 10 milliseconds per request} The
-   * load is 70 % of their capacity, and 250 % during ten seconds.
+   * load is 70% of their capacity, and 250% during ten seconds.
    *
    * @param seed seed of all random numbers
    */
