@@ -78,7 +78,7 @@ class EvictionListenerTest {
     assertThat(evicted).containsExactly("eviction", "removal");
   }
 
-  /** Another thread is telling the listener: a removal listener's notice would be left to it. */
+  /** Another thread is calling the listener: a removal listener's notice would be left to it. */
   @Test
   void runsBeforeTheEvictingOperationReturns() {
     CountDownLatch slow = new CountDownLatch(1);
@@ -107,7 +107,7 @@ class EvictionListenerTest {
           cache.put(3, "c");
           return List.copyOf(evicted);
         });
-    other.awaitBlockedIn("tell");
+    other.awaitBlockedIn("report");
     assertThat(cache.getIfPresent(3)).isEqualTo("c"); // only the thread that evicts waits
     slow.countDown();
 
