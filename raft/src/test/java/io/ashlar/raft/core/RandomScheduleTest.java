@@ -27,12 +27,12 @@ class RandomScheduleTest {
   private static final int MACHINES = 6;
   private static final int STEPS = 6_000;
   private static final int MAX_IN_FLIGHT = 30;
-  private static final int SEEDS_FOR_ALL_SITUATIONS = 300;
+  private static final int SEEDS_FOR_ALL_SITUATIONS = 600;
 
   @Test
   void everyDecisionFollowsItsRule() {
     Map<String, Integer> counts = new TreeMap<>();
-    SweepPlan plan = Sweeps.seeds(Tier.select(10, 300, 20_000));
+    SweepPlan plan = Sweeps.seeds(Tier.select(10, SEEDS_FOR_ALL_SITUATIONS, 20_000));
 
     for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
       try {
@@ -79,6 +79,9 @@ class RandomScheduleTest {
     /** Above 1, time passes faster than the members work, so that leaders often time out. */
     final int haste;
 
+    /** One in so many attempts finishes a read, so that the log can change during slow reads. */
+    final int readDelay;
+
     /** A bit for each member on the other side of a partition. */
     int side;
 
@@ -93,6 +96,7 @@ class RandomScheduleTest {
       calm = 10 << random.nextInt(4);
       haste = 1 + random.nextInt(3);
       batch = 1 + random.nextInt(3);
+      readDelay = random.nextBoolean() ? 1 : 32;
       history = new WatchedCore.History(Cores.voters(2 + random.nextInt(4)), counts);
       int batchBytes = 1 << random.nextInt(9);
       int window = 1 << random.nextInt(5);
@@ -152,7 +156,11 @@ class RandomScheduleTest {
         case READ_AT_LEADER, READ -> member.read();
         case TICK -> member.input(RaftCore::tick);
         case APPLY -> member.apply();
-        case FINISH_READ -> member.finishRead();
+        case FINISH_READ -> {
+          if (random.nextInt(readDelay) == 0) {
+            member.finishRead();
+          }
+        }
         case DELIVER_LATE -> {
           if (!late.isEmpty()) {
             deliver(late.remove(late.size() - 1 - random.nextInt(Math.min(late.size(), 40))));
