@@ -9,6 +9,9 @@
  */
 module io.ashlar.cache.redis {
   requires io.ashlar.cache;
+  // Lettuce is an automatic module, so it cannot require the modules of Netty that it uses.
+  requires io.netty.handler;
+  requires io.netty.resolver.dns;
   requires lettuce.core;
   requires org.slf4j;
   requires static micrometer.core;
