@@ -14,6 +14,8 @@ import io.ashlar.resilience.call.Observation;
 import io.ashlar.resilience.call.TriedEndpoints;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -250,6 +252,42 @@ public final class LoadBalancer implements AutoCloseable {
         ? Optional.empty()
         : Optional.ofNullable(
             begin(view, index, start, view.snapshot().member(index).takeOrigin(), false));
+  }
+
+  /**
+   * Begins a retry on an endpoint that may be {@linkplain HealthReason#EJECTED ejected}. This is
+   * the last resort when a connection has failed and {@link #lease(Predicate)} finds no other
+   * endpoint: during a rolling restart, the ejected endpoints are the ones that work again.
+   *
+   * <p>The call bypasses the policy, and goes to the first endpoint of the best priority. It never
+   * goes to an endpoint that is drained, has no weight or fails its active checks.
+   *
+   * @param allowed returns whether an endpoint is accepted
+   * @return a lease, to be closed with the outcome of the call; empty if there is no such endpoint,
+   *     or if the balancer is closed
+   */
+  public Optional<Lease> leaseIgnoringEjections(Predicate<? super Endpoint> allowed) {
+    long start = clusterContext.now();
+    RoutingSnapshot view = cluster.view();
+    List<Member> members = view.snapshot().members();
+    Comparator<Integer> byPriority =
+        Comparator.comparingInt(index -> members.get(index).endpoint().priority());
+    List<Integer> candidates =
+        view.indices().values().stream()
+            .sorted(byPriority.thenComparing(Comparator.naturalOrder()))
+            .toList();
+    for (int index : candidates) {
+      Member member = members.get(index);
+      if (member.mayServe()
+          && !member.has(HealthReason.PROBE_FAILED)
+          && allowed.test(member.endpoint())) {
+        Lease lease = begin(view, index, start, CallOrigin.RETRY, /* ignoresCircuit= */ true);
+        if (lease != null) {
+          return Optional.of(lease);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static IntPredicate exclusion(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {

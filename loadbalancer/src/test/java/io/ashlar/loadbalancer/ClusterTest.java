@@ -56,6 +56,27 @@ class ClusterTest {
   }
 
   @Test
+  void lastResortReachesAnEjectedEndpointButNeverADrainedOne() {
+    LoadBalancer balancer =
+        LoadBalancer.builder().source(EndpointSource.fixed(endpoints(2))).ticker(time).build();
+    Member a = balancer.snapshot().member(0);
+    for (int i = 0; i < 5; i++) {
+      balancer.leaseEndpoint("a").orElseThrow().close(Outcome.FAILURE);
+    }
+    assertThat(a.has(HealthReason.EJECTED)).isTrue();
+
+    Lease lease = balancer.leaseIgnoringEjections(a.endpoint()::equals).orElseThrow();
+    assertThat(a.inFlight()).isEqualTo(1);
+    lease.close(Outcome.SUCCESS);
+    assertThat(a.inFlight()).isZero();
+
+    balancer.drain("a");
+    assertThat(balancer.leaseIgnoringEjections(a.endpoint()::equals)).isEmpty();
+    balancer.close();
+    assertThat(balancer.leaseIgnoringEjections(any -> true)).isEmpty();
+  }
+
+  @Test
   void keepsItsPolicyWhenTheNextOneFails() {
     LoadBalancer balancer = balancer(new EndpointFeed(endpoints(2)), Duration.ZERO);
 

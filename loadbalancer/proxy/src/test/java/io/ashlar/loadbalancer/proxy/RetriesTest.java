@@ -1,10 +1,12 @@
 package io.ashlar.loadbalancer.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.process.FreePorts;
 import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
@@ -57,6 +59,34 @@ class RetriesTest {
       assertThat(origin.requests).extracting(Http2Origin.Request::body).containsExactly("{}", "{}");
     }
     assertThat(log).content().contains("\"attempts\":2", "retried after server-going-away");
+  }
+
+  /** A rolling restart can reach the last server before the others' ejections have ended. */
+  @Test
+  void retryReachesAnEjectedServerWhenTheLastHealthyOneStops() throws IOException {
+    int port = FreePorts.next();
+    Origin.Handler ok =
+        (request, out) -> {
+          out.write(Origin.response(200, "restarted").getBytes(ISO_8859_1));
+          return true;
+        };
+    try (Origin last = Origin.named("last");
+        ReverseProxy proxy = ReverseProxy.start(Proxies.config("", "", port, last.port()));
+        Client client = new Client(proxy.address())) {
+      for (int sent = 0; !Proxies.admin(proxy, "/status").contains("ejected"); sent++) {
+        assertThat(sent).as("requests before the ejection").isLessThan(5_000);
+        assertThat(client.get("/").response()).endsWith("last");
+      }
+
+      try (Origin restarted = new Origin(port, ok)) {
+        last.stop();
+
+        for (int i = 0; i < 50; i++) {
+          assertThat(client.get("/").response()).endsWith("restarted");
+        }
+        assertThat(restarted.requests).hasSize(50);
+      }
+    }
   }
 
   @Seeds(2)

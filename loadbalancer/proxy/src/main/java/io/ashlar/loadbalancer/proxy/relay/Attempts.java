@@ -13,6 +13,7 @@ import io.ashlar.resilience.Outcome;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,11 @@ final class Attempts {
     RequestHead request = requester.request();
     String preferred = cluster.stickyServer(request);
     String key = cluster.config().key().of(request, client);
-    Lease next = cluster.lease(key, preferred, tried);
+    return tryUse(cluster.lease(key, preferred, tried));
+  }
+
+  /** Makes a lease that of the next attempt. Returns false if there is none. */
+  private boolean tryUse(@Nullable Lease next) {
     if (next != null) {
       if (count > 0) {
         next.markRetry();
@@ -196,8 +201,24 @@ final class Attempts {
     tried = Stream.concat(tried.stream(), Stream.of(serverId())).toList();
     // A request that has reached no server adds no load, so it needs no budget.
     boolean isFree = cause.isUnreachable() || cause == Cause.SERVER_GOING_AWAY;
-    return (isFree || cluster.retryBudget().tryWithdraw())
-        && (selectServer() || (wasDeclined && selectAnyServer()));
+    if (!isFree && !cluster.retryBudget().tryWithdraw()) {
+      return false;
+    }
+    if (selectServer()) {
+      return true;
+    }
+    if (wasDeclined) {
+      return selectAnyServer();
+    }
+    boolean mayHaveStopped = cause.isUnreachable() || cause == Cause.SERVER_CLOSED;
+    return mayHaveStopped && selectEjectedServer();
+  }
+
+  /** During a rolling restart, the servers that work again may still be ejected. */
+  private boolean selectEjectedServer() {
+    Optional<Lease> next =
+        cluster.balancer().leaseIgnoringEjections(endpoint -> !tried.contains(endpoint.id()));
+    return tryUse(next.orElse(null));
   }
 
   private boolean selectAnyServer() {
