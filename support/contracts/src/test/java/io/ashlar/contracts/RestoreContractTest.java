@@ -214,7 +214,43 @@ class RestoreContractTest {
     Files.createDirectories(file.getParent());
     Files.writeString(file, "MANIFEST-000005\n"); // As in the CURRENT of RocksDB.
 
-    assertHomeIsRejected(store, "/home/" + name.split("/", 2)[0]);
+    assertIsRejected(store, "/home", "/home/" + name.split("/", 2)[0]);
+  }
+
+  /** A store does not open beside such a file, and the restore that followed once deleted it. */
+  @ParameterizedTest
+  @CsvSource({
+    "LSM, /store/20270101.log",
+    "LSM, /store/270101.log",
+    "BTREE, /store/log/20270101.log"
+  })
+  void dailyLogInsideAStoreIsRejectedUntilItIsMovedAway(Store store, String name)
+      throws IOException {
+    prepare(store, SeededRandom.of(1));
+    Files.writeString(disk.getPath(name), "09:00:00 INFO The application has started\n");
+
+    assertIsRejected(store, "/store", name);
+
+    Files.move(disk.getPath(name), disk.getPath("/application.log"));
+    store.restore(disk.getPath("/backup"), disk.getPath("/store"));
+    assertThat(store.addAndRead(disk.getPath("/store"), Map.of())).isEqualTo(backedUp);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LSM, /store/123456.log, 0",
+    "LSM, /store/123456.log, 4096",
+    "BTREE, /store/log/123456.log, 0",
+    "BTREE, /store/log/123456.log, 4096"
+  })
+  void unwrittenSegmentOfALongLivedStoreIsReplaced(Store store, String name, int zeroBytes)
+      throws IOException {
+    prepare(store, SeededRandom.of(1));
+    Files.write(disk.getPath(name), new byte[zeroBytes]);
+
+    store.restore(disk.getPath("/backup"), disk.getPath("/store"));
+
+    assertThat(store.addAndRead(disk.getPath("/store"), Map.of())).isEqualTo(backedUp);
   }
 
   @Test
@@ -224,16 +260,17 @@ class RestoreContractTest {
             disk.getPath("/home/log"), LogOptions.synced(), (bytes, offset, length) -> {})
         .close();
 
-    assertHomeIsRejected(Store.BTREE, "/home/log");
+    assertIsRejected(Store.BTREE, "/home", "/home/log");
   }
 
-  private void assertHomeIsRejected(Store store, String namedFile) throws IOException {
-    Path home = disk.getPath("/home");
-    Map<String, String> before = contentOf(home);
-    assertThatThrownBy(() -> store.restore(disk.getPath("/backup"), home))
+  private void assertIsRejected(Store store, String directory, String namedFile)
+      throws IOException {
+    Path target = disk.getPath(directory);
+    Map<String, String> before = contentOf(target);
+    assertThatThrownBy(() -> store.restore(disk.getPath("/backup"), target))
         .isExactlyInstanceOf(StorageException.class)
         .hasMessageContainingAll(namedFile, "empty the directory");
-    assertThat(contentOf(home)).isEqualTo(before);
+    assertThat(contentOf(target)).isEqualTo(before);
   }
 
   private static List<Path> filesIn(Path directory) throws IOException {

@@ -12,9 +12,16 @@ import java.util.function.Predicate;
  * <p>Other programs use names such as {@code log} and {@code 20270101.log} too, so a name counts
  * only in a directory that is known to hold a store. There it has to suffice, because the files
  * that a restore replaces are often corrupt. Even such a directory is rejected for a folder that no
- * store would create, or for an unknown file in the folder of its log.
+ * store would create, for an unknown file in the folder of its log, or for a text log that is named
+ * after a date.
  */
 final class RestoreTarget {
+  /**
+   * The smallest number that can be a date, such as {@code 270101}. Segments are counted from 1, so
+   * text in a file with a lower number is taken for corruption, which must not prevent a restore.
+   */
+  private static final long MIN_DATE_NUMBER = 100_000;
+
   private RestoreTarget() {}
 
   /**
@@ -35,7 +42,7 @@ final class RestoreTarget {
     for (Path file : affected) {
       if (kind.isLogFolder(nameOf(file))) {
         requireLog(target, file);
-      } else if (isFolder(file) || StoreRestore.isCopy(nameOf(file), kind)) {
+      } else if (isFolder(file) || StoreRestore.isCopy(nameOf(file), kind) || isDailyLog(file)) {
         throw foreign(target, file);
       }
     }
@@ -52,9 +59,18 @@ final class RestoreTarget {
       throw foreign(target, folder);
     }
     for (Path file : StoreDirectory.readOnly(folder).files()) {
-      if (!StoreKind.LOG.owns(nameOf(file)) || isFolder(file)) {
+      if (!StoreKind.LOG.owns(nameOf(file)) || isFolder(file) || isDailyLog(file)) {
         throw foreign(target, file);
       }
+    }
+  }
+
+  private static boolean isDailyLog(Path file) {
+    if (FileKind.LOG.number(nameOf(file)) < MIN_DATE_NUMBER) {
+      return false;
+    }
+    try (ReadableFile content = ReadableFile.open(file)) {
+      return TextFiles.beginsWithText(content);
     }
   }
 

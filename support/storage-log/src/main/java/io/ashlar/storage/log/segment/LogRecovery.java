@@ -1,7 +1,5 @@
 package io.ashlar.storage.log.segment;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.PositionedRecordConsumer;
@@ -12,12 +10,12 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.TextFiles;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import io.ashlar.storage.log.record.LogLayout;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.SegmentHeader;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -240,19 +238,8 @@ public final class LogRecovery {
 
   /** Recognizes a file such as {@code 20261226.log}, which must not be deleted as a torn tail. */
   private static boolean isText(ReadableFile file) {
-    byte[] start = new byte[(int) Math.min(file.size(), 64)];
-    file.read(0, start, 0, start.length);
-    for (byte b : start) {
-      if (b >= 0 && b < '\t') {
-        return false; // The type of a fragment is such a byte.
-      }
-    }
-    return start.length > LogLayout.TYPE && isUtf8(start);
-  }
-
-  private static boolean isUtf8(byte[] start) {
-    CharBuffer text = CharBuffer.allocate(start.length);
-    return !UTF_8.newDecoder().decode(ByteBuffer.wrap(start), text, false).isError();
+    // A segment that was torn before the type of its first fragment can look like text by chance.
+    return file.size() > LogLayout.TYPE && TextFiles.beginsWithText(file);
   }
 
   /** Makes the valid records durable and removes everything after them. */
