@@ -2,6 +2,7 @@ package io.ashlar.storage.btree.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Stores;
@@ -9,12 +10,21 @@ import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.files.CrashFileSystem;
+import io.ashlar.testkit.files.CrashPolicy;
+import io.ashlar.testkit.files.FileOperation;
+import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.recovery.DurableStore;
 import io.ashlar.testkit.recovery.DurableStoreContract;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
@@ -49,6 +59,47 @@ class StorePowerLossTest extends DurableStoreContract {
     Stores.put(store, 0, 1, "after the crash");
     assertThat(store.verify().snapshotPages()).isZero();
     IMAGES.incrementAndGet();
+  }
+
+  /**
+   * Each checkpoint fsyncs a new log segment, which once ended the mapping of that segment, so that
+   * every commit made a system call. Writes into mapped memory are not file operations, so this
+   * test takes its images after each commit.
+   */
+  @Seeds(value = 20, longTier = 4, quick = 1)
+  void bufferedCommitsStayInMappedMemoryAcrossCheckpointsAndRecoverAsAPrefix(SeededRandom random) {
+    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
+    Predicate<FileOperation> isLogWrite =
+        OperationKind.WRITE.and(operation -> operation.path().toString().endsWith(".log"));
+    AtomicLong logWrites = new AtomicLong();
+    disk.onOperation(operation -> logWrites.addAndGet(isLogWrite.test(operation) ? 1 : 0));
+    int checkpointInterval = random.nextInt(2, 8);
+    int durableCommits = 0;
+    try (BTreeStore store = BTreeStore.open(Stores.directory(disk), options)) {
+      for (int commits = 1; commits <= 3 * checkpointInterval + 1; commits++) {
+        long before = logWrites.get();
+        Stores.handle(store).put(commits, "v".repeat(random.nextInt(3_000)));
+        assertThat(logWrites).as("writes to the log after commit %s", commits).hasValue(before);
+
+        assertEveryCrashKeepsAPrefix(disk, durableCommits, commits);
+        if (commits % checkpointInterval == 0) {
+          store.checkpoint();
+          durableCommits = commits;
+        }
+      }
+    }
+  }
+
+  private static void assertEveryCrashKeepsAPrefix(
+      CrashFileSystem disk, int durableCommits, int commits) {
+    for (CrashPolicy policy : CrashPolicy.values()) {
+      Set<Integer> keys = Stores.afterCrash(disk, policy).keySet();
+      assertThat(keys)
+          .as("%s after commit %s", policy, commits)
+          .hasSizeBetween(policy == CrashPolicy.PROCESS_KILL ? commits : durableCommits, commits)
+          .containsExactlyElementsOf(IntStream.rangeClosed(1, keys.size()).boxed().toList());
+    }
   }
 
   private static final class Adapter implements DurableStore {

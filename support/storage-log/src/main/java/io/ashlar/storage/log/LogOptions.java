@@ -95,7 +95,7 @@ public final class LogOptions {
   /**
    * {@return whether the log writes through mapped memory, as it does with {@link #buffered}} An
    * append then takes a twentieth of the time of a system call, but the next fsync is slow. A
-   * segment switches to system calls when it is fsynced for the first time. Ignored on Windows.
+   * segment switches to system calls when it is fsynced for the second time. Ignored on Windows.
    */
   public boolean mapped() {
     return mapped;

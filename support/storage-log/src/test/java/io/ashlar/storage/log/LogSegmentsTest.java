@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How segments are begun, grown and mapped. */
@@ -104,6 +105,24 @@ class LogSegmentsTest extends StandaloneLogFixture {
     WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> lengths.add(length))
         .close();
     assertThat(lengths).containsExactly(10, 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 0", "2, 1", "3, 1"})
+  void segmentSwitchesToSystemCallsAfterItsSecondFsync(int fsyncs, int writesPerAppend) {
+    CrashFileSystem volume = CrashFileSystem.builder().mapping().build();
+    try (WriteAheadLog log =
+        WriteAheadLog.open(
+            volume.getPath("/log"), LogOptions.buffered(), (bytes, offset, length) -> {})) {
+      for (int i = 0; i < fsyncs; i++) {
+        log.sync(log.append(new byte[10]));
+      }
+      long before = volume.operationCount(OperationKind.WRITE);
+
+      log.append(new byte[20]);
+
+      assertThat(volume.operationCount(OperationKind.WRITE) - before).isEqualTo(writesPerAppend);
+    }
   }
 
   @Test

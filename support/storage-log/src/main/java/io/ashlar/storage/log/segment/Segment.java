@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * One file of the log. It grows in steps by writing zeros, never by mapping memory beyond its end:
  * if the disk is full, a store into such memory kills the JVM.
  *
- * <p>Until the file is fsynced for the first time, records are written through mapped memory. From
+ * <p>Until the file is fsynced for the second time, records are written through mapped memory. From
  * then on they go through a buffer, with one system call each. An append through mapped memory
- * takes a twentieth of the time, but syncing it takes about ten times as long.
+ * takes a twentieth of the time, but syncing it takes about ten times as long. A single fsync does
+ * not show that more will follow, because a checkpoint fsyncs the segment that it has just begun.
  *
  * <p>Two threads use a segment at a time: one appends, one fsyncs. The log's volatile position
  * publishes the appending thread's writes to the syncing thread.
@@ -57,7 +58,7 @@ final class Segment implements AutoCloseable {
   // Shared by the appending and the syncing thread
 
   /** Set by the syncing thread to stop the appending thread from using mapped memory. */
-  private volatile boolean forced;
+  private volatile boolean isForcedRepeatedly;
 
   /** The offset at which the appending thread stopped using mapped memory. */
   private volatile long mappedEnd = Long.MAX_VALUE;
@@ -77,7 +78,9 @@ final class Segment implements AutoCloseable {
   // Owned by the syncing thread
 
   private long mappedForced;
-  private boolean nameForced;
+
+  /** Whether an fsync has completed. The first one also makes the file's name durable. */
+  private boolean hasBeenForced;
 
   /** Set by the syncing thread, or by another one after the last fsync of this segment. */
   private volatile boolean closed;
@@ -180,7 +183,7 @@ final class Segment implements AutoCloseable {
 
   private void begin() {
     gathered.clear();
-    if (maps && forced) {
+    if (maps && isForcedRepeatedly) {
       stopMapping();
     }
   }
@@ -282,7 +285,7 @@ final class Segment implements AutoCloseable {
    * @throws StorageException if the segment may not be durable. The fsync must not be retried then
    */
   void force(long upTo) {
-    forced = true;
+    isForcedRepeatedly = hasBeenForced;
     long mapped = Math.min(upTo, mappedEnd);
     if (mapped > mappedForced) {
       forceMemory(mappedForced, LogLayout.fragmentAt(mapped) + LogLayout.HEADER_BYTES);
@@ -292,9 +295,9 @@ final class Segment implements AutoCloseable {
     grown = false;
     erased = false;
     file.force(metaData);
-    if (!nameForced) {
+    if (!hasBeenForced) {
       directory.force();
-      nameForced = true;
+      hasBeenForced = true;
     }
   }
 
