@@ -20,13 +20,14 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Small transactions of one thread, on 200,000 entries of 16 + 8 bytes that fit into memory. In
  * every library, a commit reaches the operating system and so survives a kill, but it does not wait
- * for an fsync. Checkpoints run during the measurement.
+ * for an fsync. The B+tree takes a checkpoint about every 400,000 transfers, so the measurement is
+ * long enough to include one.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 7, time = 1)
-@Measurement(iterations = 3, time = 1)
+@Measurement(iterations = 8, time = 1)
 @Fork(
     value = 1,
     jvmArgs = {
