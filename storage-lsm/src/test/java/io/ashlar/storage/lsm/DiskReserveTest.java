@@ -165,7 +165,10 @@ class DiskReserveTest {
 
   /** The documented procedure frees a part of the data, on a disk on which every byte counts. */
   @Tag("generated")
-  @Seeds(value = 3, quick = 1, pinned = 0x25405fb0044e23bcL)
+  @Seeds(
+      value = 3,
+      quick = 1,
+      pinned = {0x25405fb0044e23bcL, 0x9e14d44fe48476feL})
   void deletingAPartAndCompactingFreesAFullDisk(SeededRandom random) throws IOException {
     boolean isAutomatic = random.nextInt(3) == 0;
     long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);

@@ -553,6 +553,7 @@ public final class SegmentedLog implements AutoCloseable {
     try (mode) {
       try {
         if (commits.isUsable()) {
+          current.growInSmallSteps(); // A full disk has no space for another mapped window.
           current.note(synced(current), new byte[0]);
           if (LogPosition.offset(synced()) > 0) {
             mode.recordDurable(synced());
