@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.scan.RangeEntries;
 import java.util.function.BiConsumer;
@@ -52,13 +53,14 @@ public final class Tree<K, V> {
 
   /**
    * Returns this tree as a part of a transaction. The call is cheap, so you can repeat it for each
-   * read and write.
+   * read and write. Only the first use of a key codec reads a stored key, to check that it fits.
    *
    * @param tx an open transaction of this tree's store
    * @return a view, which is valid until the transaction ends
    * @throws IllegalArgumentException if the transaction belongs to another store, or the key codec
    *     cannot read the stored keys
    * @throws IllegalStateException if the transaction has ended
+   * @throws StorageException if the check of the key codec cannot read the data file
    */
   public TreeWriter<K, V> in(Transaction tx) {
     requireUsable(tx);
@@ -75,6 +77,7 @@ public final class Tree<K, V> {
    * @throws IllegalArgumentException if the snapshot belongs to another store, or the key codec
    *     cannot read the stored keys
    * @throws IllegalStateException if the snapshot is closed
+   * @throws StorageException if the check of the key codec cannot read the data file
    */
   public TreeReader<K, V> at(ReadView snapshot) {
     requireUsable(snapshot);

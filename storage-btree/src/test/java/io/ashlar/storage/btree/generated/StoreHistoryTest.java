@@ -180,12 +180,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
           next,
           durability == Durability.SYNC ? Survives.POWER_LOSS : Survives.KILL,
           () -> store.useTransaction(tx -> Stores.tree(tx).put(key, value)));
-      try {
-        loser.commit();
-      } catch (ConflictException expected) {
-        return;
-      }
-      throw new AssertionError("a transaction has committed after its read was overwritten");
+      expect(ConflictException.class, loser::commit);
     }
   }
 
@@ -203,12 +198,13 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
 
   private void failInCallbacks(BTreeStore store) {
     RuntimeException failure = new ConflictException("of another store");
-    assertThatThrownBy(() ->
+    Runnable failingTransaction =
+        () ->
             store.useTransaction(tx -> {
               change(new TreeMap<>()).accept(Stores.tree(tx));
               throw failure;
-            }))
-        .isSameAs(failure);
+            });
+    assertThat(expect(ConflictException.class, failingTransaction)).isSameAs(failure);
     assertThatThrownBy(() ->
             store.read(view -> {
               throw failure;
@@ -216,9 +212,8 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
         .isSameAs(failure);
     try (Transaction tx = store.begin(Isolation.SERIALIZABLE)) {
       change(new TreeMap<>()).accept(Stores.tree(tx));
-      assertThatThrownBy(
-              () -> Stores.raw(store, "t").in(tx).put(new byte[pageBytes / 4], new byte[0]))
-          .isInstanceOf(IllegalArgumentException.class);
+      TreeWriter<byte[], byte[]> raw = Stores.raw(store, "t").in(tx);
+      expect(IllegalArgumentException.class, () -> raw.put(new byte[pageBytes / 4], new byte[0]));
       assertThatThrownBy(tx::commit).isInstanceOf(IllegalStateException.class);
     }
     assertThat(store.stats().openReaders()).isEqualTo(snapshots.size());
@@ -226,13 +221,27 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
 
   private void exceedLimit(BTreeStore store) {
     String value = "v".repeat(MAX_TRANSACTION_BYTES / 3);
+    expect(
+        IllegalArgumentException.class,
+        () ->
+            store.useTransaction(
+                tx -> IntStream.range(0, 3).forEach(key -> Stores.tree(tx).put(key, value))));
+  }
+
+  /**
+   * Returns the exception that an action must throw. Any other exception passes through, because an
+   * injected fault can strike first. The history accepts that exception only if one has struck.
+   */
+  private static RuntimeException expect(Class<? extends RuntimeException> type, Runnable action) {
     try {
-      store.useTransaction(
-          tx -> IntStream.range(0, 3).forEach(key -> Stores.tree(tx).put(key, value)));
-    } catch (IllegalArgumentException expected) {
-      return;
+      action.run();
+    } catch (RuntimeException e) {
+      if (type.isInstance(e)) {
+        return e;
+      }
+      throw e;
     }
-    throw new AssertionError("a transaction has exceeded maxTransactionBytes");
+    throw new AssertionError("no " + type.getSimpleName() + " was thrown");
   }
 
   private void confirm(BTreeStore store) {
