@@ -53,7 +53,7 @@ public final class Tree<K, V> {
 
   /**
    * Returns this tree as a part of a transaction. The call is cheap, so you can repeat it for each
-   * read and write. Only the first use of a key codec reads a stored key, to check that it fits.
+   * read and write. The first use of a key codec reads a stored key, to check that it fits.
    *
    * @param tx an open transaction of this tree's store
    * @return a view, which is valid until the transaction ends
