@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.util.NetUtil;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,7 @@ public final class HeadParser {
       checkAuthority(authority);
     }
     RequestTarget.check(method, target);
-    BodyLength body = requestBody(headers, isHttp11);
+    BodyLength body = Objects.requireNonNullElse(requestBody(headers, isHttp11), BodyLength.NONE);
     boolean keepAlive =
         !headers.hasToken(HeaderName.CONNECTION, "close")
             && (isHttp11 || headers.hasToken(HeaderName.CONNECTION, "keep-alive"));
@@ -75,19 +76,26 @@ public final class HeadParser {
         authority,
         isHttp11,
         headers,
-        body == null ? BodyLength.NONE : body,
+        body,
         keepAlive,
-        isHttp11 ? upgrade(headers) : null);
+        isHttp11 ? upgrade(headers, body) : null);
   }
 
   /**
-   * Returns the protocols that the client proposes, or null. A tunnel that carries HTTP again would
-   * bypass all routes ("h2c smuggling"), so these proposals are dropped.
+   * Returns the protocols that the client proposes, or null. Two kinds of proposals would let a
+   * request bypass all routes, so they are dropped and the request is served as an ordinary one:
+   *
+   * <ul>
+   *   <li>A tunnel that carries HTTP again ("h2c smuggling").
+   *   <li>A proposal with a body. Some servers stop parsing at its head even if they decline the
+   *       upgrade, and then read the body as the next request.
+   * </ul>
    */
-  private static @Nullable String upgrade(Headers headers) {
+  private static @Nullable String upgrade(Headers headers, BodyLength body) {
     String protocols = headers.get(HeaderName.UPGRADE);
     return protocols == null
             || protocols.isEmpty()
+            || !body.isEmpty()
             || !headers.hasToken(HeaderName.CONNECTION, "upgrade")
             || CARRIES_HTTP.matcher(protocols).find()
         ? null

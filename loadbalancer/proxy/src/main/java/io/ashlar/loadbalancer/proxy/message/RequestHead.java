@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param headers all fields
  * @param body the length of the body
  * @param keepAlive whether the client accepts further responses on the connection
- * @param upgrade the protocol to which the client wants to switch, or null
+ * @param upgrade the protocol to which the client wants to switch, or null; always null if the
+ *     request has a body
  */
 public record RequestHead(
     String method,

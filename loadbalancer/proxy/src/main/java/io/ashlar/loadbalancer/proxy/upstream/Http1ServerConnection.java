@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/1.1 connection to a server. It serves one request at a time, and waits in its pool
  * between them. Confined to its event loop.
  *
- * <p>With Negotiate, a server may authenticate the connection instead of the request. A connection
- * that has carried such credentials is therefore closed after its response.
+ * <p>Two kinds of requests can change how the server treats the rest of the connection, which is
+ * therefore closed after their response. With Negotiate, a server may authenticate the connection
+ * instead of the request. After a proposal to upgrade, it may have stopped parsing HTTP, even if it
+ * has declined.
  */
 final class Http1ServerConnection extends ChannelInboundHandlerAdapter implements ServerStream {
   private static final Pattern CONNECTION_AUTH =
@@ -38,7 +40,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
   private final MessageChannel channel;
   private final HeadScanner scanner = new HeadScanner(true);
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
-  private boolean isAuthenticated;
+  private boolean closesAfterResponse;
 
   // The current request.
   private @Nullable Requester requester;
@@ -73,8 +75,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     requester = next;
     chunksRequest = request.body().is(BodyLength.Kind.CHUNKED);
     isRequestSent = false;
-    String authorization = request.headers().get(HeaderName.AUTHORIZATION);
-    isAuthenticated |= authorization != null && CONNECTION_AUTH.matcher(authorization).find();
+    closesAfterResponse = request.upgrade() != null || authenticatesConnection(request);
     String authority = pool.connector().authority(next);
     HeadBytes out =
         channel
@@ -96,6 +97,11 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
     channel.write(out.text("\r\n"));
     next.onConnected(this, isReused);
     channel.read();
+  }
+
+  private static boolean authenticatesConnection(RequestHead request) {
+    String authorization = request.headers().get(HeaderName.AUTHORIZATION);
+    return authorization != null && CONNECTION_AUTH.matcher(authorization).find();
   }
 
   @Override
@@ -217,7 +223,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
       response = null;
       body = null;
       // First, because the client's next request may follow immediately.
-      if (!isReusable || isAuthenticated) {
+      if (!isReusable || closesAfterResponse) {
         channel.close();
       } else {
         pool.release(this);
