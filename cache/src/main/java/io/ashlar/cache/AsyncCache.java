@@ -10,7 +10,7 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a {@link LocalCache} for callers that must not block: a value that has to be loaded is
+ * A view of a {@link Cache} for callers that must not block: a value that has to be loaded is
  * returned as a future.
  *
  * <pre>{@code

@@ -19,8 +19,8 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The implementation of {@link LocalCache}. It serves hits itself, and passes everything else to
- * the {@link LoadCoordinator} or the {@link WriteCoordinator}. Both work on one {@link EntryStore},
+ * The implementation of {@link Cache}. It serves hits itself, and passes everything else to the
+ * {@link LoadCoordinator} or the {@link WriteCoordinator}. Both work on one {@link EntryStore},
  * under its lock.
  *
  * <p>The only user code that runs under the lock is the keys' {@code equals}. {@code hashCode},
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 @SuppressWarnings("NullAway") // a load yields null only if its loader does, and then V includes it
-final class BoundedCache<K, V extends @Nullable Object> implements LocalCache<K, V> {
+final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
   private final String name;
   private final EntryStore<K, V> store;
   private final EntryReader<K, V> reader;

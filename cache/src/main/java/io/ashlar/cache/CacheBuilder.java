@@ -218,10 +218,10 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
-   * Reloads values in the background once they reach the given age. A {@link LocalCache#get(Object,
+   * Reloads values in the background once they reach the given age. A {@link Cache#get(Object,
    * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with
-   * {@link CacheLoader#reload} of that call's loader. {@link LocalCache#getAll} reloads all values
-   * of this age with one call. Other callers also get the old value until the new one is stored.
+   * {@link CacheLoader#reload} of that call's loader. {@link Cache#getAll} reloads all values of
+   * this age with one call. Other callers also get the old value until the new one is stored.
    *
    * <p>At most one refresh per key is in flight. If it fails, the failure is logged, the old value
    * stays and the next such {@code get} tries again. If it returns null, the entry is removed. A
@@ -263,11 +263,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * discarded with it. Default: keys are held strongly.
    *
    * <p>Weak keys are compared by identity, not by {@code equals}, because an equal key created
-   * later would not find the data of the first one. ({@link LocalCache#getAll}, whose result is an
+   * later would not find the data of the first one. ({@link Cache#getAll}, whose result is an
    * ordinary map, treats equal keys as one.) A value that references its own key prevents the key
    * from ever being collected. Entries with collected keys are removed by later writes and by
-   * {@link LocalCache#size}; until then they count towards the bound but are never returned. Costs
-   * 32 bytes more per entry.
+   * {@link Cache#size}; until then they count towards the bound but are never returned. Costs 32
+   * bytes more per entry.
    *
    * @return this builder
    */
@@ -361,7 +361,7 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @throws IllegalStateException if no bound is set or both are; if only one of weigher and
    *     maximum weight is set; or if options about time contradict each other
    */
-  public <K1 extends K, V1 extends V> LocalCache<K1, V1> build() {
+  public <K1 extends K, V1 extends V> Cache<K1, V1> build() {
     return buildWith(null);
   }
 
@@ -375,11 +375,11 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
    * @return a new cache
    * @throws IllegalStateException as for {@link #build()}
    */
-  public <K1 extends K, V1 extends V> LocalCache<K1, V1> build(CacheLoader<? super K1, V1> loader) {
+  public <K1 extends K, V1 extends V> Cache<K1, V1> build(CacheLoader<? super K1, V1> loader) {
     return buildWith(Objects.requireNonNull(loader, "loader"));
   }
 
-  private <K1 extends K, V1 extends V> LocalCache<K1, V1> buildWith(
+  private <K1 extends K, V1 extends V> Cache<K1, V1> buildWith(
       @Nullable CacheLoader<? super K1, V1> loader) {
     if (maximumSize == UNSET && maximumWeight == UNSET) {
       throw new IllegalStateException(

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map view of a cache; see {@link LocalCache#asMap} for its contract.
+ * The map view of a cache; see {@link Cache#asMap} for its contract.
  *
  * <p>Every change that depends on user code, be it a function or a value's {@code equals}, runs
  * while it owns its key ({@link WriteCoordinator#update}). Comparing first and swapping afterwards

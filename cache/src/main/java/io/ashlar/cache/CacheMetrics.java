@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exports the statistics of a cache as Micrometer meters. The names are those of Micrometer's own
  * cache binders wherever they define one, so existing dashboards work. Every meter has the tag
- * {@code cache} with the value of {@link Cache#name}.
+ * {@code cache} with the value of {@link MinimalCache#name}.
  *
  * <table>
- * <caption>Meters of a {@link LocalCache}</caption>
+ * <caption>Meters of a {@link Cache}</caption>
  * <tr><th>name</th><th>additional tag</th><th>meaning</th></tr>
  * <tr><td>{@code cache.size}</td><td></td><td>current number of entries</td></tr>
  * <tr><td>{@code cache.maximum}</td><td></td><td>maximum number of entries, or their maximum total
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * dependency of this module.
  */
 public final class CacheMetrics implements MeterBinder {
-  private final Cache<?, ?> cache;
+  private final MinimalCache<?, ?> cache;
   private final Tags tags;
 
   /**
@@ -61,7 +61,7 @@ public final class CacheMetrics implements MeterBinder {
    *
    * @param cache the cache to measure
    */
-  public CacheMetrics(Cache<?, ?> cache) {
+  public CacheMetrics(MinimalCache<?, ?> cache) {
     this(cache, Tags.empty());
   }
 
@@ -72,7 +72,7 @@ public final class CacheMetrics implements MeterBinder {
    * @param cache the cache to measure
    * @param tags additional tags for all meters
    */
-  public CacheMetrics(Cache<?, ?> cache, Iterable<Tag> tags) {
+  public CacheMetrics(MinimalCache<?, ?> cache, Iterable<Tag> tags) {
     this.cache = Objects.requireNonNull(cache, "cache");
     this.tags = Tags.of(tags).and("cache", cache.name());
   }
@@ -86,7 +86,7 @@ public final class CacheMetrics implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     Meters meters =
         new Meters(Objects.requireNonNull(registry, "registry"), new MeterSet(registry), tags);
-    if (cache instanceof LocalCache<?, ?> local) {
+    if (cache instanceof Cache<?, ?> local) {
       bind(local, meters);
     } else if (cache instanceof GuardedCache<?, ?> guarded) {
       bind(guarded, meters);
@@ -97,7 +97,7 @@ public final class CacheMetrics implements MeterBinder {
     }
   }
 
-  private static void bind(LocalCache<?, ? extends @Nullable Object> local, Meters meters) {
+  private static void bind(Cache<?, ? extends @Nullable Object> local, Meters meters) {
     meters.gauge("cache.size", "Entries in the cache", local, c -> c.size());
     meters.gauge("cache.maximum", "Maximum size or weight", local, c -> c.maximum());
     meters.gauge("cache.weight", "Weight of the entries", local, c -> c.weightedSize());

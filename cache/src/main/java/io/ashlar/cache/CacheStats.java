@@ -3,8 +3,8 @@ package io.ashlar.cache;
 /**
  * A snapshot of a cache's statistics since it was built. Counts never decrease.
  *
- * <p>Each {@link LocalCache#getIfPresent} and {@link Cache#get} counts as exactly one hit or one
- * miss, so {@code hits + misses} is the number of requests. A {@code get} that waited for another
+ * <p>Each {@link Cache#getIfPresent} and {@link Cache#get} counts as exactly one hit or one miss,
+ * so {@code hits + misses} is the number of requests. A {@code get} that waited for another
  * thread's load is a miss without a load of its own.
  *
  * <p>Later releases may add components, so use the accessors rather than a constructor or a record

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * has reported its own removals and up to 64 others. The {@linkplain CacheBuilder#executor
  * executor} of the cache reports the rest. A listener that blocks holds up the reporting thread.
  * Meanwhile other threads continue, and their removals queue up without limit, including keys and
- * values. Hand long-running work to an executor. {@link LocalCache#pendingRemovals} returns the
- * length of the queue.
+ * values. Hand long-running work to an executor. {@link Cache#pendingRemovals} returns the length
+ * of the queue.
  *
  * <p>Exceptions thrown by the listener are logged and otherwise ignored. If a remapping function
  * causes a removal by writing another key, the listener runs inside that function, and must not

@@ -318,7 +318,7 @@ class AsyncCacheTest {
 
   @Test
   void longLoadReleasesTheValuesThatItRequested() {
-    LocalCache<Integer, Object> cache = Cache.builder().maximumSize(10).build();
+    Cache<Integer, Object> cache = Cache.builder().maximumSize(10).build();
 
     cache.get(
         -1,
@@ -337,13 +337,13 @@ class AsyncCacheTest {
         });
   }
 
-  private static Object request(LocalCache<Integer, Object> cache, int key) {
+  private static Object request(Cache<Integer, Object> cache, int key) {
     return cache.async().get(key, any -> CompletableFuture.completedFuture(new Object())).join();
   }
 
   @Test
   void waiterTakesOverACancelledLoadEvenIfTheExecutorIsFull() {
-    LocalCache<String, String> busy =
+    Cache<String, String> busy =
         Cache.builder()
             .maximumSize(10)
             .executor(task -> {

@@ -83,7 +83,7 @@ class CacheBuilderTest {
 
   @Test
   void takesTheLastOfTwoValuesForOneOption() {
-    LocalCache<String, String> cache =
+    Cache<String, String> cache =
         Cache.builder().maximumSize(1).maximumSize(7).name("a").name("b").build();
 
     assertThat(cache).hasToString("Cache[name=b, policy=AdaptiveTinyLFU, size=0, maximumSize=7]");
@@ -93,8 +93,8 @@ class CacheBuilderTest {
   @Test
   void buildsSeveralCachesThatShareNothing() {
     CacheBuilder<Object, Object> builder = Cache.builder().maximumSize(5);
-    LocalCache<String, String> first = builder.build();
-    LocalCache<Integer, Integer> second = builder.maximumSize(6).build();
+    Cache<String, String> first = builder.build();
+    Cache<Integer, Integer> second = builder.maximumSize(6).build();
 
     first.put("k", "v");
 
@@ -104,7 +104,7 @@ class CacheBuilderTest {
 
   @Test
   void toStringNamesThePolicyAndTheWeights() {
-    LocalCache<String, String> cache =
+    Cache<String, String> cache =
         Cache.builder()
             .policy(PolicyFactory.ARC)
             .maximumWeight(1_000)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the {@link Cache} contract against the implementations of this module. */
+/** Tests the {@link MinimalCache} contract against the implementations of this module. */
 class CacheContractTest {
 
   /** The source of all caches. */
@@ -39,13 +39,13 @@ class CacheContractTest {
   private enum Kind {
     LOCAL {
       @Override
-      Cache<String, String> over(Store store) {
+      MinimalCache<String, String> over(Store store) {
         return Cache.builder().name("words").maximumSize(100).build(store::find);
       }
     },
     GUARDED {
       @Override
-      Cache<String, String> over(Store store) {
+      MinimalCache<String, String> over(Store store) {
         return GuardedCache.builder()
             .name("words")
             .maximumSize(100)
@@ -55,7 +55,7 @@ class CacheContractTest {
       }
     };
 
-    abstract Cache<String, String> over(Store store);
+    abstract MinimalCache<String, String> over(Store store);
   }
 
   private final Store store = new Store();
@@ -63,7 +63,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void readsTheStoreOnce(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.put("a", "1");
 
     assertThat(cache.get("a")).isEqualTo("1");
@@ -77,7 +77,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void returnsTheNewValueAfterAnInvalidation(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.put("a", "1");
     cache.get("a");
     cache.get("created later");
@@ -94,7 +94,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void discardsALoadThatBeganBeforeAnInvalidation(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.put("a", "1");
     store.afterRead =
         () -> {
@@ -111,7 +111,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void returnsWhatWasPut(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     cache.get("a");
 
     cache.put("a", "1");
@@ -123,7 +123,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void returnsSeveralValuesInTheOrderOfTheirKeys(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.putAll(Map.of("a", "1", "b", "2", "c", "3"));
     cache.get("b");
 
@@ -134,7 +134,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void readsTheStoreOnceForAKeyThatIsRequestedTwice(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
 
     assertThat(cache.getAll(List.of("missing", "missing"))).isEmpty();
 
@@ -144,7 +144,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void reportsAFailureOfTheStoreAndRecovers(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.put("a", "1");
     store.down = true;
 
@@ -160,10 +160,10 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void isTheLoaderOfAnotherCache(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
     store.rows.put("a", "1");
 
-    Cache<String, String> near = Cache.builder().maximumSize(10).build(cache::get);
+    MinimalCache<String, String> near = Cache.builder().maximumSize(10).build(cache::get);
 
     assertThat(near.get("a")).isEqualTo("1");
     assertThat(near.get("missing")).isNull();
@@ -172,7 +172,7 @@ class CacheContractTest {
   @ParameterizedTest
   @EnumSource
   void rejectsNull(Kind kind) {
-    Cache<String, String> cache = kind.over(store);
+    MinimalCache<String, String> cache = kind.over(store);
 
     assertThatThrownBy(() -> cache.get(null)).isInstanceOf(NullPointerException.class);
     assertThatThrownBy(() -> cache.put(null, "1")).isInstanceOf(NullPointerException.class);
@@ -185,8 +185,8 @@ class CacheContractTest {
   @Test
   void isEasilyReplacedInATest() {
     Map<String, String> values = new HashMap<>();
-    Cache<String, String> fake =
-        new Cache<>() {
+    MinimalCache<String, String> fake =
+        new MinimalCache<>() {
           @Override
           public @Nullable String get(String key) {
             return values.get(key);

@@ -38,7 +38,7 @@ class CacheExceptionTest {
         key -> {
           throw new IOException("down");
         };
-    LocalCache<String, Integer> cache =
+    Cache<String, Integer> cache =
         Cache.builder().maximumSize(10).executor(Runnable::run).build(failing);
     try (LogCapture log = LogCapture.of(Cache.class)) {
       List<Throwable> failures =
@@ -68,7 +68,7 @@ class CacheExceptionTest {
       }
     }
     Exception failure = new Mute();
-    LocalCache<String, Integer> cache = Cache.builder().maximumSize(10).build();
+    Cache<String, Integer> cache = Cache.builder().maximumSize(10).build();
 
     assertThatThrownBy(() ->
             cache.get(

@@ -180,7 +180,7 @@ class CacheMapTest {
   /** Fails if {@code collect} takes a position for a bucket: entries show twice, or not at all. */
   @Test
   void iteratorReturnsEachEntryOnceDuringAResize() {
-    LocalCache<Integer, Integer> growing =
+    Cache<Integer, Integer> growing =
         Cache.builder().maximumWeight(1_000_000).weigher((Integer key, Integer value) -> 1).build();
     for (int key = 0; key < 1_000; key++) {
       growing.put(key, key);

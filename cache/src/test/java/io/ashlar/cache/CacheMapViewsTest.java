@@ -57,8 +57,7 @@ class CacheMapViewsTest {
   }
 
   private static Arguments way(
-      String name,
-      BiConsumer<LocalCache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
+      String name, BiConsumer<Cache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
     return Arguments.of(name, removal);
   }
 
@@ -69,8 +68,7 @@ class CacheMapViewsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("waysToRemoveThePrice")
   void onlyARemovalByKeyDiscardsALoadInFlight(
-      String name,
-      BiConsumer<LocalCache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
+      String name, BiConsumer<Cache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
     cache.put("other", 7);
     CountDownLatch storeWasRead = new CountDownLatch(1);
     CountDownLatch removed = new CountDownLatch(1);
@@ -98,8 +96,7 @@ class CacheMapViewsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("waysToRemoveThePrice")
   void removalRemovesAPresentValue(
-      String name,
-      BiConsumer<LocalCache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
+      String name, BiConsumer<Cache<String, Integer>, ConcurrentMap<String, Integer>> removal) {
     cache.put("price", 1);
     cache.put("other", 7);
 
@@ -112,7 +109,7 @@ class CacheMapViewsTest {
   @Test
   void removeAllComparesEachKeyAFewTimes() {
     int size = 2_000;
-    LocalCache<CountingKey, Integer> counting = Cache.builder().maximumSize(size).build();
+    Cache<CountingKey, Integer> counting = Cache.builder().maximumSize(size).build();
     List<CountingKey> keys = IntStream.range(0, size).mapToObj(CountingKey::new).toList();
     keys.forEach(key -> counting.put(key, 1));
     CountingKey.comparisons = 0;
@@ -169,8 +166,8 @@ class CacheMapViewsTest {
   }
 
   /** A put that changes the weight gives its key another entry. */
-  private static LocalCache<String, Integer> weightedCache() {
-    LocalCache<String, Integer> weighted =
+  private static Cache<String, Integer> weightedCache() {
+    Cache<String, Integer> weighted =
         Cache.builder().maximumWeight(100).weigher((String key, Integer value) -> value).build();
     List.of("a", "b", "c").forEach(key -> weighted.put(key, 1));
     return weighted;
@@ -179,7 +176,7 @@ class CacheMapViewsTest {
   /** Fails if an iteration looks for the entries that it has fetched instead of their keys. */
   @Test
   void iterationsReachKeysThatArePutMeanwhile() {
-    LocalCache<String, Integer> weighted = weightedCache();
+    Cache<String, Integer> weighted = weightedCache();
     Iterator<Integer> values = weighted.asMap().values().iterator();
     assertThat(values.next()).isEqualTo(1);
 
@@ -194,7 +191,7 @@ class CacheMapViewsTest {
    */
   @Test
   void removalIncludesWhatFunctionsDeriveFromOldValuesMeanwhile() {
-    LocalCache<String, Integer> weighted = weightedCache();
+    Cache<String, Integer> weighted = weightedCache();
 
     weighted.invalidateIf(key -> {
       weighted.asMap().replaceAll((other, value) -> value + 1);
@@ -210,7 +207,7 @@ class CacheMapViewsTest {
    */
   @Test
   void functionsOfOneKeyRunOneAfterAnother() {
-    LocalCache<String, List<Integer>> lists = Cache.builder().maximumSize(100).build();
+    Cache<String, List<Integer>> lists = Cache.builder().maximumSize(100).build();
     ConcurrentMap<String, List<Integer>> orders = lists.asMap();
     List<Background<Boolean>> threads = new ArrayList<>();
     for (int thread = 0; thread < 4; thread++) {

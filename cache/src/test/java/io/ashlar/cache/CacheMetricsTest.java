@@ -15,7 +15,7 @@ class CacheMetricsTest {
   @Test
   void usesMicrometersStandardMeterNames() {
     AtomicLong nanos = new AtomicLong();
-    LocalCache<Integer, Integer> cache =
+    Cache<Integer, Integer> cache =
         Cache.builder()
             .name("numbers")
             .maximumWeight(10)
@@ -60,8 +60,8 @@ class CacheMetricsTest {
   @Test
   void replacesTheMetersOfAnEarlierCacheWithTheSameName() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    LocalCache<String, Integer> earlier = Cache.builder().maximumSize(1).build();
-    LocalCache<String, Integer> later = Cache.builder().maximumSize(2).build();
+    Cache<String, Integer> earlier = Cache.builder().maximumSize(1).build();
+    Cache<String, Integer> later = Cache.builder().maximumSize(2).build();
 
     new CacheMetrics(earlier).bindTo(registry);
     new CacheMetrics(later).bindTo(registry);
@@ -73,7 +73,7 @@ class CacheMetricsTest {
   void publishesPendingRemovals() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     List<Double> pending = new ArrayList<>();
-    LocalCache<Integer, Integer> cache =
+    Cache<Integer, Integer> cache =
         Cache.builder()
             .name("numbers")
             .maximumSize(10)

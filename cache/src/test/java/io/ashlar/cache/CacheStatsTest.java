@@ -18,7 +18,7 @@ class CacheStatsTest {
 
   @Test
   void countsEachRequestOnce() {
-    LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(10).build();
+    Cache<Integer, Integer> cache = Cache.builder().maximumSize(10).build();
 
     cache.getIfPresent(1);
     cache.get(1, key -> 1);
@@ -39,7 +39,7 @@ class CacheStatsTest {
   @Test
   void loadTimeIncludesSuccessfulAndFailedLoads() {
     AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 2); // the ticker may wrap
-    LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(10).ticker(nanos::get).build();
+    Cache<Integer, Integer> cache = Cache.builder().maximumSize(10).ticker(nanos::get).build();
 
     cache.get(1, key -> (int) nanos.addAndGet(5) * 0);
     assertThatThrownBy(() ->

@@ -36,7 +36,7 @@ class EvictionListenerTest {
   @Test
   void receivesOnlyEvictionsWithTheirCause() {
     AtomicLong nanos = new AtomicLong();
-    LocalCache<Integer, String> cache =
+    Cache<Integer, String> cache =
         Cache.builder()
             .maximumSize(1)
             .expireAfterWrite(Duration.ofSeconds(1))
@@ -159,7 +159,7 @@ class EvictionListenerTest {
   void reportsAKeysEvictionsInOrder() {
     Map<Integer, Integer> last = new HashMap<>(); // the listener is never called twice at a time
     AtomicLong outOfOrder = new AtomicLong();
-    LocalCache<Integer, Integer> cache =
+    Cache<Integer, Integer> cache =
         Cache.builder()
             .policy(PolicyFactory.LRU)
             .maximumSize(2)

@@ -124,7 +124,7 @@ class ExpiryTimerTest {
   @Test
   void nextWriteRestartsTheTimerAfterAClockFailure() {
     boolean[] broken = {false};
-    LocalCache<Integer, Integer> moody =
+    Cache<Integer, Integer> moody =
         Cache.builder()
             .maximumSize(10)
             .expireAfterWrite(Duration.ofSeconds(1))

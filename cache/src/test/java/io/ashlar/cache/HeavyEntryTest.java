@@ -92,7 +92,7 @@ class HeavyEntryTest {
   @ParameterizedTest
   @ValueSource(ints = {80, 81, 82, 83})
   void fewHeavyEntriesResistAScanWithAnyBound(int bound) {
-    LocalCache<Integer, Integer> chunks =
+    Cache<Integer, Integer> chunks =
         Cache.builder()
             .maximumWeight(bound * 1_000L)
             .weigher((Integer key, Integer value) -> 4_000)

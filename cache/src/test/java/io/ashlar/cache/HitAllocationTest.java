@@ -15,7 +15,7 @@ class HitAllocationTest {
   @Test
   void allocatesNothingOnAHit() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
+    Cache<String, String> cache = Cache.builder().maximumSize(10).build();
     CacheLoader<String, String> loader = key -> "b";
     cache.put("a", "a");
     cache.get("b", loader);
@@ -28,7 +28,7 @@ class HitAllocationTest {
     assertThat(allocated).isLessThan(HITS);
   }
 
-  private static void hit(LocalCache<String, String> cache, CacheLoader<String, String> loader) {
+  private static void hit(Cache<String, String> cache, CacheLoader<String, String> loader) {
     for (int i = 0; i < HITS; i++) {
       cache.getIfPresent("a");
       cache.get("b", loader);

@@ -8,15 +8,15 @@ public final class Internals {
     return Cache.builder().seed(seed);
   }
 
-  public static void verify(LocalCache<?, ?> cache) {
+  public static void verify(Cache<?, ?> cache) {
     ((BoundedCache<?, ?>) cache).verify();
   }
 
-  public static long loadsInFlight(LocalCache<?, ?> cache) {
+  public static long loadsInFlight(Cache<?, ?> cache) {
     return ((BoundedCache<?, ?>) cache).loadsInFlight();
   }
 
-  public static <K, V> V peek(LocalCache<K, V> cache, K key) {
+  public static <K, V> V peek(Cache<K, V> cache, K key) {
     return ((BoundedCache<K, V>) cache).peek(key);
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class KeyOwnershipTest {
   private final AtomicLong nanos = new AtomicLong();
   private final List<String> evicted = new CopyOnWriteArrayList<>();
-  private final LocalCache<String, Integer> cache =
+  private final Cache<String, Integer> cache =
       Cache.builder()
           .maximumSize(1)
           .expireAfterWrite(Duration.ofNanos(10))
@@ -48,7 +48,7 @@ class KeyOwnershipTest {
 
   @Test
   void conditionalRemovalDoesNotWaitForALoadThatHasJustBegun() {
-    LocalCache<Object, Integer> values = Cache.builder().maximumSize(10).build();
+    Cache<Object, Integer> values = Cache.builder().maximumSize(10).build();
     Queue<Runnable> onHash = new ArrayDeque<>();
     Object key =
         new Object() {

@@ -156,7 +156,7 @@ class LoadingTest {
   /** The stack is the only limit, so this thread has a large one. */
   @Test
   void loadsTenThousandKeysDeep() throws InterruptedException {
-    LocalCache<Integer, Integer> sums = Cache.builder().maximumSize(20_000).build();
+    Cache<Integer, Integer> sums = Cache.builder().maximumSize(20_000).build();
     AtomicInteger sum = new AtomicInteger();
     Thread deep =
         new Thread(null, () -> sum.set(sumUpTo(sums, 10_000)), "deep", 256L * 1024 * 1024);
@@ -168,7 +168,7 @@ class LoadingTest {
     assertThat(sums.size()).isEqualTo(10_001);
   }
 
-  private static int sumUpTo(LocalCache<Integer, Integer> sums, int n) {
+  private static int sumUpTo(Cache<Integer, Integer> sums, int n) {
     return sums.get(n, key -> key == 0 ? 0 : key + sumUpTo(sums, key - 1));
   }
 

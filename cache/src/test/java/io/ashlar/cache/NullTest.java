@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Null is rejected by name, before anything is counted or changed. */
 class NullTest {
-  private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
+  private final Cache<String, String> cache = Cache.builder().maximumSize(10).build();
 
   private static void assertRejected(String parameter, ThrowingCallable call) {
     assertThatThrownBy(call).isInstanceOf(NullPointerException.class).hasMessage(parameter);

@@ -27,8 +27,8 @@ class OverlappingOperationsTest {
 
   @Test
   void expiryListenerCanReadAKeyOfAnAsynchronousGetAll() {
-    List<LocalCache<String, String>> self = new ArrayList<>();
-    LocalCache<String, String> cache =
+    List<Cache<String, String>> self = new ArrayList<>();
+    Cache<String, String> cache =
         Cache.builder()
             .maximumSize(10)
             .expireAfterWrite(Duration.ofMinutes(1))
@@ -77,7 +77,7 @@ class OverlappingOperationsTest {
 
   @Test
   void dependentStageCanReadALaterKeyOfItsBatch() {
-    LocalCache<String, String> cache = Cache.builder().maximumSize(10).build(key -> "loaded alone");
+    Cache<String, String> cache = Cache.builder().maximumSize(10).build(key -> "loaded alone");
     CompletableFuture<Map<String, String>> batch = new CompletableFuture<>();
     CompletableFuture<?> all = cache.async().getAll(List.of("a", "b"), keys -> batch);
     CompletableFuture<String> dependent =

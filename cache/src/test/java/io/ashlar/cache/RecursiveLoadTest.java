@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("jdk")
 class RecursiveLoadTest {
-  private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
+  private final Cache<String, String> cache = Cache.builder().maximumSize(10).build();
 
   private static RecursiveLoadException circleIn(Throwable failure) {
     Throwable cause = failure;
@@ -49,7 +49,7 @@ class RecursiveLoadTest {
 
   @Test
   void seesACycleThroughTwoCaches() {
-    LocalCache<Integer, String> other = Cache.builder().maximumSize(10).build();
+    Cache<Integer, String> other = Cache.builder().maximumSize(10).build();
 
     assertThatThrownBy(() -> cache.get("a", a -> other.get(1, one -> cache.get("a", again -> "x"))))
         .satisfies(e -> assertThat(circleIn(e).cycle()).containsExactly("a", "a"));
@@ -109,7 +109,7 @@ class RecursiveLoadTest {
   @RepeatedTest(20)
   void exactlyOneThreadDetectsACycleAcrossThreeCaches() throws Exception {
     int threads = 3;
-    List<LocalCache<Integer, Integer>> caches = new ArrayList<>();
+    List<Cache<Integer, Integer>> caches = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       caches.add(Cache.builder().maximumSize(10).build());
     }

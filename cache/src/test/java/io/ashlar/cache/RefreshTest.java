@@ -266,7 +266,7 @@ class RefreshTest {
   @Test
   void refreshLoadsAKeyWhateverItsAge() {
     AtomicInteger version = new AtomicInteger();
-    LocalCache<Integer, String> versions =
+    Cache<Integer, String> versions =
         Cache.builder()
             .maximumSize(10)
             .executor(tasks::add)
@@ -370,7 +370,7 @@ class RefreshTest {
   static final class RefreshingProgram {
     public static void main(String[] arguments) {
       AtomicLong clock = new AtomicLong();
-      LocalCache<String, Integer> cache =
+      Cache<String, Integer> cache =
           Cache.builder()
               .maximumSize(10)
               .refreshAfterWrite(Duration.ofMinutes(1))
@@ -422,7 +422,7 @@ class RefreshTest {
     assertThat(cache.asMap()).doesNotContainValue("late");
   }
 
-  static Stream<Function<LocalCache<Integer, String>, String>> waysToGet() {
+  static Stream<Function<Cache<Integer, String>, String>> waysToGet() {
     return Stream.of(
         cache -> cache.get(1),
         cache -> cache.getAll(List.of(1), keys -> Map.of(1, "v2")).get(1),
@@ -432,10 +432,10 @@ class RefreshTest {
   @ParameterizedTest
   @MethodSource("waysToGet")
   void callersOfAnAbsentKeyDoNotWaitForARefreshThatHangs(
-      Function<LocalCache<Integer, String>, String> get) {
+      Function<Cache<Integer, String>, String> get) {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch never = new CountDownLatch(1);
-    LocalCache<Integer, String> versions =
+    Cache<Integer, String> versions =
         Cache.builder()
             .maximumSize(10)
             .executor(tasks::add)
@@ -511,7 +511,7 @@ class RefreshTest {
   void blockedRefreshesDoNotDelayOthers() {
     int keys = 8;
     CyclicBarrier allRunning = new CyclicBarrier(keys);
-    LocalCache<Integer, Integer> cache =
+    Cache<Integer, Integer> cache =
         Cache.builder()
             .maximumSize(keys)
             .build((Integer key) -> {
@@ -539,7 +539,7 @@ class RefreshTest {
             return oldValue + " again";
           }
         };
-    LocalCache<Integer, String> texts =
+    Cache<Integer, String> texts =
         Cache.builder().maximumSize(10).executor(Runnable::run).build(appending);
 
     assertThat(texts.refresh(1)).isCompletedWithValue("loaded");
@@ -554,7 +554,7 @@ class RefreshTest {
 
   @Test
   void refreshSeesTheClassesOfTheApplication() {
-    LocalCache<String, ClassLoader> cache =
+    Cache<String, ClassLoader> cache =
         Cache.builder()
             .maximumSize(10)
             .build(key -> Thread.currentThread().getContextClassLoader());

@@ -145,7 +145,7 @@ class RemovalListenerTest {
 
   @Test
   void removalsCausedByTheListenerAreReportedAfterItReturns() {
-    AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
+    AtomicReference<Cache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =
         cache(
             1,
@@ -211,7 +211,7 @@ class RemovalListenerTest {
   @Test
   void countsPendingRemovals() {
     List<Long> pending = new ArrayList<>();
-    AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
+    AtomicReference<Cache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =
         cache(
             10,
@@ -305,7 +305,7 @@ class RemovalListenerTest {
    * times.
    */
   private BoundedCache<Integer, String> cacheWithRemovals(int most, Executor executor) {
-    AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
+    AtomicReference<Cache<Integer, String>> self = new AtomicReference<>();
     BoundedCache<Integer, String> cache =
         (BoundedCache<Integer, String>)
             Cache.builder()
@@ -331,8 +331,8 @@ class RemovalListenerTest {
    */
   @Test
   void theListenerMayLoadAKeyThatHasExpired() {
-    AtomicReference<LocalCache<Integer, String>> self = new AtomicReference<>();
-    LocalCache<Integer, String> cache =
+    AtomicReference<Cache<Integer, String>> self = new AtomicReference<>();
+    Cache<Integer, String> cache =
         Cache.builder()
             .maximumSize(10)
             .expireAfterWrite(Duration.ofNanos(10))

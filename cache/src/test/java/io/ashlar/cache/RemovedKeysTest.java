@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class RemovedKeysTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final LocalCache<Object, String> cache =
+  private final Cache<Object, String> cache =
       Cache.builder()
           .maximumWeight(100)
           .weigher((Object key, String value) -> value.length())

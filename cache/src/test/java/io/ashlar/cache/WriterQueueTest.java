@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Many writers of one key. */
 class WriterQueueTest {
-  private final LocalCache<String, Integer> cache = Cache.builder().maximumSize(10).build();
+  private final Cache<String, Integer> cache = Cache.builder().maximumSize(10).build();
 
   /** The end of each function once woke all writers, so each of them parked a hundred times. */
   @Test

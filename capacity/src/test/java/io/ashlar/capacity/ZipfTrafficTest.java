@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.conventions.MarkdownSnippets;
 import java.io.IOException;
@@ -132,7 +131,7 @@ class ZipfTrafficTest {
 
   /** Returns a cache that takes a request for an object, and says whether it was a hit. */
   private static IntPredicate lruCache(int capacity) {
-    LocalCache<Integer, Integer> cache =
+    Cache<Integer, Integer> cache =
         Cache.builder().policy(PolicyFactory.LRU).maximumSize(capacity).build();
     return object -> cache.asMap().putIfAbsent(object, object) != null;
   }

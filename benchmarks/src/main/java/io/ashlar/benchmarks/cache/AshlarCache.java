@@ -2,7 +2,6 @@ package io.ashlar.benchmarks.cache;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import java.util.Map;
 import java.util.Objects;
@@ -10,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /** Ashlar's cache, with its default eviction policy, LRU or LFU. It always keeps statistics. */
 final class AshlarCache implements MeasuredCache {
-  private final LocalCache<Long, Long> cache;
+  private final Cache<Long, Long> cache;
 
   AshlarCache(String library, int capacity, Expiration expiration, UnaryOperator<Long> loader) {
     CacheBuilder<Object, Object> builder = Cache.builder().maximumSize(capacity);

@@ -3,7 +3,7 @@ package io.ashlar.cache.protection;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.MinimalCache;
 import io.ashlar.cache.expiry.Jitter;
 import java.time.Duration;
 import java.util.Objects;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * A cache that protects the store behind it from unnecessary loads.
  *
  * <pre>{@code
- * Cache<Long, User> users =
+ * MinimalCache<Long, User> users =
  *     GuardedCache.builder()
  *         .maximumSize(10_000)
  *         .freshFor(Duration.ofMinutes(1))
@@ -51,9 +51,9 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>How it works</h2>
  *
- * One {@link LocalCache} holds the state of each key: the value, the time at which it becomes
- * stale, and the time of the next attempt to load it. The entry expires when no option allows the
- * value to be served any longer.
+ * One {@link Cache} holds the state of each key: the value, the time at which it becomes stale, and
+ * the time of the next attempt to load it. The entry expires when no option allows the value to be
+ * served any longer.
  *
  * <pre>
  *   loaded ............ stale ..................... ......................... expired
@@ -66,14 +66,14 @@ import org.slf4j.LoggerFactory;
  * timeout, because a refresh that hangs is replaced only when {@code staleWhileRevalidate} has run
  * out.
  *
- * <p>Thread-safe. A hit costs one {@link LocalCache#getIfPresent} and one reading of the clock, and
+ * <p>Thread-safe. A hit costs one {@link Cache#getIfPresent} and one reading of the clock, and
  * takes no lock. The other guarantees are those of {@link Cache}: a failure reaches all callers
  * that wait, cycles of loads are detected, and no lock is held while the loader runs.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
-public final class GuardedCache<K, V> implements Cache<K, V> {
+public final class GuardedCache<K, V> implements MinimalCache<K, V> {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedCache.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -109,10 +109,10 @@ public final class GuardedCache<K, V> implements Cache<K, V> {
   private final long errorNanos;
   private final long backoffNanos;
   private final long absenceNanos;
-  private final LocalCache<K, @Nullable State<V>> states;
+  private final Cache<K, @Nullable State<V>> states;
 
   /** Stores nothing. It lets the callers that have found the same stale state share one load. */
-  private final LocalCache<Revalidation, @Nullable State<V>> revalidations;
+  private final Cache<Revalidation, @Nullable State<V>> revalidations;
 
   private final AtomicLong nextWarningAt;
   private final LongAdder fresh = new LongAdder();

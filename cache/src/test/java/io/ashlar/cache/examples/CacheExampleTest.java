@@ -9,7 +9,6 @@ import io.ashlar.cache.AsyncCache;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheStats;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import java.io.FileNotFoundException;
@@ -31,7 +30,7 @@ class CacheExampleTest {
     Users repository = new Users();
 
     // snippet: first
-    LocalCache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
+    Cache<Long, User> users = Cache.builder().maximumSize(10_000).build(repository::find);
     User user = users.get(42L); // asks the repository
     User again = users.get(42L); // does not
     users.invalidate(42L); // the user has changed
@@ -45,7 +44,7 @@ class CacheExampleTest {
   @Test
   void entryExpiresFiveMinutesAfterItWasWritten() {
     AtomicLong nanos = new AtomicLong(); // replaces System.nanoTime, so that the test need not wait
-    LocalCache<String, Integer> prices =
+    Cache<String, Integer> prices =
         Cache.builder()
             .maximumSize(10_000)
             .expireAfterWrite(Duration.ofMinutes(5))
@@ -62,7 +61,7 @@ class CacheExampleTest {
 
   @Test
   void evictionKeepsTheEntryThatWasRead() {
-    LocalCache<String, Integer> ages = Cache.builder().maximumSize(2).build();
+    Cache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 30);
     ages.put("Bob", 41);
     Integer ann = ages.getIfPresent("Ann"); // 30, so Ann was requested, Bob was not
@@ -77,12 +76,12 @@ class CacheExampleTest {
   @Test
   void comparesLruLfuAndTheDefaultOnTheSameRequests() {
     // snippet: three-policies
-    List<LocalCache<Integer, Integer>> caches =
+    List<Cache<Integer, Integer>> caches =
         List.of(
             Cache.builder().maximumSize(100).policy(PolicyFactory.LRU).build(),
             Cache.builder().maximumSize(100).policy(PolicyFactory.LFU).build(),
             Cache.builder().maximumSize(100).build());
-    for (LocalCache<Integer, Integer> cache : caches) {
+    for (Cache<Integer, Integer> cache : caches) {
       for (int request = 0; request < 50_000; request++) {
         int phase = request / 10_000; // each of the five phases has its own 80 popular keys
         int popularKey = 80 * phase + request % 80;
@@ -103,8 +102,7 @@ class CacheExampleTest {
   @Test
   void lruEvictsTheLeastRecentlyUsedEntry() {
     // snippet: policy
-    LocalCache<Integer, String> cache =
-        Cache.builder().policy(PolicyFactory.LRU).maximumSize(2).build();
+    Cache<Integer, String> cache = Cache.builder().policy(PolicyFactory.LRU).maximumSize(2).build();
     // end
     cache.put(1, "one");
     cache.put(2, "two");
@@ -120,7 +118,7 @@ class CacheExampleTest {
     Users repository = new Users();
 
     // snippet: loading
-    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+    Cache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
     User first = users.get(42L, repository::find); // asks the repository
     User again = users.get(42L, repository::find); // does not
     CacheStats stats = users.stats(); // hits=1, misses=1, loadSuccesses=1
@@ -137,7 +135,7 @@ class CacheExampleTest {
   @Test
   void loadsAsynchronously() {
     Users repository = new Users();
-    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+    Cache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
 
     // snippet: async
     AsyncCache<Long, User> later = users.async();
@@ -151,7 +149,7 @@ class CacheExampleTest {
   @Test
   void propagatesTheLoadersException() {
     Users repository = new Users();
-    LocalCache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
+    Cache<Long, User> users = Cache.builder().name("users").maximumSize(10_000).build();
 
     assertThatThrownBy(() -> users.get(-1L, repository::find))
         .isInstanceOf(CacheLoadException.class)
@@ -162,7 +160,7 @@ class CacheExampleTest {
 
   @Test
   void doesNotCacheANullResult() {
-    LocalCache<Long, User> users = Cache.builder().maximumSize(10_000).build();
+    Cache<Long, User> users = Cache.builder().maximumSize(10_000).build();
 
     User absent = users.get(7L, id -> null);
     User present = users.get(7L, id -> new User(id, "late"));
@@ -176,7 +174,7 @@ class CacheExampleTest {
     List<String> log = new ArrayList<>();
 
     // snippet: weight
-    LocalCache<String, byte[]> pages =
+    Cache<String, byte[]> pages =
         Cache.builder()
             .maximumWeight(1_000)
             .weigher((String url, byte[] page) -> page.length)
@@ -202,7 +200,7 @@ class CacheExampleTest {
       AtomicLong now = new AtomicLong(System.nanoTime());
       var ticking =
           timer.scheduleAtFixedRate(() -> now.set(System.nanoTime()), 10, 10, MILLISECONDS);
-      LocalCache<String, Integer> prices =
+      Cache<String, Integer> prices =
           Cache.builder()
               .maximumSize(10_000)
               .expireAfterWrite(Duration.ofMillis(50))

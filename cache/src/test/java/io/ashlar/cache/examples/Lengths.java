@@ -2,12 +2,11 @@ package io.ashlar.cache.examples;
 
 // snippet: lengths-program
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import java.time.Duration;
 
 class Lengths {
   public static void main(String[] arguments) {
-    LocalCache<String, Integer> lengths =
+    Cache<String, Integer> lengths =
         Cache.builder()
             .maximumSize(10_000)
             .expireAfterWrite(Duration.ofMinutes(5))

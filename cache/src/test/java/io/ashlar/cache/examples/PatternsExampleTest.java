@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.MinimalCache;
 import io.ashlar.cache.protection.GuardedCache;
 import java.time.Duration;
 import java.util.Map;
@@ -41,7 +41,7 @@ class PatternsExampleTest {
   @Test
   void writesThrough() {
     // snippet: write-through
-    LocalCache<String, Integer> stock = Cache.builder().maximumSize(10_000).build(repository::find);
+    Cache<String, Integer> stock = Cache.builder().maximumSize(10_000).build(repository::find);
     stock.asMap().compute("tea", (item, old) -> repository.save(item, 7));
     // end
 
@@ -56,7 +56,7 @@ class PatternsExampleTest {
     repository.rows.put("visits", 7);
 
     // snippet: stale-while-revalidate
-    Cache<String, Integer> counters =
+    MinimalCache<String, Integer> counters =
         GuardedCache.builder()
             .maximumSize(10_000)
             .freshFor(Duration.ofMinutes(1))
@@ -85,7 +85,7 @@ class PatternsExampleTest {
    */
   @Test
   void getStoresNoValueThatWasReadBeforeAnInvalidation() {
-    LocalCache<String, Integer> counters = Cache.builder().maximumSize(10_000).build();
+    Cache<String, Integer> counters = Cache.builder().maximumSize(10_000).build();
     repository.rows.put("visits", 7);
 
     Integer visits =

@@ -1,7 +1,6 @@
 package io.ashlar.cache.generated;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("generated")
 public class CacheLincheckTest {
-  private final LocalCache<Integer, Integer> cache =
+  private final Cache<Integer, Integer> cache =
       Cache.builder().policy(PolicyFactory.LRU).maximumSize(2).build();
 
   @Operation

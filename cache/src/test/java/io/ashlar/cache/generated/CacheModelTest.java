@@ -8,7 +8,6 @@ import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.CacheStats;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
@@ -181,7 +180,7 @@ class CacheModelTest {
     } else {
       builder.maximumSize(maximum);
     }
-    LocalCache<Key, Value> cache = builder.build();
+    Cache<Key, Value> cache = builder.build();
     Model model = new Model(maximum);
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
@@ -235,7 +234,7 @@ class CacheModelTest {
         .forEach(key -> assertThat(cache.getIfPresent(key)).isSameAs(model.get(key)));
   }
 
-  private static void load(LocalCache<Key, Value> cache, Model model, Key key, Value loaded) {
+  private static void load(Cache<Key, Value> cache, Model model, Key key, Value loaded) {
     Value expected = model.get(key);
     if (expected == null) {
       expected = loaded;
@@ -247,7 +246,7 @@ class CacheModelTest {
     assertThat(cache.get(key, k -> loaded)).isSameAs(expected);
   }
 
-  private static void failToLoad(LocalCache<Key, Value> cache, Model model, Key key) {
+  private static void failToLoad(Cache<Key, Value> cache, Model model, Key key) {
     Value expected = model.get(key);
     CacheLoader<Key, Value> loader =
         k -> {

@@ -7,7 +7,6 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheStats;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
@@ -60,7 +59,7 @@ class CacheStressTest {
   private final AtomicInteger reporting = new AtomicInteger();
   private final AtomicInteger overlaps = new AtomicInteger();
 
-  private LocalCache<Integer, Value> cache(boolean lru) {
+  private Cache<Integer, Value> cache(boolean lru) {
     CacheBuilder<Integer, Value> builder =
         Cache.builder()
             .maximumWeight(100)
@@ -90,7 +89,7 @@ class CacheStressTest {
 
   private void account(boolean lru, SplittableRandom seeds) {
     removed.clear();
-    LocalCache<Integer, Value> cache = cache(lru);
+    Cache<Integer, Value> cache = cache(lru);
     CyclicBarrier together = new CyclicBarrier(THREADS);
     List<Background<Long>> workers = new ArrayList<>();
     for (int i = 0; i < THREADS; i++) {
@@ -136,7 +135,7 @@ class CacheStressTest {
     READ_WEIGHT
   }
 
-  private long work(LocalCache<Integer, Value> cache, SplittableRandom random) {
+  private long work(Cache<Integer, Value> cache, SplittableRandom random) {
     long requests = 0;
     for (int i = 0; i < OPERATIONS; i++) {
       int key = random.nextInt(60);
@@ -179,7 +178,7 @@ class CacheStressTest {
     AtomicLong nanos = new AtomicLong();
     AtomicLong counted = new AtomicLong();
     AtomicLong saved = new AtomicLong();
-    LocalCache<Integer, Long> counters =
+    Cache<Integer, Long> counters =
         Cache.builder()
             .maximumSize(3)
             .expireAfterWrite(Duration.ofMillis(20))

@@ -6,7 +6,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Expiry;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Choices;
@@ -56,7 +55,7 @@ class CaffeineDifferentialTest {
     nanos[0] = random.nextLong();
     Map<Integer, List<String>> ourRemovals = new HashMap<>();
     Map<Integer, List<String>> theirRemovals = new HashMap<>();
-    LocalCache<Integer, Value> ours = ours(rule, ourRemovals);
+    Cache<Integer, Value> ours = ours(rule, ourRemovals);
     com.github.benmanes.caffeine.cache.Cache<Integer, Value> theirs = theirs(rule, theirRemovals);
     Map<Integer, Value> contents = Map.of();
 
@@ -135,7 +134,7 @@ class CaffeineDifferentialTest {
     };
   }
 
-  private LocalCache<Integer, Value> ours(String rule, Map<Integer, List<String>> removals) {
+  private Cache<Integer, Value> ours(String rule, Map<Integer, List<String>> removals) {
     CacheBuilder<Integer, Value> builder =
         Cache.builder()
             .maximumSize(1_000)

@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.testkit.Tier;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("generated")
 public class DefaultCacheLincheckTest {
-  private final LocalCache<Integer, Integer> cache =
+  private final Cache<Integer, Integer> cache =
       Internals.seededBuilder(1)
           .maximumWeight(100)
           .weigher((Integer key, Integer value) -> value)

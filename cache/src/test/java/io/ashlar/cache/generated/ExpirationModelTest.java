@@ -2,9 +2,9 @@ package io.ashlar.cache.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
@@ -159,7 +159,7 @@ class ExpirationModelTest {
       builder.expireAfterAccess(Duration.ofNanos(IDLE));
     }
     long idle = idles ? IDLE : FOREVER;
-    LocalCache<Integer, Value> cache = builder.build();
+    Cache<Integer, Value> cache = builder.build();
 
     for (int serial = 0; serial < OPERATIONS; serial++) {
       int key = Math.min(random.nextInt(keys), random.nextInt(keys));

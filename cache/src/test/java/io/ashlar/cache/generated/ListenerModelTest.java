@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalListener;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Choices;
@@ -57,7 +56,7 @@ class ListenerModelTest {
 
   private final class Run {
     private final Random random;
-    private final LocalCache<Integer, Integer> cache;
+    private final Cache<Integer, Integer> cache;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> removals = new ArrayList<>();
     private final List<String> evictions = new ArrayList<>();

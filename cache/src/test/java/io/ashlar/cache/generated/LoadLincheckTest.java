@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public class LoadLincheckTest {
   private final AtomicInteger invalidated = new AtomicInteger();
 
   private final AtomicLong nanos = new AtomicLong();
-  private final LocalCache<String, Integer> cache =
+  private final Cache<String, Integer> cache =
       Internals.seededBuilder(1)
           .maximumSize(10)
           .ticker(() -> 0)

@@ -1,7 +1,7 @@
 package io.ashlar.cache.generated;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.testkit.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public class MapLincheckTest {
   private static final int INITIAL = 100;
 
   private final AtomicLong nanos = new AtomicLong();
-  private final LocalCache<Integer, Integer> cache =
+  private final Cache<Integer, Integer> cache =
       Internals.seededBuilder(1)
           .maximumSize(100)
           .ticker(nanos::get)

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.Caller;
 import io.ashlar.cache.Internals;
 import io.ashlar.cache.LoadInterruptedException;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.TimeToLive;
@@ -146,7 +146,7 @@ class OverlapModelTest {
 
   private final class Run {
     private final Random random;
-    private final LocalCache<Integer, Integer> cache;
+    private final Cache<Integer, Integer> cache;
     private final ConcurrentMap<Integer, Integer> map;
     private final Map<Integer, Stored> values = new HashMap<>();
     private final Map<Integer, Load> registered = new HashMap<>();
@@ -195,7 +195,7 @@ class OverlapModelTest {
       map = cache.asMap();
     }
 
-    private LocalCache<Integer, Integer> build(long seed, Set<Option> options) {
+    private Cache<Integer, Integer> build(long seed, Set<Option> options) {
       CacheBuilder<Integer, Integer> builder =
           Internals.seededBuilder(seed)
               .ticker(() -> now)

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.AsyncCache;
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.Caller;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.generated.HeldBatch.Load;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +56,7 @@ final class PendingRequest {
     return isBlocking() || method == Method.REFRESH;
   }
 
-  void start(LocalCache<Integer, Integer> cache) {
+  void start(Cache<Integer, Integer> cache) {
     int key = keys.get(0);
     AsyncCache<Integer, Integer> async = cache.async();
     caller =

@@ -2,9 +2,9 @@ package io.ashlar.cache.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.Internals;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.Tier;
@@ -110,7 +110,7 @@ class PolicyCacheModelTest {
     if (policy != null) {
       builder.policy(policy);
     }
-    LocalCache<Key, Value> cache = builder.build();
+    Cache<Key, Value> cache = builder.build();
 
     long bound = maximum;
     for (int serial = 0; serial < OPERATIONS; serial++) {

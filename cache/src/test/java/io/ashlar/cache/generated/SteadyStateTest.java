@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheMetrics;
 import io.ashlar.cache.LoadInterruptedException;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
@@ -40,7 +39,7 @@ class SteadyStateTest {
   private static final long FROZEN_KEY = -1;
 
   private final AtomicLong nanos = new AtomicLong();
-  private final LocalCache<Long, String> cache =
+  private final Cache<Long, String> cache =
       Cache.builder()
           .maximumSize(1_000)
           .expireAfterWrite(Duration.ofMinutes(10))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.Caller;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RecursiveLoadException;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.random.SeedRange;
@@ -43,7 +42,7 @@ class WaitCycleModelTest {
   private void run(long seed) {
     Random random = new Random(new SplittableRandom(seed).nextLong());
     // A cycle may also run through two caches.
-    List<LocalCache<Integer, Integer>> caches = List.of(newCache(), newCache());
+    List<Cache<Integer, Integer>> caches = List.of(newCache(), newCache());
     // The number KEYS stands for a key that no thread claims.
     int[] needs = random.ints(KEYS, 0, KEYS + 1).toArray();
     AtomicInteger rejections = new AtomicInteger();
@@ -83,12 +82,12 @@ class WaitCycleModelTest {
         .hasValue((int) IntStream.range(0, KEYS).filter(key -> beginsCycle(needs, key)).count());
   }
 
-  private static LocalCache<Integer, Integer> newCache() {
+  private static Cache<Integer, Integer> newCache() {
     return Cache.builder().maximumSize(10).build();
   }
 
   private static Caller<Object> claim(
-      LocalCache<Integer, Integer> cache, int key, int way, Runnable userCode) {
+      Cache<Integer, Integer> cache, int key, int way, Runnable userCode) {
     Function<Object, Integer> value =
         any -> {
           userCode.run();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.redis.RemoteStoreException;
 import io.ashlar.conventions.LogCapture;
 import io.ashlar.spring.cache.AshlarCacheManager;
@@ -144,9 +143,13 @@ class CacheTest {
         .run(context -> {
           CacheManager manager = context.getBean(CacheManager.class);
           assertThat(manager.getCacheNames()).containsExactlyInAnyOrder("userNames", "items");
-          assertThat(((LocalCache<?, ?>) manager.getCache("userNames").getNativeCache()).maximum())
+          assertThat(
+                  ((io.ashlar.cache.Cache<?, ?>) manager.getCache("userNames").getNativeCache())
+                      .maximum())
               .isEqualTo(7);
-          assertThat(((LocalCache<?, ?>) manager.getCache("other").getNativeCache()).maximum())
+          assertThat(
+                  ((io.ashlar.cache.Cache<?, ?>) manager.getCache("other").getNativeCache())
+                      .maximum())
               .isEqualTo(50);
           Items items = context.getBean(Items.class);
           await().until(() -> items.find("tea") != null && items.loads() > 1);
@@ -480,7 +483,7 @@ class CacheTest {
                         "own", Map.of("ashlar.cache.caches." + configured + ".maximum-size", 7))))
         .run(context -> {
           Object cache = context.getBean(CacheManager.class).getCache(used).getNativeCache();
-          assertThat(((LocalCache<?, ?>) cache).maximum()).isEqualTo(7);
+          assertThat(((io.ashlar.cache.Cache<?, ?>) cache).maximum()).isEqualTo(7);
         });
   }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.LoadInterruptedException;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -171,7 +170,7 @@ class ConventionsTest {
 
   @Test
   void modulesBelowResilienceTakeATimeoutAndObeyInterrupts(@TempDir Path folder) throws Exception {
-    LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
+    Cache<String, String> cache = Cache.builder().maximumSize(10).build();
     cache.async().get("key", key -> released);
     LogReader reader =
         closing(closing(WriteAheadLog.open(folder, LogOptions.synced(), (b, o, l) -> {})).read(0));
@@ -195,7 +194,7 @@ class ConventionsTest {
     RpcClient closedClient = client(server());
     Slow slow = closedClient.service(Slow.class);
     closedClient.close();
-    LocalCache<String, String> cache =
+    Cache<String, String> cache =
         Cache.builder()
             .maximumSize(10)
             .build(key -> {

@@ -7,7 +7,6 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.conventions.MarkdownSnippets;
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvNode;
@@ -75,7 +74,7 @@ class ReadmeExampleTest {
   void cacheLoadsAUserOnce() {
     Database database = new Database();
     // snippet: cache
-    LocalCache<Long, User> users =
+    Cache<Long, User> users =
         Cache.builder()
             .maximumSize(100_000)
             .expireAfterWrite(Duration.ofMinutes(10))
@@ -95,7 +94,7 @@ class ReadmeExampleTest {
         Pipeline.builder()
             .retry(Retry.ofDefaults("stock"))
             .breaker(CircuitBreaker.ofDefaults("stock"))
-            .bulkhead(Bulkhead.builder(100).build()) // bounds the calls that hang
+            .bulkhead(Bulkhead.of(100)) // bounds the calls that hang
             .timeLimiter(TimeLimiter.of(Duration.ofSeconds(5)))
             .build();
     int left = stock.call(() -> warehouse.count("tea"));

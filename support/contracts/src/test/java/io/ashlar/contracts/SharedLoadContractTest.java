@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.pipeline.Pipeline;
@@ -61,7 +60,7 @@ class SharedLoadContractTest {
     LIMIT_IN_THE_LOADER
   }
 
-  private final LocalCache<String, String> cache = Cache.builder().maximumSize(10).build();
+  private final Cache<String, String> cache = Cache.builder().maximumSize(10).build();
   private final CompletableFuture<String> firstLoad = new CompletableFuture<>();
   private final AtomicInteger loads = new AtomicInteger();
   private final Deque<AutoCloseable> open = new ArrayDeque<>();

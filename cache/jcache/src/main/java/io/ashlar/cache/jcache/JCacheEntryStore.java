@@ -3,7 +3,6 @@ package io.ashlar.cache.jcache;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.RemovalCause;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,7 +34,7 @@ final class JCacheEntryStore<K, V> {
   private final Expirations expirations;
   private final Listeners<K, V> listeners;
   private final UnaryOperator<Object> copier;
-  private final LocalCache<K, ExpiringValue<V>> entries;
+  private final Cache<K, ExpiringValue<V>> entries;
   private final LoadRegistry<K> loads = new LoadRegistry<>();
   private final KeyLocks<K> locks = new KeyLocks<>();
   private final EventDispatcher<K> dispatcher = new EventDispatcher<>();
@@ -56,7 +55,7 @@ final class JCacheEntryStore<K, V> {
   private final Map<K, Slot> openSlots = new ConcurrentHashMap<>();
 
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
-  private final LocalCache<K, V> sharedLoads;
+  private final Cache<K, V> sharedLoads;
 
   /** The thread that runs the shared load of each key, for the detection of deadlocks. */
   private final Map<K, Thread> loadingThreads = new ConcurrentHashMap<>();
@@ -92,7 +91,7 @@ final class JCacheEntryStore<K, V> {
   }
 
   /** Returns the underlying cache that holds the entries. */
-  LocalCache<K, ExpiringValue<V>> entries() {
+  Cache<K, ExpiringValue<V>> entries() {
     return entries;
   }
 

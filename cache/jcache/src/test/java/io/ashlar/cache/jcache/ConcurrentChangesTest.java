@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.cache.LocalCache;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -362,7 +361,7 @@ class ConcurrentChangesTest {
             new MutableConfiguration<String, Object>()
                 .setExpiryPolicyFactory(
                     CreatedExpiryPolicy.factoryOf(new Duration(TimeUnit.MILLISECONDS, 100))));
-    LocalCache<?, ?> entries = cache.unwrap(LocalCache.class);
+    io.ashlar.cache.Cache<?, ?> entries = cache.unwrap(io.ashlar.cache.Cache.class);
     cache.put("k", 1);
 
     cache.invoke(

@@ -3,7 +3,6 @@ package io.ashlar.cache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.cache.LocalCache;
 import java.net.URI;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +57,7 @@ class JCacheExampleTest {
     }
 
     assertThat(cache).hasSize(2);
-    assertThat(cache.unwrap(LocalCache.class).maximum()).isEqualTo(2);
+    assertThat(cache.unwrap(io.ashlar.cache.Cache.class).maximum()).isEqualTo(2);
   }
 
   @Test

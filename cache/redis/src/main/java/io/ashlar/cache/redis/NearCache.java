@@ -1,6 +1,6 @@
 package io.ashlar.cache.redis;
 
-import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.Cache;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * and tokens, since each may have missed its invalidation.
  */
 final class NearCache<K, V> {
-  private final LocalCache<K, NearCacheEntry<V>> local;
+  private final Cache<K, NearCacheEntry<V>> local;
   private final long staleNanos;
   private final LongSupplier ticker;
   private final ConcurrentMap<K, CompletableFuture<@Nullable V>> tokens = new ConcurrentHashMap<>();
@@ -66,7 +66,7 @@ final class NearCache<K, V> {
    * @param staleNanos how long copies are shown while changes may go unnoticed
    * @param ticker monotonic nanoseconds; read only while changes may go unnoticed
    */
-  NearCache(LocalCache<K, NearCacheEntry<V>> local, long staleNanos, LongSupplier ticker) {
+  NearCache(Cache<K, NearCacheEntry<V>> local, long staleNanos, LongSupplier ticker) {
     this.local = local;
     this.staleNanos = staleNanos;
     this.ticker = ticker;

@@ -2,7 +2,6 @@ package io.ashlar.cache.redis;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedLoads<K, V> {
   /** Stores nothing. It shares in-flight loads, and detects cycles of loads. */
-  private final LocalCache<K, @Nullable V> loads;
+  private final Cache<K, @Nullable V> loads;
 
   private final ConcurrentMap<K, Counts> counts = new ConcurrentHashMap<>();
 

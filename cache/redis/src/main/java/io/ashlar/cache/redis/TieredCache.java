@@ -4,7 +4,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheLoader;
-import io.ashlar.cache.LocalCache;
+import io.ashlar.cache.MinimalCache;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,19 +47,19 @@ import org.slf4j.LoggerFactory;
  * which the remote store completes its stages, because that would deadlock. The codec is also
  * called there, so it must be fast. Concurrent requests for one key share one remote request.
  *
- * <p><b>Cost.</b> A local hit costs as much as {@link LocalCache#getIfPresent} with a time to live,
- * and allocates nothing. Everything else costs a round trip.
+ * <p><b>Cost.</b> A local hit costs as much as {@link Cache#getIfPresent} with a time to live, and
+ * allocates nothing. Everything else costs a round trip.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
  */
-public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
+public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TieredCache.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_IN_FLIGHT = 256;
   private static final Duration LONGEST = Duration.ofNanos(DurationOptions.MAX_NANOS);
 
-  private final LocalCache<K, NearCacheEntry<V>> local;
+  private final Cache<K, NearCacheEntry<V>> local;
   private final NearCache<K, V> copies;
 
   /** The time from which the next warning may be logged. */
@@ -165,7 +165,7 @@ public final class TieredCache<K, V> implements Cache<K, V>, AutoCloseable {
    * program, is replaced with the loaded one.
    *
    * <p>One thread of this process loads a key at a time and shares its result or failure. Loading
-   * otherwise works as in {@link LocalCache#get(Object, CacheLoader)}.
+   * otherwise works as in {@link Cache#get(Object, CacheLoader)}.
    *
    * @param key the key
    * @param loader loads the value if neither level has it

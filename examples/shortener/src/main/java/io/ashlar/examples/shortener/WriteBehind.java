@@ -1,6 +1,6 @@
 package io.ashlar.examples.shortener;
 
-import io.ashlar.cache.Cache;
+import io.ashlar.cache.MinimalCache;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> type of the values
  */
 final class WriteBehind<K, V> {
-  private final Cache<K, V> cache;
+  private final MinimalCache<K, V> cache;
   private final Consumer<Map<K, V>> store;
   private final ConcurrentMap<K, V> dirty = new ConcurrentHashMap<>();
 
@@ -30,7 +30,7 @@ final class WriteBehind<K, V> {
    * @param cache loads values from the store
    * @param store writes a batch; may get a value again after it has failed
    */
-  WriteBehind(Cache<K, V> cache, Consumer<Map<K, V>> store) {
+  WriteBehind(MinimalCache<K, V> cache, Consumer<Map<K, V>> store) {
     this.cache = cache;
     this.store = store;
   }

@@ -1,7 +1,7 @@
 package io.ashlar.spring.cache;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheMetrics;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.redis.TierMetrics;
 import io.ashlar.spring.config.ConditionalOnPart;
 import io.ashlar.spring.config.Part;
@@ -38,7 +38,7 @@ import org.springframework.core.io.ResourceLoader;
       "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
       "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
     })
-@ConditionalOnClass(LocalCache.class)
+@ConditionalOnClass(Cache.class)
 @EnableConfigurationProperties(CacheProperties.class)
 @ConditionalOnPart(Part.CACHE)
 class AshlarCacheAutoConfiguration {

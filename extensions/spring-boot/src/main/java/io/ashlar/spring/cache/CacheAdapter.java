@@ -2,8 +2,8 @@ package io.ashlar.spring.cache;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
+import io.ashlar.cache.MinimalCache;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
   }
 
   @Override
-  public abstract Cache<?, Object> getNativeCache();
+  public abstract MinimalCache<?, Object> getNativeCache();
 
   @Override
   public final String getName() {

@@ -2,9 +2,9 @@ package io.ashlar.spring.cache;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.spring.cache.CacheProperties.Settings;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A cache in this process. Concurrent callers share a load, whether it blocks or not. */
 @SuppressWarnings("NullAway") // loaders may return null
 final class LocalCacheAdapter extends CacheAdapter {
-  private final LocalCache<Object, Object> cache;
+  private final Cache<Object, Object> cache;
 
   LocalCacheAdapter(CacheOptions options) {
     super(options);
@@ -32,7 +32,7 @@ final class LocalCacheAdapter extends CacheAdapter {
   }
 
   @Override
-  public LocalCache<Object, Object> getNativeCache() {
+  public Cache<Object, Object> getNativeCache() {
     return cache;
   }
 

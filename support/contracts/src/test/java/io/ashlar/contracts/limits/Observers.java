@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -29,7 +28,7 @@ final class Observers implements Guard, AutoCloseable {
   private static final String KEY = "tea";
   private static final int WAITERS = 3;
 
-  private final LocalCache<String, Object> cache = Cache.builder().maximumSize(1).build();
+  private final Cache<String, Object> cache = Cache.builder().maximumSize(1).build();
   private final Retry retry = Retry.builder().backoff(Backoff.none()).build();
   private final CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
   private final LoadBalancer balancer =

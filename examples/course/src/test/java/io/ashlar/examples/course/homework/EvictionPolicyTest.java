@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -18,8 +17,8 @@ class EvictionPolicyTest {
 
   @Test
   void hitsAndMissesLikeOurs() {
-    LocalCache<Long, Long> yours = Cache.builder().maximumSize(1_000).policy(YOURS).build();
-    LocalCache<Long, Long> ours = Cache.builder().maximumSize(1_000).policy(OURS).build();
+    Cache<Long, Long> yours = Cache.builder().maximumSize(1_000).policy(YOURS).build();
+    Cache<Long, Long> ours = Cache.builder().maximumSize(1_000).policy(OURS).build();
     SplittableRandom random = new SplittableRandom(1);
 
     for (int request = 1; request <= 1_000_000; request++) {
@@ -60,7 +59,7 @@ class EvictionPolicyTest {
 
   @Test
   void worksInARealCache() {
-    LocalCache<Integer, Integer> cache = Cache.builder().maximumSize(100).policy(YOURS).build();
+    Cache<Integer, Integer> cache = Cache.builder().maximumSize(100).policy(YOURS).build();
 
     for (int key = 0; key < 1_000; key++) {
       cache.put(key, key);
@@ -80,7 +79,7 @@ class EvictionPolicyTest {
   }
 
   /** Requests a key, and adds it if it is absent. */
-  private static boolean isHit(LocalCache<Long, Long> cache, long key) {
+  private static boolean isHit(Cache<Long, Long> cache, long key) {
     boolean hit = cache.getIfPresent(key) != null;
     if (!hit) {
       cache.put(key, key);

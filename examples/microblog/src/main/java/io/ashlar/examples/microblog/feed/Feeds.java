@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.examples.microblog.platform.Caches;
 import io.ashlar.examples.microblog.platform.PostId;
 import io.ashlar.examples.microblog.social.Post;
@@ -46,7 +45,7 @@ public final class Feeds {
   private final Timelines timelines;
   private final PulledAuthors pulled;
   private final Posts posts;
-  private final LocalCache<Pull, List<PostId>> pulls;
+  private final Cache<Pull, List<PostId>> pulls;
 
   /** Creates the feeds. */
   public Feeds(Timelines timelines, PulledAuthors pulled, Posts posts) {

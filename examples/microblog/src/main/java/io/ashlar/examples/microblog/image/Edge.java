@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.CacheMetrics;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.resilience.ResilienceException;
@@ -34,7 +33,7 @@ public final class Edge implements MeterBinder {
 
   private record Key(String hash, ImageSize size) {}
 
-  private final LocalCache<Key, byte[]> cache;
+  private final Cache<Key, byte[]> cache;
 
   /** Creates an empty cache of 64 MB. */
   public Edge(Origin origin) {

@@ -1,7 +1,6 @@
 package io.ashlar.examples.shop.orders;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ class SaleGate {
   private final StringRedisTemplate redis;
   private final Sales sales;
   private final String holdMillis;
-  private final LocalCache<String, Set<String>> soldOut =
+  private final Cache<String, Set<String>> soldOut =
       Cache.builder()
           .name("sold-out")
           .maximumSize(1_000)

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheMetrics;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.coordination.CoordinationMetrics;
 import io.ashlar.coordination.Coordinator;
 import io.ashlar.coordination.raft.RaftCoordinator;
@@ -103,7 +102,7 @@ final class ModuleWorkload implements AutoCloseable {
   }
 
   private void addCaches() {
-    LocalCache<Long, String> local =
+    Cache<Long, String> local =
         Cache.builder().name("local").maximumSize(10).build(Object::toString);
     new CacheMetrics(local).bindTo(meters);
     work.add(() -> local.get(System.nanoTime() % 20));

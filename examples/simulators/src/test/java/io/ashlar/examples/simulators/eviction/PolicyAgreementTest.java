@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.cache.Cache;
-import io.ashlar.cache.LocalCache;
 import io.ashlar.cache.policy.PolicyFactory;
 import io.ashlar.testkit.random.KeyDistribution;
 import io.ashlar.testkit.random.SeededRandom;
@@ -22,7 +21,7 @@ class PolicyAgreementTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("policies")
   void hitCountMatchesTheSimulator(String name, PolicyFactory policy) {
-    LocalCache<Long, Long> cache = Cache.builder().policy(policy).maximumSize(CAPACITY).build();
+    Cache<Long, Long> cache = Cache.builder().policy(policy).maximumSize(CAPACITY).build();
     PolicySimulator alone = new PolicySimulator(policy, CAPACITY);
     KeyDistribution keys = KeyDistribution.scrambledZipf(10L * CAPACITY, 0.9);
     SeededRandom random = SeededRandom.of(7);
