@@ -51,7 +51,7 @@ class OverlappingOperationsTest {
   @Test
   @SuppressWarnings("NullAway") // The loader returns null for a deleted row.
   void abandonedRefreshDoesNotBringBackADeletedRow() {
-    List<Cache<String, String>> self = new ArrayList<>();
+    List<MinimalCache<String, String>> self = new ArrayList<>();
     AtomicBoolean isDeleted = new AtomicBoolean();
     GuardedCache<String, String> cache =
         GuardedCache.builder()

@@ -37,6 +37,56 @@ public final class DataSize implements Comparable<DataSize> {
         exact.multiply(new BigDecimal(unit.bytes())).doubleValue(), unit.isBinary());
   }
 
+  /**
+   * {@return a size in kilobytes of 1,000 bytes}
+   *
+   * @param amount finite and not negative
+   * @throws IllegalArgumentException if the amount is out of range
+   */
+  public static DataSize kilobytes(double amount) {
+    return of(amount, DataUnit.KILOBYTE);
+  }
+
+  /**
+   * {@return a size in megabytes of 10<sup>6</sup> bytes}
+   *
+   * @param amount finite and not negative
+   * @throws IllegalArgumentException if the amount is out of range
+   */
+  public static DataSize megabytes(double amount) {
+    return of(amount, DataUnit.MEGABYTE);
+  }
+
+  /**
+   * {@return a size in gigabytes of 10<sup>9</sup> bytes}
+   *
+   * @param amount finite and not negative
+   * @throws IllegalArgumentException if the amount is out of range
+   */
+  public static DataSize gigabytes(double amount) {
+    return of(amount, DataUnit.GIGABYTE);
+  }
+
+  /**
+   * {@return a size in terabytes of 10<sup>12</sup> bytes}
+   *
+   * @param amount finite and not negative
+   * @throws IllegalArgumentException if the amount is out of range
+   */
+  public static DataSize terabytes(double amount) {
+    return of(amount, DataUnit.TERABYTE);
+  }
+
+  /**
+   * {@return a size in petabytes of 10<sup>15</sup> bytes}
+   *
+   * @param amount finite and not negative
+   * @throws IllegalArgumentException if the amount is out of range
+   */
+  public static DataSize petabytes(double amount) {
+    return of(amount, DataUnit.PETABYTE);
+  }
+
   /** {@return the size in bytes} */
   public double bytes() {
     return bytes;

@@ -126,8 +126,7 @@ final class Cluster implements HealthEvaluator {
 
   private CircuitBreaker newBreaker(UnaryOperator<CircuitBreakerBuilder> breaker, String id) {
     CircuitBreakerBuilder defaults =
-        CircuitBreaker.builder()
-            .name(options.name + "/" + id)
+        CircuitBreaker.builder(options.name + "/" + id)
             .countWindow(10)
             .failureRate(0.8)
             .probes(3)

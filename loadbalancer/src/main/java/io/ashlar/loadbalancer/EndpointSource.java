@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.resilience.call.SharedThreads;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +56,18 @@ public interface EndpointSource {
   }
 
   /**
+   * {@return a source that reads a text file every ten seconds} It reads on a daemon thread that
+   * does nothing else meanwhile. See {@link #file(Path, Duration, ScheduledExecutorService)} for
+   * the format and the errors.
+   *
+   * @param file read immediately by {@link #subscribe}, which throws a {@link
+   *     LoadBalancerException} if the file is invalid
+   */
+  static EndpointSource file(Path file) {
+    return file(file, PolledSource.DEFAULT_INTERVAL, SharedThreads.TIMER);
+  }
+
+  /**
    * {@return a source that reads a text file repeatedly} Each line contains an id, an address and
    * options: {@code a 10.0.0.1:8080 weight=5 zone=eu-1 priority=0 disk=ssd}. Lines that begin with
    * {@code #} are comments. If the file is empty, invalid or unreadable, the latest list stays and
@@ -67,6 +80,19 @@ public interface EndpointSource {
    */
   static EndpointSource file(Path file, Duration interval, ScheduledExecutorService scheduler) {
     return new PolledSource(file.toString(), new EndpointFile(file), interval, scheduler);
+  }
+
+  /**
+   * {@return a source that resolves a host name every ten seconds and uses all its addresses} Each
+   * lookup has a daemon thread to itself, so a slow name server delays nothing else. See {@link
+   * #dns(String, int, Duration, ScheduledExecutorService)} for caching and errors.
+   *
+   * @param host first resolved by {@link #subscribe}. If it has no address yet, the list is empty
+   *     until it has one
+   * @param port the port of all endpoints
+   */
+  static EndpointSource dns(String host, int port) {
+    return dns(host, port, PolledSource.DEFAULT_INTERVAL, SharedThreads.TIMER);
   }
 
   /**

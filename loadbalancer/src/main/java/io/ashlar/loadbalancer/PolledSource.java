@@ -1,12 +1,14 @@
 package io.ashlar.loadbalancer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * #mayStartEmpty}.
  */
 final class PolledSource implements EndpointSource {
+  static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(EndpointSource.class);
 
   private final String sourceName;
@@ -62,11 +66,9 @@ final class PolledSource implements EndpointSource {
     };
   }
 
-  private Subscription poll(PollTask polling) {
-    ScheduledFuture<?> future =
-        scheduler.scheduleWithFixedDelay(
-            polling, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
-    return () -> future.cancel(false);
+  private static Subscription poll(PollTask polling) {
+    polling.scheduleNextRun();
+    return polling;
   }
 
   private List<Endpoint> first() {
@@ -83,16 +85,40 @@ final class PolledSource implements EndpointSource {
     }
   }
 
-  private final class PollTask implements Runnable {
+  /**
+   * Schedules each run when the previous one has ended. It is not a periodic task, because the
+   * shared timer hands only one-shot tasks to a worker, and a slow read must not block the timer.
+   */
+  private final class PollTask implements Runnable, Subscription {
     private final Consumer<? super List<Endpoint>> listener;
 
     /** Read and written by one run at a time. */
     private List<Endpoint> latest;
 
+    @GuardedBy("this")
+    private boolean closed;
+
+    @GuardedBy("this")
+    private @Nullable Future<?> nextRun;
+
     PollTask(Consumer<? super List<Endpoint>> listener, List<Endpoint> first) {
       this.listener = listener;
       this.latest = first;
       listener.accept(first);
+    }
+
+    synchronized void scheduleNextRun() {
+      if (!closed) {
+        nextRun = scheduler.schedule(this, interval.toNanos(), TimeUnit.NANOSECONDS);
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      closed = true;
+      if (nextRun != null) {
+        nextRun.cancel(false);
+      }
     }
 
     @Override
@@ -112,6 +138,7 @@ final class PolledSource implements EndpointSource {
             latest.size(),
             e.toString());
       }
+      BestEffort.run(this::scheduleNextRun); // The scheduler's owner may have shut it down.
     }
 
     /** Logs a warning. An exception here would end the schedule, and with it all updates. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.call.SharedThreads;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -182,6 +188,45 @@ class EndpointSourceTest {
         new HostLookup("stock.example", 80, host -> new InetAddress[] {address, address});
 
     assertThat(lookup.call()).hasSize(1);
+  }
+
+  @Test
+  void shortFormsReportTheFirstListImmediately(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("stock"), "a 10.0.0.1:8080");
+
+    EndpointSource.file(file).subscribe(told::add).close();
+    EndpointSource.dns("127.0.0.1", 80).subscribe(told::add).close();
+
+    assertThat(told).map(list -> list.get(0).id()).containsExactly("a", "127.0.0.1:80");
+  }
+
+  @Test
+  void hangingLookupDoesNotStallTheSharedTimer() throws Exception {
+    AtomicInteger lookups = new AtomicInteger();
+    CountDownLatch hanging = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    Callable<List<Endpoint>> lookup =
+        () -> {
+          if (lookups.incrementAndGet() > 1) {
+            hanging.countDown();
+            released.await();
+          }
+          return List.of(Endpoint.of("a", "a", 1));
+        };
+    EndpointSource.Subscription subscription =
+        new PolledSource("slow", lookup, Duration.ofNanos(1), SharedThreads.TIMER)
+            .subscribe(told::add);
+    try {
+      assertThat(hanging.await(1, TimeUnit.MINUTES)).isTrue();
+
+      Future<?> timeout = SharedThreads.TIMER.schedule(() -> {}, 1, TimeUnit.NANOSECONDS);
+
+      assertThat(timeout).succeedsWithin(MINUTE);
+      assertThat(lookups).as("lookups do not pile up").hasValue(2);
+    } finally {
+      subscription.close();
+      released.countDown();
+    }
   }
 
   @Test

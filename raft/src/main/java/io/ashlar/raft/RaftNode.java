@@ -102,6 +102,20 @@ public final class RaftNode implements AutoCloseable {
     return runtime.awaitLeader();
   }
 
+  /**
+   * Returns whether this member believes that it is the leader, which is the case while its {@link
+   * #leadership} has a token. Does not block.
+   *
+   * <p>The result can be outdated before the caller sees it, so two members may both return true.
+   * Use it for status pages and for work that is harmless if it is done twice. Only a {@linkplain
+   * Leadership#token fencing token}, checked by the resource that you change, makes an action safe.
+   *
+   * @return false if this member follows, has failed or is closed
+   */
+  public boolean isLeader() {
+    return leadership.token().isPresent();
+  }
+
   /** {@return the members as this one sees them, at most half a second old} */
   public List<GroupMember> members() {
     return GroupMember.of(runtime.members());

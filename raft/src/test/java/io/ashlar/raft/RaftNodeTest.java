@@ -183,6 +183,21 @@ class RaftNodeTest {
   }
 
   @Test
+  void onlyTheElectedMemberIsTheLeaderUntilItIsClosed() {
+    try (TestCluster cluster = TestCluster.started(directory, "alpha", "beta", "gamma")) {
+      RaftNode leader = cluster.awaitLeader();
+      String follower = leader.name().equals("alpha") ? "beta" : "alpha";
+
+      assertThat(leader.isLeader()).isTrue();
+      assertThat(cluster.node(follower).isLeader()).isFalse();
+
+      cluster.stop(leader.name());
+
+      assertThat(leader.isLeader()).isFalse();
+    }
+  }
+
+  @Test
   void reportsGainingAndLosingLeadership() {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
       RaftNode node = cluster.awaitLeader();

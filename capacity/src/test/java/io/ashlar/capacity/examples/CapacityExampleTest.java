@@ -40,7 +40,7 @@ class CapacityExampleTest {
 
     // snippet: storage
     DataSize text = DataSize.of(500, DataUnit.BYTE);
-    DataSize image = DataSize.of(200, DataUnit.KILOBYTE);
+    DataSize image = DataSize.kilobytes(200);
     DataRate ingress = writes.times(text.plus(image.times(0.2))); // One post in five has an image.
     DataRate egress = ingress.times(100); // Each post is read a hundred times.
     Duration kept = Duration.ofDays(5 * 365);
@@ -59,15 +59,14 @@ class CapacityExampleTest {
     long replicas = Fleet.databaseReplicas(peakReads, Percent.of(0), Rate.perSecond(5_000));
     long primaries = Fleet.databasePrimaries(writes.times(3), Rate.perSecond(1_500));
     DataSize hotData = data.times(0.2);
-    long cacheNodes =
-        Fleet.cacheNodes(hotData, Percent.of(20), DataSize.of(256, DataUnit.GIGABYTE));
+    long cacheNodes = Fleet.cacheNodes(hotData, Percent.of(20), DataSize.gigabytes(256));
 
     assertThat(List.of(appServers, replicas, primaries, cacheNodes))
         .containsExactly(993L, 139L, 10L, 4_620L);
     // end
 
     // snippet: storage-servers
-    long byStorage = Fleet.servers(withCopies, DataSize.of(200, DataUnit.TERABYTE), Percent.of(80));
+    long byStorage = Fleet.servers(withCopies, DataSize.terabytes(200), Percent.of(80));
     long byBandwidth = Fleet.servers(egress.times(3), DataRate.ofBitsPerSecond(10e9));
 
     assertThat(byStorage).isEqualTo(555);

@@ -93,6 +93,11 @@ class ArgumentRangeTest {
       DataRate.times [0,)
       DataRate.dividedBy (0,)
       DataSize.of [0,) *
+      DataSize.kilobytes [0,)
+      DataSize.megabytes [0,)
+      DataSize.gigabytes [0,)
+      DataSize.terabytes [0,)
+      DataSize.petabytes [0,)
       DataSize.times [0,)
       DataSize.per (0,)
       DataSize.dividedBy (0,)

@@ -75,6 +75,11 @@ class EstimateModelTest {
       double amount = thousandths / 1_000.0;
       assertThat(DataSize.of(amount, DataUnit.MEGABYTE))
           .isEqualTo(DataSize.of(thousandths, DataUnit.KILOBYTE));
+      assertThat(DataSize.kilobytes(amount)).isEqualTo(DataSize.of(amount, DataUnit.KILOBYTE));
+      assertThat(DataSize.megabytes(amount)).isEqualTo(DataSize.of(amount, DataUnit.MEGABYTE));
+      assertThat(DataSize.gigabytes(amount)).isEqualTo(DataSize.of(amount, DataUnit.GIGABYTE));
+      assertThat(DataSize.terabytes(amount)).isEqualTo(DataSize.of(amount, DataUnit.TERABYTE));
+      assertThat(DataSize.petabytes(amount)).isEqualTo(DataSize.of(amount, DataUnit.PETABYTE));
       assertThat(Percent.of(amount)).isEqualTo(new Percent(thousandths / 100_000.0));
     }
     // The exact rank of this percentile is only 0.0001 above a whole number.

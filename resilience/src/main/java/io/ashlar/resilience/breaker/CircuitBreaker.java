@@ -135,12 +135,22 @@ public final class CircuitBreaker implements Guard {
    * @return a closed breaker
    */
   public static CircuitBreaker ofDefaults(String name) {
-    return builder().name(name).build();
+    return builder(name).build();
   }
 
   /** {@return a builder, with the default options} */
   public static CircuitBreakerBuilder builder() {
     return new CircuitBreakerBuilder();
+  }
+
+  /**
+   * {@return a builder, with the given name and the default options}
+   *
+   * @param name the name of the service, for metrics and messages
+   * @throws IllegalArgumentException if the name is blank
+   */
+  public static CircuitBreakerBuilder builder(String name) {
+    return builder().name(name);
   }
 
   /** {@return the name given to the builder} */

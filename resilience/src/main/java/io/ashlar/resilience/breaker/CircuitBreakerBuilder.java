@@ -24,6 +24,7 @@ public final class CircuitBreakerBuilder {
   private static final int LARGEST_WINDOW = 1_000_000;
   private static final int DEFAULT_WINDOW = 100;
   private static final int DEFAULT_MINIMUM = 5;
+  private static final int DEFAULT_SLICES = 10;
   private static final int MAX_SLICES = 1_000;
   private static final int MAX_PROBES = 1_000;
   private static final int UNSET = -1;
@@ -135,8 +136,20 @@ public final class CircuitBreakerBuilder {
   }
 
   /**
-   * Computes the failure and slow-call rates over a sliding time window. Replaces {@link
-   * #countWindow}.
+   * Computes the failure and slow-call rates over a sliding time window, which advances in ten
+   * slices. Replaces {@link #countWindow}.
+   *
+   * @param window the length of the window, from 1 millisecond to 366 days
+   * @return this builder
+   * @throws IllegalArgumentException if the length is out of range
+   */
+  public CircuitBreakerBuilder timeWindow(Duration window) {
+    return timeWindow(window, DEFAULT_SLICES);
+  }
+
+  /**
+   * Computes the failure and slow-call rates over a sliding time window with the given number of
+   * slices. Replaces {@link #countWindow}.
    *
    * @param window the length of the window, from 1 millisecond to 366 days
    * @param slices the number of slices, from 1 to 1,000, into which the window is divided. The

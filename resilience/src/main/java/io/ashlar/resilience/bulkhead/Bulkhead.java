@@ -98,6 +98,17 @@ public final class Bulkhead implements Guard {
   }
 
   /**
+   * {@return a bulkhead with default options} It rejects a call immediately if no permit is
+   * available.
+   *
+   * @param limit the number of permits, at least 1
+   * @throws IllegalArgumentException if the limit is below 1
+   */
+  public static Bulkhead of(int limit) {
+    return builder(limit).build();
+  }
+
+  /**
    * {@return a builder} By default, a call is rejected immediately if no permit is available.
    *
    * @param limit the number of permits, at least 1

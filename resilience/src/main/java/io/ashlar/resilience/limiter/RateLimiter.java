@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A limit on how often calls are made.
  *
  * <pre>{@code
- * RateLimiter limiter = RateLimiter.of(Limit.tokenBucket(Rate.perSecond(100), 20));
+ * RateLimiter limiter = RateLimiter.of(100, Duration.ofSeconds(1));
  * int left = limiter.call(() -> stock.query(item)); // or a RateLimitedException
  * }</pre>
  *
@@ -68,6 +68,20 @@ public final class RateLimiter implements Guard {
     this.maxWait =
         options.maxWait == null && !limit.isLeakyBucket() ? Duration.ZERO : options.maxWait;
     this.maxWaitNanos = Waits.nanos(maxWait);
+  }
+
+  /**
+   * {@return a token-bucket limiter that grants this many permits per period, and whose callers do
+   * not wait} Its burst size is also {@code permits}, and it starts full. After an idle period it
+   * therefore grants all of them at once, and up to twice as many within one period. For a limit
+   * that must never be exceeded in any period, use {@link Limit#slidingLog}.
+   *
+   * @param permits the number of permits per period, at least 1
+   * @param period from 1 nanosecond to 36 years
+   * @throws IllegalArgumentException if an argument is out of range
+   */
+  public static RateLimiter of(long permits, Duration period) {
+    return of(Limit.tokenBucket(Rate.of(permits, period), permits));
   }
 
   /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     Pipeline.builder()
  *         .retry(Retry.ofDefaults("stock"))
  *         .breaker(CircuitBreaker.ofDefaults("stock"))
- *         .bulkhead(Bulkhead.builder(20).build())
+ *         .bulkhead(Bulkhead.of(20))
  *         .build();
  * int left = pipeline.call(() -> stock.query(item));
  * }</pre>

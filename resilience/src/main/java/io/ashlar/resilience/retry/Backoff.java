@@ -53,7 +53,21 @@ public interface Backoff {
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff exponential(Duration initialDelay, Duration maxDelay) {
-    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
+    ExponentialDelay ceiling = ExponentialDelay.doubling(initialDelay, maxDelay);
+    return (attempt, lastNanos, random) -> ceiling.nanos(attempt);
+  }
+
+  /**
+   * {@return a backoff whose waits grow by the given factor: {@code min(maxDelay, initialDelay *
+   * factor^(attempt - 1))}}
+   *
+   * @param initialDelay the first wait, from 0 to 366 days
+   * @param factor the ratio of each wait to the previous one, finite and at least 1
+   * @param maxDelay the longest wait
+   * @throws IllegalArgumentException if an argument is out of range
+   */
+  static Backoff exponential(Duration initialDelay, double factor, Duration maxDelay) {
+    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, factor, maxDelay);
     return (attempt, lastNanos, random) -> ceiling.nanos(attempt);
   }
 
@@ -65,7 +79,7 @@ public interface Backoff {
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff fullJitter(Duration initialDelay, Duration maxDelay) {
-    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
+    ExponentialDelay ceiling = ExponentialDelay.doubling(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> ExponentialDelay.upTo(ceiling.nanos(attempt), random);
   }
 
@@ -77,7 +91,7 @@ public interface Backoff {
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff equalJitter(Duration initialDelay, Duration maxDelay) {
-    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
+    ExponentialDelay ceiling = ExponentialDelay.doubling(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> {
       long all = ceiling.nanos(attempt);
       return all - all / 2 + ExponentialDelay.upTo(all / 2, random);
@@ -92,7 +106,7 @@ public interface Backoff {
    * @throws IllegalArgumentException if a time is out of range
    */
   static Backoff decorrelatedJitter(Duration initialDelay, Duration maxDelay) {
-    ExponentialDelay ceiling = ExponentialDelay.of(initialDelay, maxDelay);
+    ExponentialDelay ceiling = ExponentialDelay.doubling(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> {
       long low = ceiling.firstNanos();
       long high = Math.max(3 * Math.max(lastNanos, low), low);

@@ -5,22 +5,30 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * A delay that doubles with each attempt, up to a maximum.
+ * A delay that grows by a factor with each attempt, up to a maximum.
  *
  * @param firstNanos the first wait
+ * @param factor the ratio of each wait to the previous one
  * @param maxNanos the longest wait
  */
-record ExponentialDelay(long firstNanos, long maxNanos) {
+record ExponentialDelay(long firstNanos, double factor, long maxNanos) {
   private static final Duration MAX_DELAY = Duration.ofDays(366);
 
-  static ExponentialDelay of(Duration initialDelay, Duration maxDelay) {
+  static ExponentialDelay doubling(Duration initialDelay, Duration maxDelay) {
+    return of(initialDelay, 2, maxDelay);
+  }
+
+  static ExponentialDelay of(Duration initialDelay, double factor, Duration maxDelay) {
+    if (!(factor >= 1 && Double.isFinite(factor))) {
+      throw new IllegalArgumentException("factor=" + factor + ", must be finite and >= 1");
+    }
     long firstNanos = checked("initialDelay", initialDelay);
     long maxNanos = checked("maxDelay", maxDelay);
     if (maxNanos < firstNanos) {
       throw new IllegalArgumentException(
           "maxDelay=" + maxDelay + ", must be >= initialDelay=" + initialDelay);
     }
-    return new ExponentialDelay(firstNanos, maxNanos);
+    return new ExponentialDelay(firstNanos, factor, maxNanos);
   }
 
   static long checked(String option, Duration value) {
@@ -32,10 +40,9 @@ record ExponentialDelay(long firstNanos, long maxNanos) {
   }
 
   long nanos(int attempt) {
-    int doublings = Math.max(attempt, 1) - 1;
-    return firstNanos > 0 && doublings >= Long.numberOfLeadingZeros(firstNanos) - 1
-        ? maxNanos
-        : Math.min(maxNanos, firstNanos << doublings);
+    // If the power overflows, rounding yields the largest long, or 0 if the first wait is 0.
+    double growth = Math.pow(factor, Math.max(attempt, 1) - 1);
+    return Math.min(maxNanos, Math.round(firstNanos * growth));
   }
 
   /** Returns a uniformly random delay from 0 to {@code nanos}, inclusive. */

@@ -2,6 +2,7 @@ package io.ashlar.resilience.retry;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.Guard;
+import io.ashlar.resilience.call.SharedThreads;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Barroso, The Tail at Scale, CACM 2013).
  *
  * <pre>{@code
- * Hedge hedge = Hedge.builder(scheduler).build(); // after the 95th percentile, 5 % extra calls
+ * Hedge hedge = Hedge.builder("pages").build(); // after the 95th percentile, 5% extra calls
  * CompletableFuture<Page> page = hedge.callAsync(() -> client.fetch(id));
  * }</pre>
  *
@@ -55,8 +56,20 @@ public final class Hedge implements Guard {
   }
 
   /**
-   * {@return a builder} By default, an extra attempt begins when a call takes longer than 95% of
-   * the recent ones, for at most one call in twenty.
+   * {@return a builder with the given name} By default, an extra attempt begins when a call takes
+   * longer than 95% of the recent ones, for at most one call in twenty. Extra attempts start on the
+   * daemon threads that all guards share.
+   *
+   * @param name the name of the service, for metrics and messages
+   * @throws IllegalArgumentException if the name is blank
+   */
+  public static HedgeBuilder builder(String name) {
+    return builder(SharedThreads.TIMER).name(name);
+  }
+
+  /**
+   * {@return a builder whose hedge uses your scheduler} The defaults are as in {@link
+   * #builder(String)}.
    *
    * @param scheduler starts extra attempts; never shut down by this library
    */

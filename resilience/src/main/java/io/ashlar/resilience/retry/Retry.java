@@ -96,12 +96,22 @@ public final class Retry implements Guard {
    * @param name the name of the service, for metrics and messages
    */
   public static Retry ofDefaults(String name) {
-    return builder().name(name).build();
+    return builder(name).build();
   }
 
   /** {@return a builder, with the default options} */
   public static RetryBuilder builder() {
     return new RetryBuilder();
+  }
+
+  /**
+   * {@return a builder, with the given name and the default options}
+   *
+   * @param name the name of the service, for metrics and messages
+   * @throws IllegalArgumentException if the name is blank
+   */
+  public static RetryBuilder builder(String name) {
+    return builder().name(name);
   }
 
   /** {@return the name given to the builder} */

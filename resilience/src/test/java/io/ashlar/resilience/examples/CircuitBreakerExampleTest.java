@@ -78,12 +78,7 @@ class CircuitBreakerExampleTest {
   @Test
   void opensWhenTooManyCallsFailAndRejectsImmediately() {
     CircuitBreaker breaker =
-        CircuitBreaker.builder()
-            .name("stock")
-            .countWindow(4)
-            .waitJitter(0)
-            .ticker(nanos::get)
-            .build();
+        CircuitBreaker.builder("stock").countWindow(4).waitJitter(0).ticker(nanos::get).build();
 
     breaker.call(() -> 1);
     breaker.call(() -> 2);
@@ -107,8 +102,7 @@ class CircuitBreakerExampleTest {
   void probesAfterAWaitAndClosesWhenTheServiceIsBack() {
     List<String> log = new ArrayList<>();
     CircuitBreaker breaker =
-        CircuitBreaker.builder()
-            .name("stock")
+        CircuitBreaker.builder("stock")
             .countWindow(2)
             .probes(2)
             .openWait(Duration.ofSeconds(5), 2, Duration.ofMinutes(1))
@@ -167,7 +161,7 @@ class CircuitBreakerExampleTest {
   void opensOnSlowCallsToo() {
     CircuitBreaker breaker =
         CircuitBreaker.builder()
-            .timeWindow(Duration.ofSeconds(10), 10)
+            .timeWindow(Duration.ofSeconds(10))
             .minimumCalls(5)
             .slowCallRate(0.6, Duration.ofMillis(200))
             .ticker(nanos::get)

@@ -29,7 +29,7 @@ class CommandExampleTest {
     private final Fallback<T> fallback;
 
     Command(String service, int threads, Duration limit, T otherwise) {
-      breaker = CircuitBreaker.builder().name(service).countWindow(20).minimumCalls(4).build();
+      breaker = CircuitBreaker.builder(service).countWindow(20).minimumCalls(4).build();
       guard =
           Pipeline.builder()
               .breaker(breaker)

@@ -23,6 +23,14 @@ class LimiterExampleTest {
   private final AtomicLong nanos = new AtomicLong();
 
   @Test
+  void grantsThePermitsOfAWholePeriodAtOnce() {
+    RateLimiter limiter = RateLimiter.of(3, Duration.ofDays(1));
+
+    assertThat(limiter.tryAcquire(3)).isTrue();
+    assertThat(limiter.tryAcquire()).isFalse();
+  }
+
+  @Test
   void grantsABurstAndThenTheRate() {
     RateLimiter limiter =
         RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(10), 3))
@@ -92,7 +100,7 @@ class LimiterExampleTest {
   @Test
   void enforcesTwoLimitsByNesting() {
     // snippet: limits
-    RateLimiter smooth = RateLimiter.of(Limit.tokenBucket(Rate.perSecond(10), 10));
+    RateLimiter smooth = RateLimiter.of(10, Duration.ofSeconds(1));
     RateLimiter quota = RateLimiter.of(Limit.slidingLog(Rate.of(1_000, Duration.ofHours(1))));
     Guard search = smooth.around(quota);
     // end

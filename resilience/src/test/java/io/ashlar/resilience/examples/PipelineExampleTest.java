@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
 import io.ashlar.resilience.retry.Retry;
@@ -44,9 +42,9 @@ class PipelineExampleTest {
             .deadline(Duration.ofSeconds(2)) // for all attempts together
             .retry(Retry.ofDefaults("retry"))
             .breaker(CircuitBreaker.ofDefaults("stock"))
-            .rateLimiter(RateLimiter.of(Limit.tokenBucket(Rate.perSecond(500), 50)))
+            .rateLimiter(RateLimiter.of(500, Duration.ofSeconds(1)))
             .timeLimiter(TimeLimiter.of(Duration.ofMillis(300))) // for each
-            .bulkhead(Bulkhead.builder(20).build())
+            .bulkhead(Bulkhead.of(20))
             .build();
 
     int left = pipeline.call(() -> 7);
@@ -84,7 +82,7 @@ class PipelineExampleTest {
 
   @Test
   void bulkheadRejectsACallWhileAnotherOneRuns() {
-    Pipeline stock = Pipeline.builder().bulkhead(Bulkhead.builder(1).build()).build();
+    Pipeline stock = Pipeline.builder().bulkhead(Bulkhead.of(1)).build();
     CompletableFuture<Integer> response = new CompletableFuture<>();
     CompletableFuture<Integer> first = stock.callAsync(() -> response);
 

@@ -36,6 +36,25 @@ class BackoffTest {
   }
 
   @Test
+  void growsByTheGivenFactorUpToItsLimit() {
+    Backoff backoff = Backoff.exponential(FIRST, 2.5, MOST);
+
+    assertThat(IntStream.rangeClosed(1, 6).mapToLong(n -> backoff.nanos(n, 0, random)))
+        .containsExactly(1_000L, 2_500L, 6_250L, 15_625L, 20_000L, 20_000L);
+    assertThat(backoff.nanos(Integer.MAX_VALUE, 0, random)).isEqualTo(20_000);
+    assertThat(Backoff.exponential(FIRST, 1, MOST).nanos(500, 0, random)).isEqualTo(1_000);
+    assertThat(Backoff.exponential(Duration.ZERO, 3, MOST).nanos(5_000, 0, random)).isZero();
+  }
+
+  @Test
+  void rejectsAFactorThatShrinksTheWaitsOrIsNotFinite() {
+    for (double factor : new double[] {0.5, Double.NaN, Double.POSITIVE_INFINITY}) {
+      assertThatThrownBy(() -> Backoff.exponential(FIRST, factor, MOST))
+          .hasMessage("factor=" + factor + ", must be finite and >= 1");
+    }
+  }
+
+  @Test
   void fixedBackoffIsConstant() {
     assertThat(Backoff.fixed(FIRST).nanos(9, 77, random)).isEqualTo(1_000);
     assertThat(Backoff.none().nanos(9, 77, random)).isZero();

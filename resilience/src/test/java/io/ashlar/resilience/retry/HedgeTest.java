@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -56,6 +57,18 @@ class HedgeTest {
 
   private void awaitBegun(int number) {
     Awaitility.await().atMost(BOUND).until(() -> begun() == number);
+  }
+
+  @Test
+  void namedHedgeNeedsNoScheduler() {
+    Hedge hedge = Hedge.builder("stock").after(Duration.ofMillis(1)).build();
+    CompletableFuture<String> future = hedge.callAsync(this::begin);
+    awaitBegun(2);
+
+    attempt(1).complete("second");
+
+    assertThat(future.join()).isEqualTo("second");
+    assertThat(hedge.name()).isEqualTo("stock");
   }
 
   @Test
@@ -340,7 +353,8 @@ class HedgeTest {
   void rejectsInvalidOptions() {
     HedgeBuilder builder = Hedge.builder(timer);
 
-    assertThatThrownBy(() -> Hedge.builder(null)).hasMessage("scheduler");
+    assertThatThrownBy(() -> Hedge.builder((ScheduledExecutorService) null))
+        .hasMessage("scheduler");
     assertThatThrownBy(() -> builder.name(" ")).hasMessage("name=\" \", must not be blank");
     assertThatThrownBy(() -> builder.maxAttempts(1)).hasMessageStartingWith("maxAttempts=1");
     assertThatThrownBy(() -> builder.maxAttempts(11)).hasMessageStartingWith("maxAttempts=11");

@@ -88,8 +88,7 @@ public final class ClientEngine {
 
   private Retry newRetry(String name) {
     RetryBuilder defaults =
-        Retry.builder()
-            .name(name)
+        Retry.builder(name)
             .backoff(Backoff.fullJitter(Duration.ofMillis(10), Duration.ofSeconds(1)))
             .ticker(settings.ticker())
             .random(settings.random())

@@ -102,8 +102,7 @@ final class NamedGuard {
       return null;
     }
     RetryBuilder builder =
-        Retry.builder()
-            .name(name)
+        Retry.builder(name)
             .retryIf(rules::retries)
             .retryAfter(e -> e instanceof RetryHint hint ? hint.retryAfter() : null);
     at.set("max-attempts", settings.maxAttempts(), builder::maxAttempts);
@@ -126,8 +125,7 @@ final class NamedGuard {
       throw at.invalid("slow-call-rate", settings.slowCallRate(), "needs slow-call-duration");
     }
     CircuitBreakerBuilder builder =
-        CircuitBreaker.builder()
-            .name(name)
+        CircuitBreaker.builder(name)
             .ignoreIf(rules::ignores)
             .failureIf(e -> count(rules.records(e)))
             .failureIfResult(result -> count(false));

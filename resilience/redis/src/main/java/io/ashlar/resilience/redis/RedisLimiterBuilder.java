@@ -87,8 +87,7 @@ public final class RedisLimiterBuilder {
     CircuitBreaker guard =
         breaker != null
             ? breaker
-            : CircuitBreaker.builder()
-                .name(name + " redis")
+            : CircuitBreaker.builder(name + " redis")
                 .countWindow(10)
                 .minimumCalls(5)
                 .probes(1)

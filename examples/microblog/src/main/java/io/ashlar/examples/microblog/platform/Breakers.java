@@ -9,8 +9,7 @@ public final class Breakers {
 
   /** {@return a closed breaker} */
   public static CircuitBreaker named(String name) {
-    return CircuitBreaker.builder()
-        .name(name)
+    return CircuitBreaker.builder(name)
         .countWindow(6)
         .minimumCalls(3)
         .probes(2)
