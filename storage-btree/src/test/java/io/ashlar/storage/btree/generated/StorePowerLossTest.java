@@ -19,6 +19,7 @@ import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.recovery.DurableStore;
 import io.ashlar.testkit.recovery.DurableStoreContract;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +70,20 @@ class StorePowerLossTest extends DurableStoreContract {
   @Seeds(value = 20, longTier = 4, quick = 1)
   void bufferedCommitsStayInMappedMemoryAcrossCheckpointsAndRecoverAsAPrefix(SeededRandom random) {
     CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+
+    assertThat(crashAfterEachBufferedCommit(disk, random)).containsOnly(0L);
+    assertThat(disk.mappingCount()).isPositive();
+  }
+
+  @Seeds(value = 20, longTier = 4, quick = 1)
+  void bufferedCommitsRecoverAsAPrefixWithoutMappedMemory(SeededRandom random) {
+    assertThat(crashAfterEachBufferedCommit(CrashFileSystem.create(), random)).doesNotContain(0L);
+  }
+
+  /** Returns the number of system calls with which each commit wrote to the log. */
+  private static List<Long> crashAfterEachBufferedCommit(
+      CrashFileSystem disk, SeededRandom random) {
+    List<Long> writesOfCommits = new ArrayList<>();
     BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
     Predicate<FileOperation> isLogWrite =
         OperationKind.WRITE.and(operation -> operation.path().toString().endsWith(".log"));
@@ -80,7 +95,7 @@ class StorePowerLossTest extends DurableStoreContract {
       for (int commits = 1; commits <= 3 * checkpointInterval + 1; commits++) {
         long before = logWrites.get();
         Stores.handle(store).put(commits, "v".repeat(random.nextInt(3_000)));
-        assertThat(logWrites).as("writes to the log after commit %s", commits).hasValue(before);
+        writesOfCommits.add(logWrites.get() - before);
 
         assertEveryCrashKeepsAPrefix(disk, durableCommits, commits);
         if (commits % checkpointInterval == 0) {
@@ -89,6 +104,7 @@ class StorePowerLossTest extends DurableStoreContract {
         }
       }
     }
+    return writesOfCommits;
   }
 
   private static void assertEveryCrashKeepsAPrefix(

@@ -73,8 +73,7 @@ class FaultTest {
 
   /** Returns whether the workload came as far as the fault. */
   private static boolean survives(FileFault fault, int at, SeededRandom random) {
-    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
-    LsmStore.open(disk.getPath("/db"), options(random)).close();
+    CrashFileSystem disk = diskWithAnEmptyStore(random);
     long before = disk.operationCount();
     disk.injectAt(at, fault, operation -> true);
     int synced = 0;
@@ -109,6 +108,18 @@ class FaultTest {
     return disk.operationCount() - before >= at;
   }
 
+  /** Returns a disk on which the log is mapped in half of the cases. */
+  private static CrashFileSystem diskWithAnEmptyStore(SeededRandom random) {
+    boolean maps = random.nextBoolean();
+    CrashFileSystem disk =
+        maps ? CrashFileSystem.builder().mapping().build() : CrashFileSystem.create();
+    try (LsmStore store = LsmStore.open(disk.getPath("/db"), options(random))) {
+      store.delete(key(0)); // The log maps nothing before its first record.
+    }
+    assertThat(disk.mappingCount() > 0).as("the log is mapped").isEqualTo(maps);
+    return disk;
+  }
+
   private static LsmOptions options(SeededRandom random) {
     return LsmOptions.builder()
         .memoryBytes(1 << 20)
@@ -129,7 +140,7 @@ class FaultTest {
   void keepsWhatItAcknowledgesAfterAnError(SeededRandom random) {
     boolean reached = true;
     for (int at = 1 + random.nextInt(STEP); reached; at += STEP) {
-      CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+      CrashFileSystem disk = diskWithAnEmptyStore(random);
       LsmStore store = LsmStore.open(disk.getPath("/db"), options(random));
       long before = disk.operationCount();
       disk.injectAt(at, FileFault.outOfMemory(), operation -> true);

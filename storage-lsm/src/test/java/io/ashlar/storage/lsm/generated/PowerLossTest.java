@@ -66,7 +66,17 @@ class PowerLossTest extends DurableStoreContract {
    */
   @Seeds(value = 3, longTier = 2, quick = 1)
   void mappedWritesSurviveAKillAndAPowerLossKeepsAPrefix(SeededRandom random) {
-    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    assertThat(crashAfterEachWrite(CrashFileSystem.builder().mapping().build(), random))
+        .isGreaterThan(20);
+  }
+
+  @Seeds(value = 3, longTier = 2, quick = 1)
+  void unmappedWritesSurviveAKillAndAPowerLossKeepsAPrefix(SeededRandom random) {
+    assertThat(crashAfterEachWrite(CrashFileSystem.create(), random)).isZero();
+  }
+
+  /** Returns the number of writes that needed no file operation. */
+  private static int crashAfterEachWrite(CrashFileSystem disk, SeededRandom random) {
     int mappedWrites = 0;
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options())) {
       for (int written = 1; written <= 40; written++) {
@@ -90,7 +100,7 @@ class PowerLossTest extends DurableStoreContract {
         }
       }
     }
-    assertThat(mappedWrites).isGreaterThan(20);
+    return mappedWrites;
   }
 
   /** A recovered store can be written to, and has no table files that it does not refer to. */
@@ -98,6 +108,9 @@ class PowerLossTest extends DurableStoreContract {
   protected void checkRecovered(DurableStore store, Path directory) throws IOException {
     LsmStore recovered = ((StoreOfBatches) store).store;
     recovered.put(new byte[] {2}, new byte[] {2});
+    assertThat(((CrashFileSystem) directory.getFileSystem()).mappingCount() > 0)
+        .as("the log is mapped")
+        .isEqualTo(Files.getFileStore(directory).type().equals("tmpfs"));
     recovered.flush();
     long tables = recovered.stats().levels().stream().mapToLong(LsmStats.Level::tables).sum();
     try (Stream<Path> files = Files.list(directory)) {

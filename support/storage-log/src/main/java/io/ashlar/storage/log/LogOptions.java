@@ -77,7 +77,8 @@ public final class LogOptions {
   /**
    * Returns the options for records that must survive a kill of the process.
    *
-   * @return mapped memory, steps of 1 MiB, 4 spares, segments of 64 MiB
+   * @return {@linkplain #mapped() mapped memory} where that is safe, steps of 1 MiB, 4 spares,
+   *     segments of 64 MiB
    */
   public static LogOptions buffered() {
     return new LogOptions(true, 1 << 20, 4, DEFAULT_SEGMENT);
@@ -95,7 +96,10 @@ public final class LogOptions {
   /**
    * {@return whether the log writes through mapped memory, as it does with {@link #buffered}} An
    * append then takes a twentieth of the time of a system call, but the next fsync is slow. A
-   * segment switches to system calls when it is fsynced for the second time. Ignored on Windows.
+   * segment switches to system calls when it is fsynced for the second time.
+   *
+   * <p>This applies only on ext4, XFS and tmpfs. On other file systems, the log always uses system
+   * calls, because a full disk could lose a write to mapped memory there.
    */
   public boolean mapped() {
     return mapped;

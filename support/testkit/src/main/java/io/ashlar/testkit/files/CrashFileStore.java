@@ -19,9 +19,10 @@ final class CrashFileStore extends FileStore {
     return "crash";
   }
 
+  /** Code that maps only where overwriting needs no space recognizes the type of a RAM disk. */
   @Override
   public String type() {
-    return "crash";
+    return fileSystem.allowsMapping() ? "tmpfs" : "crash";
   }
 
   @Override

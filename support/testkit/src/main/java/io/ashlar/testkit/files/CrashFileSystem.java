@@ -113,6 +113,9 @@ public final class CrashFileSystem extends FileSystem {
   private final List<MappedRegion> mappings = new ArrayList<>();
 
   @GuardedBy("lock")
+  private long mappingCount;
+
+  @GuardedBy("lock")
   private final Set<CrashFileChannel> channels = new LinkedHashSet<>();
 
   @GuardedBy("lock")
@@ -189,7 +192,9 @@ public final class CrashFileSystem extends FileSystem {
 
     /**
      * Allows {@link FileChannel#map} for reading and writing existing bytes. Without this option it
-     * throws an {@link UnsupportedOperationException}.
+     * throws an {@link UnsupportedOperationException}. The {@linkplain FileStore#type type} of the
+     * file store becomes {@code tmpfs} instead of {@code crash}, for code that maps files only on
+     * file systems that it knows.
      *
      * <p>A write to mapped memory survives a kill, and is durable after {@link FileChannel#force},
      * as on Linux. The buffer's own {@code force} has no effect here. Such writes do not count as
@@ -388,6 +393,21 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
+  /**
+   * Returns the number of regions that have been mapped into memory so far. A test of mapped writes
+   * can use it to check that its subject has not fallen back to system calls.
+   *
+   * @return a count, which starts at zero in a crash image
+   */
+  public long mappingCount() {
+    lock.lock();
+    try {
+      return mappingCount;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** {@return the number of channels that have been opened and not yet closed} */
   public int openChannelCount() {
     lock.lock();
@@ -476,6 +496,7 @@ public final class CrashFileSystem extends FileSystem {
       collectMappedStores();
       MappedRegion region = new MappedRegion(file, start, size);
       mappings.add(region);
+      mappingCount++;
       return region.memory.duplicate();
     } finally {
       lock.unlock();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * <p>The tests take an image of the disk before every file operation and recover all of them with
  * {@link CrashPolicy#LOSE_UNSYNCED}. One operation in {@link #sample()} is also recovered under
  * each of {@link #policies()}, and the same fraction of recoveries is interrupted by a power loss.
+ * Half of the disks allow {@linkplain CrashFileSystem.Builder#mapping mapped memory}.
  */
 public abstract class DurableStoreContract {
   /** For subclasses. */
@@ -90,7 +91,11 @@ public abstract class DurableStoreContract {
    */
   @Test
   public void keepsItsEntriesOverManyRestarts() throws IOException {
-    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    restartRepeatedly(newDisk(0));
+    restartRepeatedly(newDisk(1));
+  }
+
+  private void restartRepeatedly(CrashFileSystem disk) throws IOException {
     SeededRandom random = SeededRandom.of(42);
     CommitLog log = new CommitLog(random);
     for (int incarnation = 0; incarnation < 10; incarnation++) {
@@ -113,7 +118,7 @@ public abstract class DurableStoreContract {
    */
   @Seeds(2)
   public void leavesAPrefixOfTheCommitsAfterACrash(SeededRandom random) throws IOException {
-    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    CrashFileSystem disk = newDisk(random.seed());
     CommitLog log = new CommitLog(random.fork("commits"));
     SeededRandom chance = random.fork("crashes");
     int[] images = {0};
@@ -163,8 +168,9 @@ public abstract class DurableStoreContract {
    */
   @Test
   public void acknowledgesNothingThatAFailedFsyncHasLost() throws IOException {
-    for (int nth = 1; nth <= 12; nth++) {
-      CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    for (int run = 0; run < 24; run++) {
+      int nth = 1 + run / 2;
+      CrashFileSystem disk = newDisk(run);
       CommitLog log = new CommitLog(SeededRandom.of(nth));
       DurableStore store = open(directory(disk));
       log.next(store);
@@ -188,6 +194,11 @@ public abstract class DurableStoreContract {
         recover(disk, CrashPolicy.LOSE_UNSYNCED, log, SeededRandom.of(nth));
       }
     }
+  }
+
+  /** Returns an empty disk, which allows mapped memory in every second run. */
+  private static CrashFileSystem newDisk(long run) {
+    return run % 2 == 0 ? CrashFileSystem.create() : CrashFileSystem.builder().mapping().build();
   }
 
   private static Path directory(CrashFileSystem disk) {

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings({"NullAway.Init", "try"}) // Each history sets the fields, and nothing interrupts.
 public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
+  /** The event that an opened store has mapped memory. {@link #require} it if yours should. */
+  protected static final String MAPPED_MEMORY = "mapped memory";
+
   /** The worst event that a write survives once it has returned. */
   public enum Survives {
     /** Only closing the store. */
@@ -322,6 +325,9 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       return end();
     }
     tally.countPairs();
+    if (disk.mappingCount() > 0) {
+      tally.count(MAPPED_MEMORY);
+    }
     T store = opened.get(0);
     current = indexOf(read(store), killFloor, start.cause);
     states.add(read(store));

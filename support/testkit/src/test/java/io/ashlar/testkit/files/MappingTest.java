@@ -36,6 +36,19 @@ class MappingTest {
   }
 
   @Test
+  void reportsTheTypeOfARamDiskAndCountsItsMappings() throws IOException {
+    try (FileChannel file = FileChannel.open(disk.getPath("/file"), CREATE, READ, WRITE)) {
+      file.write(ByteBuffer.allocate(3));
+      assertThat(disk.mappingCount()).isZero();
+
+      file.map(MapMode.READ_WRITE, 0, 3);
+    }
+
+    assertThat(disk.mappingCount()).isOne();
+    assertThat(Files.getFileStore(disk.getPath("/")).type()).isEqualTo("tmpfs");
+  }
+
+  @Test
   void memoryShowsWritesThroughTheChannel() throws IOException {
     try (FileChannel file = FileChannel.open(disk.getPath("/file"), CREATE, READ, WRITE)) {
       file.write(ByteBuffer.allocate(3));

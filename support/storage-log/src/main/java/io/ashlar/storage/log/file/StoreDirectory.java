@@ -14,6 +14,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +39,13 @@ public final class StoreDirectory implements AutoCloseable {
   private static final String LOCK = "LOCK";
   private static final String CURRENT = "CURRENT";
 
+  /** The types of the file systems on which overwriting a block needs no free space. */
+  private static final Set<String> OVERWRITE_IN_PLACE = Set.of("ext4", "xfs", "tmpfs");
+
   private final Path path;
 
   private final boolean readOnly;
+  private final boolean allowsMapping;
 
   /** The directory and its lock file. Empty if the directory is read-only. */
   private final List<FileIdentity> identities;
@@ -70,6 +75,7 @@ public final class StoreDirectory implements AutoCloseable {
     this.path = path;
     this.lock = lock;
     this.readOnly = readOnly;
+    allowsMapping = !readOnly && !isWindows(path) && overwritesInPlace(path);
     identities =
         readOnly ? List.of() : List.of(FileIdentity.of(path), FileIdentity.of(path.resolve(LOCK)));
     names = readOnly || isWindows(path) ? null : UninterruptibleChannel.openToForce(path);
@@ -240,11 +246,31 @@ public final class StoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns whether files may be mapped. Windows can neither truncate nor delete a mapped file, and
-   * Java unmaps a file only in a garbage collection.
+   * Returns whether files may be written through mapped memory.
+   *
+   * <p>A store into mapped memory cannot report a full disk. The JVM skips the store, and throws an
+   * {@link InternalError} some time later, when the write has already been acknowledged. Allocating
+   * the file in advance prevents that only if the file system overwrites in place, which btrfs, ZFS
+   * and APFS do not. Every unknown type is therefore excluded, and so is an overlay, which hides
+   * the type below it.
+   *
+   * <p>Windows is excluded too, because it can neither truncate nor delete a mapped file, and Java
+   * unmaps a file only in a garbage collection.
    */
   public boolean allowsMapping() {
-    return !isWindows(path);
+    return allowsMapping;
+  }
+
+  private static boolean overwritesInPlace(Path directory) {
+    try {
+      return overwritesInPlace(Files.getFileStore(directory).type());
+    } catch (IOException e) {
+      return false; // System calls are safe on every file system.
+    }
+  }
+
+  static boolean overwritesInPlace(String fileSystemType) {
+    return OVERWRITE_IN_PLACE.contains(fileSystemType);
   }
 
   /** Returns the path of a table. */

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One file of the log. It grows in steps by writing zeros, never by mapping memory beyond its end:
- * if the disk is full, a store into such memory kills the JVM.
+ * if the disk is full, a store into such memory is lost. For the same reason, it is mapped only on
+ * a file system that {@linkplain StoreDirectory#allowsMapping overwrites in place}.
  *
- * <p>Until the file is fsynced for the second time, records are written through mapped memory. From
- * then on they go through a buffer, with one system call each. An append through mapped memory
- * takes a twentieth of the time, but syncing it takes about ten times as long. A single fsync does
- * not show that more will follow, because a checkpoint fsyncs the segment that it has just begun.
+ * <p>There, records are written through mapped memory until the file's second fsync. From then on
+ * they go through a buffer, with one system call each. An append through mapped memory takes a
+ * twentieth of the time, but syncing it takes about ten times as long. A single fsync does not show
+ * that more will follow, because a checkpoint fsyncs the segment that it has just begun.
  *
  * <p>Two threads use a segment at a time: one appends, one fsyncs. The log's volatile position
  * publishes the appending thread's writes to the syncing thread.

@@ -18,10 +18,13 @@ import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreDirectoryTest {
   @TempDir private Path temporary;
@@ -52,6 +55,49 @@ class StoreDirectoryTest {
       assertThat(directory.files()).hasSize(4).doesNotContain(temporary.resolve("LOCK"));
       assertThat(directory.isReadOnly()).isFalse();
     }
+  }
+
+  /** On a full btrfs, writes to mapped memory once returned normally and were lost. */
+  @ParameterizedTest
+  @ValueSource(strings = {"btrfs", "zfs", "apfs", "bcachefs", "f2fs", "overlay", "nfs4", ""})
+  void assumesThatAnyOtherFileSystemNeedsSpaceToOverwrite(String type) {
+    assertThat(StoreDirectory.overwritesInPlace(type)).isFalse();
+  }
+
+  @Test
+  void allowsMappingOnlyOnAFileSystemThatIsKnownToOverwriteInPlace() {
+    assertThat(List.of("ext4", "xfs", "tmpfs")).allMatch(StoreDirectory::overwritesInPlace);
+    assertThat(allowsMapping(CrashFileSystem.builder().mapping().build())).isTrue();
+    assertThat(allowsMapping(CrashFileSystem.create())).isFalse();
+  }
+
+  @Test
+  void opensWithoutMappingIfTheTypeOfTheFileSystemCannotBeDetermined() {
+    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    disk.failLookups(path -> isInside("getFileStore"));
+
+    assertThat(allowsMapping(disk)).isFalse();
+  }
+
+  @Test
+  void looksUpTheTypeOfTheFileSystemOnlyOnce() {
+    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/a"), StoreKind.LOG, true)) {
+      disk.failLookups(path -> true);
+
+      assertThat(directory.allowsMapping()).isTrue();
+    }
+  }
+
+  private static boolean allowsMapping(CrashFileSystem disk) {
+    try (StoreDirectory directory = StoreDirectory.lock(disk.getPath("/a"), StoreKind.LOG, true)) {
+      return directory.allowsMapping();
+    }
+  }
+
+  private static boolean isInside(String method) {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
   }
 
   @Test

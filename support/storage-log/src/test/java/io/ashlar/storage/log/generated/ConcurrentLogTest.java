@@ -214,7 +214,7 @@ class ConcurrentLogTest extends ConcurrentWritesContract<ConcurrentLogTest.Count
    */
   @Seeds(value = 12, quick = 2)
   void wakesEveryWaitingThread(SeededRandom random, @TempDir Path folder) throws Exception {
-    boolean isMapped = random.nextInt(3) == 0;
+    boolean isMapped = random.nextBoolean();
     CrashFileSystem disk = CrashFileSystem.create();
     disk.afterOperation(operation -> {
       if (operation.kind() == OperationKind.FORCE && operation.index() % 3 == 0) {

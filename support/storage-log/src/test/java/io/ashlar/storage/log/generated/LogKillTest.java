@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills a real process repeatedly, and checks that every record that {@link SegmentedLog#append}
- * has acknowledged survives. The simulated file system cannot test this, because it does not
- * support memory-mapped segments.
+ * has acknowledged survives. Unlike the simulated file system, this tests the real mapped memory
+ * and the real system calls.
  */
 @Tag("generated")
 class LogKillTest {
@@ -66,7 +66,9 @@ class LogKillTest {
     public static void main(String[] arguments) {
       StoreDirectory directory = StoreDirectory.lock(Path.of(arguments[0]), StoreKind.LOG, false);
       int next = Logs.replay(directory, 1, RecoveryMode.POINT_IN_TIME).size();
-      SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, LogOptions.buffered());
+      // Each writer continues where a kill has left off, so both ways of writing get their turns.
+      LogOptions options = next % 2 == 0 ? LogOptions.buffered() : LogOptions.synced();
+      SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, options);
       while (true) {
         Logs.append(log, record(next));
         System.out.println(next);
