@@ -76,13 +76,16 @@ class FullBtrfsContractTest {
     }
   }
 
-  /** Mounts an empty btrfs at {@code disk}, runs a command, and returns its exit status. */
+  /**
+   * Mounts an empty btrfs at {@code disk}, runs a command, and returns its exit status. The mount
+   * hides a tmpfs, which the JDK mistakes for the directory's file system.
+   */
   private int runOnNewBtrfs(String... command) throws IOException, InterruptedException {
     String script =
         """
         image=$0/image-$$
         truncate -s 150m "$image" && mkfs.btrfs -q "$image" && mkdir -p "$0/disk" &&
-          mount -o loop "$image" "$0/disk" && exec "$@"
+          mount -t tmpfs hidden "$0/disk" && mount -o loop "$image" "$0/disk" && exec "$@"
         """;
     List<String> line =
         new ArrayList<>(List.of("unshare", "-m", "sh", "-c", script, folder.toString()));

@@ -14,7 +14,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoreDirectory implements AutoCloseable {
   private static final String LOCK = "LOCK";
   private static final String CURRENT = "CURRENT";
-
-  /** The types of the file systems on which overwriting a block needs no free space. */
-  private static final Set<String> OVERWRITE_IN_PLACE = Set.of("ext4", "xfs", "tmpfs");
 
   private final Path path;
 
@@ -75,7 +71,7 @@ public final class StoreDirectory implements AutoCloseable {
     this.path = path;
     this.lock = lock;
     this.readOnly = readOnly;
-    allowsMapping = !readOnly && !isWindows(path) && overwritesInPlace(path);
+    allowsMapping = !readOnly && !isWindows(path) && FileSystemType.of(path).overwritesInPlace();
     identities =
         readOnly ? List.of() : List.of(FileIdentity.of(path), FileIdentity.of(path.resolve(LOCK)));
     names = readOnly || isWindows(path) ? null : UninterruptibleChannel.openToForce(path);
@@ -259,18 +255,6 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public boolean allowsMapping() {
     return allowsMapping;
-  }
-
-  private static boolean overwritesInPlace(Path directory) {
-    try {
-      return overwritesInPlace(Files.getFileStore(directory).type());
-    } catch (IOException e) {
-      return false; // System calls are safe on every file system.
-    }
-  }
-
-  static boolean overwritesInPlace(String fileSystemType) {
-    return OVERWRITE_IN_PLACE.contains(fileSystemType);
   }
 
   /** Returns the path of a table. */

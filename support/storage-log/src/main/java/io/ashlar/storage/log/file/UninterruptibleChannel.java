@@ -285,7 +285,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
    *
    * @param position the offset of the region
    * @param size the length of the region in bytes. The file must extend to its end, otherwise a
-   *     store into the memory kills the JVM
+   *     store into the memory is lost
    * @return the memory
    * @throws UnsupportedOperationException if the file system does not support mapping
    */

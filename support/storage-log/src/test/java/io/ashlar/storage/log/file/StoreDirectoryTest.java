@@ -18,13 +18,10 @@ import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreDirectoryTest {
   @TempDir private Path temporary;
@@ -57,16 +54,8 @@ class StoreDirectoryTest {
     }
   }
 
-  /** On a full btrfs, writes to mapped memory once returned normally and were lost. */
-  @ParameterizedTest
-  @ValueSource(strings = {"btrfs", "zfs", "apfs", "bcachefs", "f2fs", "overlay", "nfs4", ""})
-  void assumesThatAnyOtherFileSystemNeedsSpaceToOverwrite(String type) {
-    assertThat(StoreDirectory.overwritesInPlace(type)).isFalse();
-  }
-
   @Test
   void allowsMappingOnlyOnAFileSystemThatIsKnownToOverwriteInPlace() {
-    assertThat(List.of("ext4", "xfs", "tmpfs")).allMatch(StoreDirectory::overwritesInPlace);
     assertThat(allowsMapping(CrashFileSystem.builder().mapping().build())).isTrue();
     assertThat(allowsMapping(CrashFileSystem.create())).isFalse();
   }

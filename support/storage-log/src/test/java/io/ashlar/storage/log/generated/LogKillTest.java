@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills a real process repeatedly, and checks that every record that {@link SegmentedLog#append}
- * has acknowledged survives. Unlike the simulated file system, this tests the real mapped memory
- * and the real system calls.
+ * has acknowledged survives. It tests real system calls, and real mapped memory if the temporary
+ * directory is on a file system where the log is mapped.
  */
 @Tag("generated")
 class LogKillTest {
