@@ -1,10 +1,10 @@
 /**
  * Balancing policies and health.
  *
- * <p>{@link io.ashlar.loadbalancer} contains the balancer, {@link io.ashlar.loadbalancer.policy}
- * its policies, {@link io.ashlar.loadbalancer.health} health checks and rules for outliers, and
- * {@link io.ashlar.loadbalancer.hash} consistent hashing. Micrometer is optional and only used by
- * {@link io.ashlar.loadbalancer.LoadBalancerMetrics}.
+ * <p>{@link io.ashlar.loadbalancer} contains the balancer and its rules for outliers, {@link
+ * io.ashlar.loadbalancer.policy} its policies, {@link io.ashlar.loadbalancer.health} the active
+ * health checks, and {@link io.ashlar.loadbalancer.hash} consistent hashing. Micrometer is optional
+ * and only used by {@link io.ashlar.loadbalancer.LoadBalancerMetrics}.
  */
 module io.ashlar.loadbalancer {
   requires transitive io.ashlar.resilience;
@@ -18,6 +18,9 @@ module io.ashlar.loadbalancer {
   exports io.ashlar.loadbalancer.hash;
   exports io.ashlar.loadbalancer.health;
   exports io.ashlar.loadbalancer.policy;
+  exports io.ashlar.loadbalancer.ejection to
+      io.ashlar.loadbalancer.proxy,
+      io.ashlar.spring;
 
   uses io.ashlar.loadbalancer.policy.PolicyFactory;
 }

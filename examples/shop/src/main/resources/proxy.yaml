@@ -11,11 +11,11 @@ accessLog: "${ACCESS_LOG}"
 maxBodySize: 1MiB
 maxConnectionsPerClient: 128 # fewer than the threads of a service
 clusters:
-  accounts: {source: accounts, ejection: {duration: 5s}}
-  catalog: {source: catalog, ejection: {duration: 5s}}
-  notifications: {source: notifications, ejection: {duration: 5s}}
-  orders: {source: orders, ejection: {duration: 5s}}
-  payments: {source: payments, ejection: {duration: 5s}}
+  accounts: {source: accounts}
+  catalog: {source: catalog}
+  notifications: {source: notifications}
+  orders: {source: orders}
+  payments: {source: payments}
 routes:
   - {path: /actuator, respond: 404}
   - {exactPath: /, cluster: catalog}

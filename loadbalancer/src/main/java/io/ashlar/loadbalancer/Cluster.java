@@ -1,6 +1,7 @@
 package io.ashlar.loadbalancer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.loadbalancer.ejection.EjectionBackoff;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.policy.BalancingPolicy;
 import io.ashlar.loadbalancer.policy.PolicyContext;
@@ -9,7 +10,6 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import io.ashlar.resilience.breaker.CircuitState;
 import io.ashlar.resilience.concurrent.Threads;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,13 +87,9 @@ final class Cluster implements HealthEvaluator {
 
   Cluster(LoadBalancerBuilder options) {
     this.options = options;
-    this.clusterContext =
-        new ClusterContext(
-            options.ticker, options.latencyLifeNanos, options.failureLifeNanos, this);
-
+    this.clusterContext = new ClusterContext(options.ticker, options.latencyLifeNanos, this);
     this.context = new PolicyContext(options.ticker, options.random);
     this.healthTracker = new HealthTracker(options.name);
-
     this.weightAdjuster = new WeightAdjuster(options.slowStartNanos);
     this.breakerOptions = options.breaker;
     this.prober = options.checks == null ? null : newProber(options.checks);
@@ -130,10 +126,11 @@ final class Cluster implements HealthEvaluator {
             .countWindow(10)
             .failureRate(0.8)
             .probes(3)
-            .openWait(Duration.ofSeconds(30), 2, Duration.ofSeconds(60))
             .ticker(options.ticker)
             .random(() -> options.random.get().nextLong());
-    return breaker.apply(defaults).build();
+    return breaker
+        .apply(EjectionBackoff.configure(defaults, EjectionBackoff.DEFAULT_FIRST))
+        .build();
   }
 
   RoutingSnapshot view() {
@@ -352,7 +349,8 @@ final class Cluster implements HealthEvaluator {
       return false;
     }
     breaker.transitionTo(CircuitState.CLOSED);
-    return healthTracker.clear(member, HealthReason.EJECTED, "it fails no more than its peers");
+    return healthTracker.clear(
+        member, HealthReason.EJECTED, "the healthy endpoints have recently failed too");
   }
 
   private static boolean isWronglyEjected(Member member) {
@@ -452,7 +450,7 @@ final class Cluster implements HealthEvaluator {
             tiers.serving().stream().mapToInt(Integer::intValue).toArray(),
             tiers.isPanic());
     return new RoutingSnapshot(
-        snapshot, latest.picker(snapshot), name, tiers.standbys(), membership.indices());
+        snapshot, latest.picker(snapshot), name, tiers, membership.indices());
   }
 
   void close() {
@@ -462,7 +460,7 @@ final class Cluster implements HealthEvaluator {
       closed = true;
       view =
           new RoutingSnapshot(
-              view.snapshot(), new ClosedPicker(options.name), policyName, List.of(), Map.of());
+              view.snapshot(), new ClosedPicker(options.name), policyName, Tiers.EMPTY, Map.of());
       if (prober != null) {
         prober.follow(Set.of());
       }

@@ -28,9 +28,6 @@ final class ClusterContext {
   /** How long a latency is remembered, in ticks. */
   final float latencyLife;
 
-  /** How long a failure is remembered, in ticks. */
-  final float failureLife;
-
   private final HealthEvaluator healthEvaluator;
 
   /** When the next evaluation of all members is due. Written under the balancer's lock. */
@@ -53,16 +50,10 @@ final class ClusterContext {
 
   private final AtomicLong lastCallToCount = new AtomicLong();
 
-  ClusterContext(
-      LongSupplier ticker,
-      long latencyLifeNanos,
-      long failureLifeNanos,
-      HealthEvaluator healthEvaluator) {
+  ClusterContext(LongSupplier ticker, long latencyLifeNanos, HealthEvaluator healthEvaluator) {
     this.ticker = ticker;
-
     this.healthEvaluator = healthEvaluator;
     this.latencyLife = PackedEwma.ticks(latencyLifeNanos);
-    this.failureLife = PackedEwma.ticks(failureLifeNanos);
     this.due = ticker.getAsLong();
     this.tick = PackedEwma.tick(due);
   }

@@ -12,8 +12,9 @@ public enum HealthReason {
   PROBE_FAILED(2),
 
   /**
-   * Too many of its calls have failed, so its circuit is open. Ends when the circuit accepts
-   * probes, or when the healthy endpoints turn out to fail as often.
+   * Too many of its calls have failed, so its circuit is open. It gets only the calls that no
+   * healthy endpoint can take, such as a retry that has tried all of them. The ejection ends when
+   * the circuit accepts probes, or when the healthy endpoints turn out to fail as often.
    */
   EJECTED(4);
 

@@ -14,8 +14,6 @@ import io.ashlar.resilience.call.Observation;
 import io.ashlar.resilience.call.TriedEndpoints;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +35,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #call} and {@link #callAsync} make the call and report its outcome. With a {@linkplain
  * #lease() lease}, the caller reports the outcome itself. Policies and health depend on these
  * outcomes. {@link #pick()} only chooses and counts nothing.
+ *
+ * <h2>Ejected endpoints</h2>
+ *
+ * An ejection is a preference, and never the reason why a call has nowhere to go. A call that no
+ * healthy endpoint can take, for example because it is a retry that has tried them all, goes to an
+ * ejected one. The balancer chooses it by priority and zone, and then by weight and key. Only the
+ * extra attempts of a hedge do without this last resort, because their call is already running.
  *
  * <h2>Concurrency</h2>
  *
@@ -116,8 +121,10 @@ public final class LoadBalancer implements AutoCloseable {
   /**
    * Chooses among some of the endpoints without counting a call. This suits a framework that
    * chooses a server first and reports the start of the call later, which then becomes a {@link
-   * #leaseEndpoint}. Like a lease, it avoids an endpoint whose circuit would reject the call, as
-   * long as there is another one.
+   * #leaseEndpoint}. Like a lease, it avoids an endpoint that is ejected or whose circuit would
+   * reject the call, as long as there is another one. If the result is not {@linkplain
+   * ClusterSnapshot#isAvailable available}, because it is a standby or ejected, {@code
+   * leaseEndpoint} is empty and the call is not counted.
    *
    * @param allowed returns whether an endpoint is accepted; it must give the same result for an
    *     endpoint throughout this call
@@ -128,7 +135,11 @@ public final class LoadBalancer implements AutoCloseable {
     RoutingSnapshot view = cluster.view();
     long randomHash = cluster.context().random().get().nextLong();
     IntPredicate forbidden = exclusion(view, allowed);
-    int first = requirePicked(view.pick(randomHash, forbidden), view);
+    int first = view.pick(randomHash, forbidden);
+    if (first == Picker.NONE) {
+      return view.snapshot()
+          .member(requirePicked(pickLastResort(view, randomHash, forbidden), view));
+    }
     BitSet tried = new BitSet();
     int index = first;
     while (index != Picker.NONE && !view.snapshot().isPanic()) {
@@ -204,7 +215,8 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Chooses among some of the endpoints for a call without a key, usually for a retry on another
-   * endpoint. Compare the ids of endpoints: everything else can change between two attempts.
+   * endpoint. Compare the ids of endpoints: everything else can change between two attempts. If no
+   * healthy endpoint is accepted, the call goes to an accepted one that is ejected.
    *
    * @param allowed returns whether an endpoint is accepted; it must give the same result for an
    *     endpoint throughout this call
@@ -217,7 +229,7 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Chooses among some of the endpoints for a call with a key, usually for a retry on another
-   * endpoint.
+   * endpoint. If no healthy endpoint is accepted, the call goes to an accepted one that is ejected.
    *
    * @param hash the key's {@link #hash}
    * @param allowed returns whether an endpoint is accepted; it must give the same result for an
@@ -229,7 +241,10 @@ public final class LoadBalancer implements AutoCloseable {
     long start = clusterContext.now();
     RoutingSnapshot view = cluster.view();
     IntPredicate forbidden = exclusion(view, allowed);
-    int index = requirePicked(view.pick(hash, forbidden), view);
+    int index = view.pick(hash, forbidden);
+    if (index == Picker.NONE) {
+      return beginEjected(view, start, hash, allowed);
+    }
     Lease lease = begin(view, index, start, originOf(view, forbidden), false);
     return lease == null ? beginElsewhere(view, index, start, hash, allowed) : lease;
   }
@@ -252,42 +267,6 @@ public final class LoadBalancer implements AutoCloseable {
         ? Optional.empty()
         : Optional.ofNullable(
             begin(view, index, start, view.snapshot().member(index).takeOrigin(), false));
-  }
-
-  /**
-   * Begins a retry on an endpoint that may be {@linkplain HealthReason#EJECTED ejected}. This is
-   * the last resort when a connection has failed and {@link #lease(Predicate)} finds no other
-   * endpoint: during a rolling restart, the ejected endpoints are the ones that work again.
-   *
-   * <p>The call bypasses the policy, and goes to the first endpoint of the best priority. It never
-   * goes to an endpoint that is drained, has no weight or fails its active checks.
-   *
-   * @param allowed returns whether an endpoint is accepted
-   * @return a lease, to be closed with the outcome of the call; empty if there is no such endpoint,
-   *     or if the balancer is closed
-   */
-  public Optional<Lease> leaseIgnoringEjections(Predicate<? super Endpoint> allowed) {
-    long start = clusterContext.now();
-    RoutingSnapshot view = cluster.view();
-    List<Member> members = view.snapshot().members();
-    Comparator<Integer> byPriority =
-        Comparator.comparingInt(index -> members.get(index).endpoint().priority());
-    List<Integer> candidates =
-        view.indices().values().stream()
-            .sorted(byPriority.thenComparing(Comparator.naturalOrder()))
-            .toList();
-    for (int index : candidates) {
-      Member member = members.get(index);
-      if (member.mayServe()
-          && !member.has(HealthReason.PROBE_FAILED)
-          && allowed.test(member.endpoint())) {
-        Lease lease = begin(view, index, start, CallOrigin.RETRY, /* ignoresCircuit= */ true);
-        if (lease != null) {
-          return Optional.of(lease);
-        }
-      }
-    }
-    return Optional.empty();
   }
 
   private static IntPredicate exclusion(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {
@@ -313,7 +292,7 @@ public final class LoadBalancer implements AutoCloseable {
 
   /**
    * Serves calls that an open or half-open circuit has rejected. A key always goes to the same
-   * substitute. If all members reject, their circuits are ignored.
+   * substitute. If all members reject, the circuit of the first choice is ignored.
    */
   private Lease beginElsewhere(
       RoutingSnapshot view,
@@ -333,16 +312,33 @@ public final class LoadBalancer implements AutoCloseable {
         return lease;
       }
     }
-    for (index = tried.nextSetBit(0); index >= 0; index = tried.nextSetBit(index + 1)) {
-      Lease lease = begin(view, index, startNanos, origin, true);
-      if (lease != null) {
-        return lease;
-      }
-    }
+    Lease lease = begin(view, rejected, startNanos, origin, true);
+    return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
+  }
+
+  /** Serves a call that no healthy member can take. */
+  private Lease beginEjected(
+      RoutingSnapshot view, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
+    int index = requirePicked(pickLastResort(view, hash, exclusion(view, allowed)), view);
+    Lease lease = begin(view, index, startNanos, CallOrigin.RETRY, true);
+    return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
+  }
+
+  /** A hedge's extra attempt is optional, so it must not add load to a member that is failing. */
+  private static int pickLastResort(RoutingSnapshot view, long hash, IntPredicate forbidden) {
+    TriedEndpoints tried = CallContext.current().tried();
+    return tried != null && tried.isExtraAttempt()
+        ? Picker.NONE
+        : view.pickEjected(hash, forbidden);
+  }
+
+  /** Starts again for a call whose members were drained after it had read the view. */
+  private Lease leaseAfterDrain(
+      RoutingSnapshot view, long hash, Predicate<? super Endpoint> allowed) {
     if (cluster.awaitView().equals(view)) {
       throw noEndpoint(view);
     }
-    return lease(hash, allowed); // The members were drained after this call had read the view.
+    return lease(hash, allowed);
   }
 
   private int requirePicked(int index, RoutingSnapshot view) {
@@ -353,7 +349,6 @@ public final class LoadBalancer implements AutoCloseable {
   }
 
   private NoEndpointException noEndpoint(RoutingSnapshot view) {
-
     return new NoEndpointException(
         name, "no endpoint of " + name + " can be picked: " + view.snapshot());
   }
@@ -368,7 +363,8 @@ public final class LoadBalancer implements AutoCloseable {
    * {@linkplain LoadBalancerBuilder#breaker breaker} exclude it.
    *
    * <p>Inside a retry or a hedge, a call avoids the endpoints of this balancer that earlier
-   * attempts have used, as long as there are others. Calls within one attempt are independent.
+   * attempts have used, as long as there are others. A retry prefers even an ejected endpoint to
+   * one that it has tried, but a hedge does not. Calls within one attempt are independent.
    *
    * @param call makes the call
    * @param <T> the type of the result

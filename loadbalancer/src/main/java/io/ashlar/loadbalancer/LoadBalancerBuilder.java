@@ -23,7 +23,6 @@ public final class LoadBalancerBuilder {
   Supplier<? extends RandomGenerator> random = ThreadLocalRandom::current;
   String zone = "";
   long latencyLifeNanos = Duration.ofSeconds(2).toNanos();
-  long failureLifeNanos = Duration.ofSeconds(10).toNanos();
   long slowStartNanos;
   @Nullable ActiveChecks checks;
   @Nullable ScheduledExecutorService scheduler;
@@ -159,17 +158,19 @@ public final class LoadBalancerBuilder {
   /**
    * Changes the circuit breaker of each endpoint, which is its passive health check. An endpoint
    * with an open circuit is ejected. Default: the circuit opens when 80% of the last ten calls have
-   * failed, after at least five calls. It stays open for up to 30 seconds at first and up to 60
-   * seconds later, and then three calls probe the endpoint.
+   * failed, after at least five calls. It stays open for up to a second, and then three calls probe
+   * the endpoint. Each further ejection lasts twice as long, up to 30 seconds, until the circuit
+   * has stayed closed for five minutes.
    *
    * <p>While the healthy endpoints fail at least a tenth of their calls, a breaker sees only the
    * failures of an endpoint that fails clearly more often than they do.
    *
-   * <p>A call that a circuit rejects goes to another endpoint. If there is none, the circuit is
-   * ignored. In {@link LoadBalancer#call} and {@link LoadBalancer#callAsync}, the breaker's {@code
-   * failureIf} and {@code failureIfResult} decide what counts as a failure. With a lease, the
-   * caller reports the outcome. A probe that outlasts its {@code probeLease} can count as failed,
-   * so close the lease of a long stream at its first response.
+   * <p>A call that a circuit rejects goes to another endpoint. If no healthy endpoint can take it,
+   * it goes to a half-open endpoint, or else to an ejected one. In {@link LoadBalancer#call} and
+   * {@link LoadBalancer#callAsync}, the breaker's {@code failureIf} and {@code failureIfResult}
+   * decide what counts as a failure. With a lease, the caller reports the outcome. A probe that
+   * outlasts its {@code probeLease} can count as failed, so close the lease of a long stream at its
+   * first response.
    *
    * @param options changes a builder that has these defaults, a name and the balancer's ticker
    * @return this

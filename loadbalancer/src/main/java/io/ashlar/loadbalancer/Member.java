@@ -28,7 +28,6 @@ public final class Member {
 
   private static final VarHandle IN_FLIGHT;
   private static final VarHandle LATENCY;
-  private static final VarHandle FAILING;
   private static final VarHandle REASONS;
   private static final VarHandle SUCCEEDED;
   private static final VarHandle FAILED;
@@ -36,11 +35,8 @@ public final class Member {
   private static final VarHandle CANCELLED;
   private static final VarHandle LATENCIES;
 
-  /** The weight of the latest outcome in the moving average of the failure rate. */
-  private static final float OUTCOME_WEIGHT = 0.25f;
-
-  /** Lower failure rates are treated as 0. */
-  private static final float MIN_FAILURE_RATE = 0.01f;
+  /** The factor by which one call can raise the expected latency. */
+  private static final float MAX_LATENCY_GROWTH = 2;
 
   /** How long a report is valid, in ticks: about a second. */
   private static final int REPORT_TTL_TICKS = PackedEwma.tick(1_000_000_000);
@@ -50,14 +46,12 @@ public final class Member {
       MethodHandles.Lookup lookup = MethodHandles.lookup();
       IN_FLIGHT = lookup.findVarHandle(Member.class, "inFlight", int.class);
       LATENCY = lookup.findVarHandle(Member.class, "latency", long.class);
-      FAILING = lookup.findVarHandle(Member.class, "failing", long.class);
       REASONS = lookup.findVarHandle(Member.class, "reasons", int.class);
       SUCCEEDED = lookup.findVarHandle(Member.class, "succeeded", long.class);
       FAILED = lookup.findVarHandle(Member.class, "failed", long.class);
       ERROR_REPLIES = lookup.findVarHandle(Member.class, "errorReplies", long.class);
       CANCELLED = lookup.findVarHandle(Member.class, "cancelled", long.class);
       LATENCIES = lookup.findVarHandle(Member.class, "latencies", long.class);
-
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -86,9 +80,6 @@ public final class Member {
 
   /** The peak-sensitive mean of latencies, see {@link PackedEwma}. Changed by compare-and-set. */
   private volatile long latency;
-
-  /** The failure rate, see {@link PackedEwma}. Changed by compare-and-set. */
-  private volatile long failing;
 
   // Totals, which only grow.
   private volatile long succeeded;
@@ -129,8 +120,9 @@ public final class Member {
   }
 
   /**
-   * Returns the expected latency as a peak EWMA: a moving average that jumps to a higher sample
-   * immediately and decays slowly.
+   * Returns the expected latency as a peak EWMA: a moving average that rises quickly and decays
+   * slowly. It jumps to a higher sample immediately, but one sample can at most double it, or the
+   * mean of all members if that is higher.
    *
    * <p>Without new calls, the value approaches the mean of all members. So a member that was slow
    * is tried again, and a new member does not look faster than all others.
@@ -147,19 +139,6 @@ public final class Member {
         PackedEwma.remaining(
             PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
     return clusterMean + kept * (PackedEwma.value(measured) - clusterMean);
-  }
-
-  /**
-   * {@return the share of calls that fail, from 0 to 1} Recent calls weigh more, and without calls
-   * the share falls to 0.
-   */
-  public double failureRate() {
-    long measured = failing;
-    return measured == 0
-        ? 0
-        : PackedEwma.value(measured)
-            * PackedEwma.remaining(
-                PackedEwma.age(clusterContext.tick(), measured), clusterContext.failureLife);
   }
 
   /**
@@ -318,6 +297,11 @@ public final class Member {
     return endpoint.weight() > 0 && reasons == 0;
   }
 
+  /** Returns whether the member would be healthy if it were not ejected. */
+  boolean isOnlyEjected() {
+    return endpoint.weight() > 0 && reasons == HealthReason.EJECTED.bit();
+  }
+
   /** Returns whether the circuit would admit a call now, without taking a permit. */
   boolean wouldAdmit() {
     return breaker == null || breaker.retryAfterNanos() == 0;
@@ -371,9 +355,6 @@ public final class Member {
       count(outcome, latencyNanos);
       learnLatency(outcome, latencyNanos, tick);
     }
-    if (outcome != Outcome.NONE) {
-      learnOutcome(outcome.isFailure() ? 1 : 0, tick);
-    }
     boolean hasRecovered = outcome == Outcome.SUCCESS && outlierDetector.hasJustFailed();
     // Skip calls that were in flight when the member was ejected. Failures tend to end first,
     // so the remaining calls would make the member look healthier than it is.
@@ -415,7 +396,7 @@ public final class Member {
       int age = PackedEwma.age(now, before);
       float next;
       if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > clusterMean)) {
-        next = latencyNanos;
+        next = limitGrowth((float) latencyNanos, Math.max(known, clusterMean));
       } else if (outcome == Outcome.SUCCESS && age > 0) {
         float kept = PackedEwma.remaining(age, clusterContext.latencyLife);
         next = kept * known + (1 - kept) * latencyNanos;
@@ -437,26 +418,23 @@ public final class Member {
       return; // The first latency would become the mean of all members.
     }
     if (latencyNanos > expected) {
-      LATENCY.compareAndSet(this, before, PackedEwma.pack((float) latencyNanos, now));
+      float next = limitGrowth((float) latencyNanos, Math.max(PackedEwma.value(before), expected));
+      LATENCY.compareAndSet(this, before, PackedEwma.pack(next, now));
     }
     // Every reply counts towards the mean. If only slow ones did, a slow member would look normal.
     clusterContext.observe(
         before == 0 ? expected : Math.min(expected, PackedEwma.value(before)), now);
   }
 
-  private void learnOutcome(float failed, int now) {
-    while (true) {
-      long before = failing;
-      if (before == 0 && failed == 0) {
-        return;
-      }
-      float kept = PackedEwma.remaining(PackedEwma.age(now, before), clusterContext.failureLife);
-      float next = (1 - OUTCOME_WEIGHT) * kept * PackedEwma.value(before) + OUTCOME_WEIGHT * failed;
-      long after = next < MIN_FAILURE_RATE ? 0 : PackedEwma.pack(next, now);
-      if (FAILING.weakCompareAndSet(this, before, after)) {
-        return;
-      }
-    }
+  /**
+   * A single long poll would otherwise take many seconds to decay. A member that has really become
+   * slow shows its full latency after a few calls.
+   *
+   * @param baseNanos the latency so far, or the mean of all members if that is higher; 0 if no
+   *     latency is known yet
+   */
+  private static float limitGrowth(float latencyNanos, float baseNanos) {
+    return baseNanos == 0 ? latencyNanos : Math.min(latencyNanos, MAX_LATENCY_GROWTH * baseNanos);
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Should policies avoid the member?</b> Error replies and failures both count. Moderate
  *       evidence is enough for an {@link ErrorPenalty}, because a few successes lift it.
  *   <li><b>Should its circuit breaker see a failure?</b> It should, unless the peers fail too. Then
- *       it takes strong evidence, because an ejection lasts for many seconds.
+ *       it takes strong evidence, because repeated ejections last for many seconds.
  * </ul>
  *
  * <p>Thread-safe without a lock. Of two simultaneous updates one may be lost, which only makes the
@@ -213,7 +213,7 @@ final class OutlierDetector {
    * spreads the load.
    */
   private PeerComparison compareFailures() {
-    PeerComparison comparison = compare(cluster.peers().healthy(), each -> each.failures);
+    PeerComparison comparison = compare(cluster.peers().healthy(), OutlierDetector::failureHistory);
     OutcomeHistory own = comparison.own();
     boolean works =
         own.recoveries() >= MIN_RECURRENCES
@@ -222,6 +222,16 @@ final class OutlierDetector {
     return works && comparison.peers().stream().allMatch(OutcomeHistory::hasOnlyBadCalls)
         ? new PeerComparison(own, List.of(own.beforeStreak()))
         : comparison;
+  }
+
+  /**
+   * Returns the history by which this member is compared, as the subject or as a peer. If all its
+   * recorded calls were server errors, it has no failures, but it does not work either. An
+   * overloaded peer must not be ejected in its favor.
+   */
+  private OutcomeHistory failureHistory() {
+    OutcomeHistory history = serverErrors;
+    return history.hasOnlyBadCalls() ? history : failures;
   }
 
   /** A backup or another zone must get its chance until it has shown the same failure. */

@@ -31,7 +31,6 @@ public record PickExplanation(
    * @param weight its current weight, reduced during a slow start
    * @param inFlight running calls
    * @param latencyNanos the expected duration of a call
-   * @param failureRate the share of recent calls that failed
    */
   public record Candidate(
       Endpoint endpoint,
@@ -40,8 +39,7 @@ public record PickExplanation(
       boolean available,
       double weight,
       int inFlight,
-      double latencyNanos,
-      double failureRate) {}
+      double latencyNanos) {}
 
   static PickExplanation of(RoutingSnapshot view, int index) {
     ClusterSnapshot snapshot = view.snapshot();
@@ -72,8 +70,7 @@ public record PickExplanation(
         snapshot.isAvailable(index),
         snapshot.weight(index) / (double) ClusterSnapshot.WEIGHT_UNIT,
         member.inFlight(),
-        member.latencyNanos(),
-        member.failureRate());
+        member.latencyNanos());
   }
 
   @Override
@@ -85,14 +82,13 @@ public record PickExplanation(
       text.append(
           String.format(
               Locale.ROOT,
-              "%s %-12s %-9s weight %-6.2f in flight %-4d latency %8.2f ms  failures %3.0f %% %s%n",
+              "%s %-12s %-9s weight %-6.2f in flight %-4d latency %8.2f ms %s%n",
               candidate.endpoint.equals(endpoint) ? ">" : " ",
               candidate.endpoint.id(),
               candidate.health,
               candidate.weight,
               candidate.inFlight,
               candidate.latencyNanos / 1e6,
-              100 * candidate.failureRate,
               candidate.reasons.isEmpty() ? "" : candidate.reasons));
     }
     return text.toString();

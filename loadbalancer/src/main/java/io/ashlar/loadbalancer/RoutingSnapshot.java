@@ -5,6 +5,7 @@ import io.ashlar.loadbalancer.policy.Picker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
@@ -13,26 +14,38 @@ import java.util.function.IntPredicate;
  * @param snapshot the members
  * @param picker chooses among the available members
  * @param policy the name of the policy
- * @param standbys see {@link Tiers#standbys}
+ * @param tiers the members for calls that the policy cannot place
  * @param indices of the members, by id
  */
 record RoutingSnapshot(
     ClusterSnapshot snapshot,
     Picker picker,
     String policy,
-    List<List<Integer>> standbys,
+    Tiers tiers,
     Map<String, Integer> indices) {
   /** Picks a member that is not rejected: by the policy if possible, and otherwise a standby. */
   int pick(long hash, IntPredicate rejected) {
     int index = picker.pick(hash, rejected);
-    for (int tier = 0; index == Picker.NONE && tier < standbys.size(); tier++) {
-      index =
-          standbys.get(tier).stream()
-              .filter(standby -> !rejected.test(standby))
-              .max(Comparator.comparingDouble(standby -> score(standby, hash)))
-              .orElse(Picker.NONE);
+    return index == Picker.NONE ? pickFrom(tiers.standbys(), hash, rejected) : index;
+  }
+
+  /** Picks an ejected member that is not rejected. */
+  int pickEjected(long hash, IntPredicate rejected) {
+    return pickFrom(tiers.ejected(), hash, rejected);
+  }
+
+  /** Picks from the first group that has a member that is not rejected. */
+  private int pickFrom(List<List<Integer>> groups, long hash, IntPredicate rejected) {
+    for (List<Integer> group : groups) {
+      Optional<Integer> best =
+          group.stream()
+              .filter(index -> !rejected.test(index))
+              .max(Comparator.comparingDouble(index -> score(index, hash)));
+      if (best.isPresent()) {
+        return best.get();
+      }
     }
-    return index;
+    return Picker.NONE;
   }
 
   /** Returns whether a restriction accepts at least two of the serving members, or the only one. */

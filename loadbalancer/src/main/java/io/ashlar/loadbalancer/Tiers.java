@@ -17,11 +17,19 @@ import java.util.stream.IntStream;
  * @param serving the indices of the members that the policy gets, ascending
  * @param standbys the healthy members of the remaining tiers, in order, for calls that no serving
  *     member can take
+ * @param ejected the members of each tier that are unhealthy only because they are ejected, for
+ *     calls that no healthy member can take
  * @param isPanic whether health is ignored
  */
-record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPanic) {
+record Tiers(
+    List<Integer> serving,
+    List<List<Integer>> standbys,
+    List<List<Integer>> ejected,
+    boolean isPanic) {
+  static final Tiers EMPTY = new Tiers(List.of(), List.of(), List.of(), false);
+
   /**
-   * Divides the members into serving members and standbys.
+   * Divides the members into serving members, standbys and ejected members.
    *
    * @param zone the caller's zone; empty if zones do not matter
    */
@@ -34,6 +42,7 @@ record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPani
     }
     List<Integer> serving = new ArrayList<>();
     List<List<Integer>> standbys = new ArrayList<>();
+    List<List<Integer>> ejected = new ArrayList<>();
     int included = 0;
     for (List<Integer> tier : tiers.values()) {
       List<Integer> healthy =
@@ -44,6 +53,7 @@ record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPani
       } else {
         standbys.add(healthy);
       }
+      ejected.add(tier.stream().filter(index -> members.get(index).isOnlyEjected()).toList());
     }
     if (serving.isEmpty()) {
       List<Integer> all =
@@ -51,9 +61,10 @@ record Tiers(List<Integer> serving, List<List<Integer>> standbys, boolean isPani
               .filter(index -> members.get(index).mayServe())
               .boxed()
               .toList();
-      return new Tiers(all, List.of(), !all.isEmpty());
+      return new Tiers(all, List.of(), List.of(), !all.isEmpty());
     }
-    return new Tiers(serving.stream().sorted().toList(), List.copyOf(standbys), false);
+    return new Tiers(
+        serving.stream().sorted().toList(), List.copyOf(standbys), List.copyOf(ejected), false);
   }
 
   /** Returns the position of an endpoint's tier. Lower ranks are preferred. */

@@ -1,7 +1,6 @@
 package io.ashlar.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.within;
@@ -50,30 +49,9 @@ class ClusterTest {
     assertThat(balancer.snapshot().availableCount()).isEqualTo(2);
 
     fails.set(false);
-    time.advance(Duration.ofSeconds(1));
+    time.advance(Duration.ofMillis(200));
     balancer.lease().close(Outcome.SUCCESS);
     assertThat(balancer.snapshot().availableCount()).as("told again").isEqualTo(1);
-  }
-
-  @Test
-  void lastResortReachesAnEjectedEndpointButNeverADrainedOne() {
-    LoadBalancer balancer =
-        LoadBalancer.builder().source(EndpointSource.fixed(endpoints(2))).ticker(time).build();
-    Member a = balancer.snapshot().member(0);
-    for (int i = 0; i < 5; i++) {
-      balancer.leaseEndpoint("a").orElseThrow().close(Outcome.FAILURE);
-    }
-    assertThat(a.has(HealthReason.EJECTED)).isTrue();
-
-    Lease lease = balancer.leaseIgnoringEjections(a.endpoint()::equals).orElseThrow();
-    assertThat(a.inFlight()).isEqualTo(1);
-    lease.close(Outcome.SUCCESS);
-    assertThat(a.inFlight()).isZero();
-
-    balancer.drain("a");
-    assertThat(balancer.leaseIgnoringEjections(a.endpoint()::equals)).isEmpty();
-    balancer.close();
-    assertThat(balancer.leaseIgnoringEjections(any -> true)).isEmpty();
   }
 
   @Test
@@ -145,10 +123,8 @@ class ClusterTest {
       lease.close(Outcome.SUCCESS);
     }
     assertThat(a.inFlight()).isZero();
-    assertThatExceptionOfType(NoEndpointException.class)
-        .isThrownBy(() -> balancer.lease(0, endpoint -> endpoint.id().equals("a")));
 
-    time.advance(Duration.ofSeconds(1));
+    time.advance(Duration.ofMillis(500));
     balancer.lease().close(Outcome.SUCCESS);
     assertThat(a.has(HealthReason.EJECTED)).isTrue();
 

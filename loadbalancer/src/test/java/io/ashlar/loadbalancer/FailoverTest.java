@@ -21,6 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health is evaluated for all endpoints, while priorities confine the calls to some of them. */
 class FailoverTest {
+  /**
+   * Up to eight calls eject a dead endpoint, and in 100 seconds it gets eight times three probes.
+   */
+  private static final int MAX_FAILURES_PER_ENDPOINT = 8 + 8 * 3;
+
   private final AtomicLong nanos = new AtomicLong();
 
   /**
@@ -57,7 +62,7 @@ class FailoverTest {
   @ValueSource(strings = {"a.", "a.|b0", "a0|b."})
   void callsFindTheHealthyEndpointsOfEitherPriority(String deadIds) {
     try (LoadBalancer balancer = builder(3, 3, 1).build()) {
-      assertThat(failures(balancer, deadIds)).isLessThan(100);
+      assertThat(failures(balancer, deadIds)).isLessThanOrEqualTo(4 * MAX_FAILURES_PER_ENDPOINT);
     }
   }
 
@@ -69,7 +74,7 @@ class FailoverTest {
       failures(balancer, "none");
       failures(balancer, "none");
 
-      assertThat(failures(balancer, "a1")).isLessThan(20);
+      assertThat(failures(balancer, "a1")).isLessThanOrEqualTo(MAX_FAILURES_PER_ENDPOINT);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer;
 
+import io.ashlar.resilience.breaker.CircuitState;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -9,6 +10,11 @@ import java.util.concurrent.ScheduledExecutorService;
 /** Gives the generated tests access to package-private code. */
 public final class Internals {
   private Internals() {}
+
+  /** Returns false for a member that is ejected, or admits only probes. */
+  public static boolean hasClosedCircuit(Member member) {
+    return member.breaker().state() == CircuitState.CLOSED;
+  }
 
   /**
    * Returns a source that resolves a name to the current addresses, and fails if there are none.

@@ -64,16 +64,18 @@ class LastingOutageTest {
   @Test
   void callsLeaveAFailedZoneInLightTraffic() {
     try (LoadBalancer balancer = zoneAware(2, 4)) {
-      for (int call = 0; call < 10; call++) {
+      int failed = 0;
+      for (int call = 0; call < 200; call++) {
         nanos.addAndGet(Duration.ofSeconds(3).toNanos());
         Lease lease = balancer.lease();
-        lease.close(lease.endpoint().zone().equals("here") ? Outcome.FAILURE : Outcome.SUCCESS);
+        boolean isDead = lease.endpoint().zone().equals("here");
+        lease.close(isDead ? Outcome.FAILURE : Outcome.SUCCESS);
+        failed += isDead ? 1 : 0;
       }
 
-      assertThat(balancer.snapshot().members())
-          .filteredOn(member -> member.has(HealthReason.EJECTED))
-          .hasSize(2);
-      assertThat(balancer.pick().endpoint().zone()).isEqualTo("there");
+      // In these ten minutes, a dead endpoint gets five calls, and then three probes after each of
+      // its five short ejections and at most 18 long ones.
+      assertThat(failed).isLessThanOrEqualTo(2 * (5 + 3 * (5 + 18)));
     }
   }
 

@@ -46,7 +46,7 @@ class LeaseTest {
         .hasMessage("connection reset");
 
     assertThat(member.inFlight()).isZero();
-    assertThat(member.failureRate()).isPositive();
+    assertThat(member.totals().failed()).isOne();
   }
 
   /** Fails if an outcome is reported with the end of the work: a dead endpoint never ends any. */

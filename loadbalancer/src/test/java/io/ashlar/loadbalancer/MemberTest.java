@@ -27,7 +27,7 @@ class MemberTest {
 
   @Test
   void latencyEstimateRisesImmediatelyAndDecaysSlowly() {
-    call("a", Outcome.SUCCESS, 10);
+    call("a", Outcome.SUCCESS, 60);
     call("a", Outcome.SUCCESS, 100);
     assertThat(millis(a)).isEqualTo(100);
 
@@ -35,6 +35,35 @@ class MemberTest {
       call("a", Outcome.SUCCESS, 10);
     }
     assertThat(millis(a)).isBetween(90L, 98L);
+  }
+
+  @Test
+  void oneLongCallAtMostDoublesTheLatencyEstimate() {
+    call("a", Outcome.SUCCESS, 10);
+
+    call("a", Outcome.SUCCESS, 20_000);
+
+    assertThat(millis(a)).isEqualTo(20);
+  }
+
+  @Test
+  void oneLongErrorReplyAtMostDoublesTheLatencyEstimate() {
+    call("a", Outcome.SUCCESS, 10);
+
+    balancer.leaseEndpoint("a").orElseThrow().closeWithErrorReply(Outcome.SUCCESS, 20_000_000_000L);
+
+    assertThat(millis(a)).isEqualTo(20);
+  }
+
+  @Test
+  void lastingSlownessShowsAfterAFewCalls() {
+    call("a", Outcome.SUCCESS, 10);
+
+    for (int i = 0; i < 5; i++) {
+      call("a", Outcome.SUCCESS, 300);
+    }
+
+    assertThat(millis(a)).isEqualTo(300);
   }
 
   /**
@@ -109,25 +138,6 @@ class MemberTest {
     call("a", Outcome.FAILURE, 1);
 
     assertThat(millis(a)).isBetween(before - 2, before);
-    assertThat(a.failureRate()).isBetween(0.2, 0.3);
-  }
-
-  @Test
-  void failureRateDecaysWithSuccessesAndTime() {
-    for (int i = 0; i < 20; i++) {
-      call("a", Outcome.TIMEOUT, 1);
-      call("b", Outcome.FAILURE, 1);
-    }
-    assertThat(a.failureRate()).isGreaterThan(0.9);
-
-    for (int i = 0; i < 20; i++) {
-      call("a", Outcome.SUCCESS, 1);
-    }
-    assertThat(a.failureRate()).isZero();
-
-    time.advance(Duration.ofMinutes(3));
-    balancer.lease().close(Outcome.NONE);
-    assertThat(b.failureRate()).isZero();
   }
 
   private void call(String id, Outcome outcome, long millis) {

@@ -152,6 +152,29 @@ class OutlierDetectorTest {
     assertThat(send(balancer, 100, port -> 0)).containsOnly(20);
   }
 
+  /** The overloaded member was once ejected, and then nearly every call got a server error. */
+  @Test
+  void overloadedMemberIsNotEjectedInFavorOfOneThatReturnsOnlyServerErrors() {
+    LoadBalancer balancer = builder(2, 0).build();
+    send(balancer, 200, port -> 0);
+    int served = 0;
+
+    for (int call = 0; call < 10_000; call++) {
+      time.advance(Duration.ofMillis(3));
+      Lease lease = balancer.lease();
+      if (lease.endpoint().port() == 0) {
+        lease.closeWithErrorReply(Outcome.NONE);
+      } else if (random.nextBoolean()) {
+        lease.close(Outcome.FAILURE);
+      } else {
+        lease.close(Outcome.SUCCESS);
+        served++;
+      }
+    }
+
+    assertThat(served).as("round robin serves 2,500").isGreaterThan(4_000);
+  }
+
   /** Sends calls that fail with a probability for each port, and returns the calls of each port. */
   private int[] send(LoadBalancer balancer, int count, IntToDoubleFunction failureRate) {
     int[] calls = new int[balancer.snapshot().size()];

@@ -3,6 +3,7 @@ package io.ashlar.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.rpc.SimulatedCluster.Store;
 import io.ashlar.testkit.simulation.CrashKind;
@@ -134,6 +135,33 @@ class FailoverTest {
     assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
     assertThat(cluster.calls).noneMatch(call -> call.join().equals("b"));
     assertThat(cluster.executions.get("b")).isPositive();
+  }
+
+  @Test
+  void onlyTheFirstAttemptOfAHedgedCallGoesToAnEjectedServer() {
+    cluster.startThree(options ->
+        options
+            .hedge(hedge -> hedge.after(Duration.ofMillis(10)))
+            .balancing(balancer -> balancer.breaker(each -> each.openWait(Duration.ofHours(1)))));
+    cluster.publish("a", "b");
+    cluster.delayMillis.putAll(Map.of("a", 50, "b", 50));
+    simulation.runFor(Duration.ofMillis(100));
+    for (int i = 0; i < 5; i++) {
+      cluster.client.engine().balancer().leaseEndpoint("b").orElseThrow().close(Outcome.FAILURE);
+    }
+
+    cluster.callFor(Duration.ofMillis(50), true);
+    assertThat(cluster.executions).containsOnlyKeys("a");
+
+    simulation.node("a").crash(CrashKind.PROCESS_KILL);
+    simulation.runFor(Duration.ofMillis(100));
+    long attemptsBefore = cluster.attempts();
+    cluster.delayMillis.put("b", 1);
+    cluster.callFor(Duration.ofMillis(50), true);
+
+    assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
+    assertThat(cluster.executions).containsEntry("b", 5);
+    assertThat(cluster.attempts() - attemptsBefore).isEqualTo(5);
   }
 
   @Test

@@ -30,7 +30,7 @@ final class SimulatedCluster {
     CompletableFuture<String> write(int key);
   }
 
-  final Simulation simulation = Simulation.of(7);
+  final Simulation simulation;
   final Map<String, Integer> executions = new TreeMap<>();
   final Map<String, Integer> delayMillis = new TreeMap<>();
   private final EndpointFeed feed = new EndpointFeed(List.of());
@@ -39,6 +39,14 @@ final class SimulatedCluster {
   RpcClient client;
   final List<Duration> connects = new ArrayList<>();
   SimulatedNode clientNode;
+
+  SimulatedCluster() {
+    this(7);
+  }
+
+  SimulatedCluster(long seed) {
+    simulation = Simulation.of(seed);
+  }
 
   void startServer(String name) {
     simulation.addNode(

@@ -120,7 +120,7 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
         } else {
           accepted += choice.share(place);
           double load = base + choice.load(place) + ahead(place, now);
-          double cost = CostFunction.IN_FLIGHT.of(choice.member(place), load);
+          double cost = CostFunction.loadCost(choice.member(place), load);
           if (!choice.isHeaviest(place) && now < clocks[place].usedUpUntil) {
             cost *= USED_UP_FACTOR;
           }

@@ -6,7 +6,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Compares all members and picks the one that is expected to respond first. The expected time is
- * the member's latency, multiplied by the number of calls that would share it.
+ * the member's latency, multiplied by the number of calls that would share it. In a comparison,
+ * latency counts at most threefold.
  *
  * <p>This suits a single balancer that sees all calls. Several balancers would all send their calls
  * to the same best member; two random choices with the same cost serve them better.
@@ -51,18 +52,15 @@ final class LeastTimePolicy implements BalancingPolicy {
           return NONE;
         }
       }
-      int best = NONE;
-      double least = Double.POSITIVE_INFINITY;
-      for (int tried = 0; tried < size && (tried < MAX_COMPARED || best == NONE); tried++) {
-        int place = start + tried < size ? start + tried : start + tried - size;
-        double cost = CostFunction.LATENCY.of(choice.member(place), choice.load(place));
-        if (cost < CostFunction.CLEARLY_CHEAPER_RATIO * least
+      int best = start;
+      for (int step = 1; step < Math.min(size, MAX_COMPARED); step++) {
+        int place = start + step < size ? start + step : start + step - size;
+        if (CostFunction.LATENCY.isClearlyCheaper(choice, place, best)
             && !rejected.test(choice.index(place))) {
-          least = cost;
           best = place;
         }
       }
-      return choice.index(best == NONE ? start : best);
+      return choice.index(best);
     }
 
     @Override

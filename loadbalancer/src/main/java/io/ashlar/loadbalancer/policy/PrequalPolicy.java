@@ -178,7 +178,7 @@ final class PrequalPolicy implements BalancingPolicy {
         }
         boolean fails = CostFunction.isOutlier(member);
         if (load > hot || fails) {
-          double calls = CostFunction.IN_FLIGHT.of(member, load + 1);
+          double calls = CostFunction.loadCost(member, load + 1);
           if (fastest == Double.POSITIVE_INFINITY && calls < fewest) {
             fewest = calls;
             best = place;

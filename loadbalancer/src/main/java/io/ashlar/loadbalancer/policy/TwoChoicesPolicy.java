@@ -93,10 +93,7 @@ final class TwoChoicesPolicy implements BalancingPolicy {
     }
 
     private int cheaper(int first, int second) {
-      double costOfFirst = cost.of(candidates.member(first), candidates.load(first));
-      double costOfSecond = cost.of(candidates.member(second), candidates.load(second));
-      return costOfSecond < CostFunction.CLEARLY_CHEAPER_RATIO * costOfFirst
-              && mayTakeOver(second, first)
+      return cost.isClearlyCheaper(candidates, second, first) && mayTakeOver(second, first)
           ? second
           : first;
     }

@@ -131,6 +131,7 @@ class HttpClientExampleTest {
     return LoadBalancer.builder()
         .source(EndpointSource.fixed(endpoints))
         .policy(Policies.roundRobin())
+        .ticker(() -> 0) // No time passes, so an ejection lasts until the test ends.
         .build();
   }
 

@@ -71,8 +71,8 @@ class LoadBalancerExampleTest {
     send(balancer, 14, Set.of("a"));
     assertThat(send(balancer, 6, Set.of("a"))).isEqualTo(Map.of("b", 3, "c", 3));
 
-    // It returns. Within 30 seconds it gets calls again, and its circuit closes.
-    nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+    // It returns. After a second it gets calls again, and its circuit closes.
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     send(balancer, 7, Set.of());
     assertThat(send(balancer, 7, Set.of())).isEqualTo(Map.of("a", 5, "b", 1, "c", 1));
   }

@@ -152,6 +152,7 @@ class OkHttpExampleTest {
     return LoadBalancer.builder()
         .source(EndpointSource.fixed(endpoints))
         .policy(Policies.roundRobin())
+        .ticker(() -> 0) // No time passes, so an ejection lasts until the test ends.
         .build();
   }
 

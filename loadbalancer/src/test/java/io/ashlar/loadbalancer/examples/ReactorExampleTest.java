@@ -145,6 +145,7 @@ class ReactorExampleTest {
     return LoadBalancer.builder()
         .source(EndpointSource.fixed(endpoints))
         .policy(Policies.roundRobin())
+        .ticker(() -> 0) // No time passes, so an ejection lasts until the test ends.
         .build();
   }
 

@@ -51,7 +51,7 @@ class BalancerModelTest {
   private static final String HOME = "near";
 
   /** The longest wait of a circuit, and the interval in which health is evaluated. */
-  private static final Duration RETURN = Duration.ofMillis(60_200);
+  private static final Duration RETURN = Duration.ofMillis(30_200);
 
   /**
    * The consecutive failures that open a circuit. Calls that were already running may add to them.
@@ -129,6 +129,7 @@ class BalancerModelTest {
               "nothing to call",
               "left its zone",
               "standby",
+              "last resort",
               "new breakers",
               "moved while drained",
               "returned after a drain",
@@ -324,6 +325,7 @@ class BalancerModelTest {
         .contains(
             balancer.pick().endpoint().id(), balancer.pick(random.nextLong()).endpoint().id());
     checkRetry(healthy);
+    checkLastResort(healthy);
     closeAllBut(concurrency);
   }
 
@@ -337,13 +339,36 @@ class BalancerModelTest {
       Lease retry = balancer.lease(endpoint -> endpoint.id().equals(wanted));
       assertThat(retry.endpoint().id()).isEqualTo(wanted);
       retry.close(Outcome.NONE);
-    } else if (!mayServe(wanted) || !healthy.isEmpty()) {
+    } else if (!mayServe(wanted) || (!healthy.isEmpty() && !onlyEjected().contains(wanted))) {
       assertThat(balancer.leaseEndpoint(wanted)).isEmpty();
       assertThatThrownBy(() -> balancer.pick(endpoint -> endpoint.id().equals(wanted)))
           .isInstanceOf(NoEndpointException.class);
       assertThatThrownBy(() -> balancer.lease(endpoint -> endpoint.id().equals(wanted)))
           .isInstanceOf(NoEndpointException.class);
     }
+  }
+
+  private Set<String> onlyEjected() {
+    return ids(member ->
+        member.has(HealthReason.EJECTED)
+            && !member.has(HealthReason.PROBE_FAILED)
+            && mayServe(member.endpoint().id()));
+  }
+
+  /** A retry that has tried all healthy endpoints goes to the best tier of the ejected ones. */
+  private void checkLastResort(Set<String> healthy) {
+    Set<String> ejected = onlyEjected();
+    if (healthy.isEmpty() || ejected.isEmpty()) {
+      return;
+    }
+    DRAWN.add("last resort");
+    int bestRank = ejected.stream().mapToInt(id -> rank(listed.get(id))).min().orElseThrow();
+    Predicate<Endpoint> isUntried = endpoint -> !healthy.contains(endpoint.id());
+    Lease retry = balancer.lease(isUntried);
+    retry.close(Outcome.NONE);
+
+    assertThat(List.of(retry.endpoint(), balancer.pick(isUntried).endpoint()))
+        .allMatch(endpoint -> ejected.contains(endpoint.id()) && rank(endpoint) == bestRank);
   }
 
   private void closeAllBut(int running) {

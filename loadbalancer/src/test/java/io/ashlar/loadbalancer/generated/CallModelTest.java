@@ -340,7 +340,7 @@ class CallModelTest {
   }
 
   @Seeds(30)
-  void deadEndpointIsTriedAgainEveryMinuteAndPassesItsOtherCallsOn(SeededRandom random) {
+  void ejectionsDoubleFromOneSecondToThirtyWhileBackupsTakeTheCalls(SeededRandom random) {
     feed.publish(
         List.of(
             endpoint(0), endpoint(1).withPriority(1).withWeight(9), endpoint(2).withPriority(1)));
@@ -348,11 +348,12 @@ class CallModelTest {
     for (int i = 0; i < 5; i++) {
       balancer.lease().close(Outcome.FAILURE);
     }
-    for (int round = 0; round < 5; round++) {
-      simulation.runFor(Duration.ofSeconds(10));
+    for (int seconds : List.of(1, 2, 4, 8, 16, 30, 30)) {
+      // Jitter shortens an ejection by up to a fifth, and health is evaluated every 100 ms.
+      simulation.runFor(Duration.ofMillis(790L * seconds));
       balancer.lease().close(Outcome.SUCCESS);
       assertThat(balancer.pick().endpoint().priority()).isEqualTo(1);
-      simulation.runFor(Duration.ofMillis(50_200));
+      simulation.runFor(Duration.ofMillis(210L * seconds + 200));
       List<Lease> probes = List.of(balancer.lease(), balancer.lease(), balancer.lease());
       assertThat(probes).allMatch(probe -> probe.endpoint().priority() == 0);
       assertThat(shares(balancer, 200).get(endpoint(1).id())).isBetween(150, 199);

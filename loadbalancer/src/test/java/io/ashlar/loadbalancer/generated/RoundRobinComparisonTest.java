@@ -1,9 +1,11 @@
 package io.ashlar.loadbalancer.generated;
 
+import static io.ashlar.loadbalancer.generated.Routine.anyOf;
 import static io.ashlar.loadbalancer.generated.SimulatedService.CALLS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.generated.SimulatedService.Behavior;
+import io.ashlar.loadbalancer.generated.SimulatedService.Capacity;
 import io.ashlar.loadbalancer.generated.SimulatedService.Reply;
 import io.ashlar.loadbalancer.generated.SimulatedService.Setup;
 import io.ashlar.resilience.Outcome;
@@ -13,8 +15,10 @@ import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,12 +28,14 @@ import org.junit.jupiter.api.Tag;
 /**
  * Runs the default balancer beside plain weighted round robin, on the same arrivals in virtual
  * time. The balancer once sent 93% of the calls to the broken one of two servers, because that one
- * was always idle.
+ * was always idle. Later it overloaded the servers that worked, because ejections outlasted their
+ * faults, and because one long call made a server look slow.
  */
 @Tag("generated")
 class RoundRobinComparisonTest {
   private static final Set<String> DRAWN = ConcurrentHashMap.newKeySet();
   private static final AtomicInteger RUNS = new AtomicInteger();
+  private static final Queue<Routine.Event> DRAWN_EVENTS = new ConcurrentLinkedQueue<>();
 
   private enum Weights {
     @Weight(2)
@@ -52,6 +58,37 @@ class RoundRobinComparisonTest {
     if (RUNS.get() >= 150) {
       assertThat(DRAWN).hasSize(FAULTS.size() * Extent.values().length);
     }
+  }
+
+  @AfterAll
+  static void drewEveryRoutineEvent() {
+    if (DRAWN_EVENTS.size() >= 60) {
+      assertThat(DRAWN_EVENTS).contains(Routine.Event.values());
+    }
+  }
+
+  /** The README's limitations name the situations that this test exempts. */
+  @Seeds(value = 1_000, longTier = 60, quick = 5)
+  void limitedServersFailNoMoreCallsThanWithRoundRobinAndKeepTheTailShort(SeededRandom random) {
+    Routine routine =
+        Stream.generate(() -> Routine.sample(random))
+            .filter(each -> !each.favorsRoundRobin())
+            .findFirst()
+            .orElseThrow();
+    DRAWN_EVENTS.add(routine.event());
+
+    SimulatedService balanced = new SimulatedService(routine.setup(), routine).runWithBalancer();
+    SimulatedService control = new SimulatedService(routine.setup(), routine).runWithRoundRobin();
+
+    if (!routine.hasVeryShortQueues()) {
+      assertThat(balanced.failedCalls)
+          .as("failed calls with %s", routine)
+          .isLessThanOrEqualTo(
+              control.failedCalls + samplingError(control.failedCalls, routine.setup().calls()));
+    }
+    assertThat(balanced.p99Seconds())
+        .as("p99 of the short calls with %s", routine)
+        .isLessThanOrEqualTo(3 * control.p99SecondsWithFailures());
   }
 
   @Seeds(value = 2_000, longTier = 150, quick = 10)
@@ -78,13 +115,14 @@ class RoundRobinComparisonTest {
 
     assertThat(balanced.failedCalls)
         .as(situation)
-        .isLessThanOrEqualTo(control + samplingError(control));
+        .isLessThanOrEqualTo(control + samplingError(control, CALLS));
     for (int server = 0; server < setup.servers(); server++) {
       if (setup.weights().get(server) < Collections.max(setup.weights())) {
         int twice = (int) Math.min(CALLS, 2 * setup.share(server) * CALLS);
         assertThat(balanced.callsTo(server))
             .as("calls to server %d with %s", server, situation)
-            .isLessThanOrEqualTo(twice + samplingError(twice) + balanced.callsDuringEjections);
+            .isLessThanOrEqualTo(
+                twice + samplingError(twice, CALLS) + balanced.callsDuringEjections);
       }
     }
   }
@@ -215,7 +253,7 @@ class RoundRobinComparisonTest {
 
     assertThat(failed)
         .as("%s of 404s, %s", notFoundRate, setup)
-        .isLessThanOrEqualTo(control + samplingError(control));
+        .isLessThanOrEqualTo(control + samplingError(control, CALLS));
   }
 
   /** Asserts that no server gets much more than its share of 300 consecutive calls. */
@@ -234,8 +272,8 @@ class RoundRobinComparisonTest {
    * Returns four standard deviations of the difference between two counts, and some more for small
    * ones.
    */
-  private static int samplingError(int count) {
-    return 10 + (int) (4 * Math.sqrt(2.0 * count * (CALLS - count) / CALLS));
+  private static int samplingError(int count, int calls) {
+    return 10 + (int) (4 * Math.sqrt(2.0 * count * (calls - count) / calls));
   }
 
   private static Setup setup(SeededRandom random, Weights kind, int minCallsPerSecond) {
@@ -258,10 +296,13 @@ class RoundRobinComparisonTest {
     int retries = anyOf(random, List.of(0, 0, 1, 3));
     int warmUpCalls = anyOf(random, List.of(0, 1_000));
     return new Setup(
-        weights, callsPerSecond, latencyMillis, retries, warmUpCalls, random.nextLong());
-  }
-
-  private static <T> T anyOf(SeededRandom random, List<T> values) {
-    return values.get(random.nextInt(values.size()));
+        weights,
+        Capacity.UNLIMITED,
+        CALLS,
+        callsPerSecond,
+        latencyMillis,
+        retries,
+        warmUpCalls,
+        random.nextLong());
   }
 }

@@ -90,12 +90,17 @@ public record CallContext(
 
   /** Returns this context for the first attempt of a retry or a hedge. */
   public CallContext trackingEndpoints() {
-    return new CallContext(deadline, attempt, new TriedEndpoints(tried, null), queueTime);
+    return new CallContext(deadline, attempt, new TriedEndpoints(tried), queueTime);
   }
 
   /** Returns the context of the attempt after this one, which avoids the endpoints used so far. */
   public CallContext forNextAttempt() {
     return new CallContext(deadline, attempt, Objects.requireNonNull(tried).next(), queueTime);
+  }
+
+  /** Returns the context of a hedge's next attempt, which runs beside this one. */
+  public CallContext forExtraAttempt() {
+    return new CallContext(deadline, attempt, Objects.requireNonNull(tried).extra(), queueTime);
   }
 
   /** Returns whether a deadline or a time limit may apply. Does not read a clock. */

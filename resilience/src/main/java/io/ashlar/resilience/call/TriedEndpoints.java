@@ -22,15 +22,34 @@ public final class TriedEndpoints {
   /** The attempt that this one repeats. */
   private final @Nullable TriedEndpoints previous;
 
+  /** Whether a hedge has started this attempt while the previous one was still running. */
+  private final boolean isExtra;
+
   private volatile @Nullable Node latest;
 
-  TriedEndpoints(@Nullable TriedEndpoints outer, @Nullable TriedEndpoints previous) {
+  /** Creates a first attempt. */
+  TriedEndpoints(@Nullable TriedEndpoints outer) {
+    this(outer, null, /* isExtra= */ false);
+  }
+
+  private TriedEndpoints(
+      @Nullable TriedEndpoints outer, @Nullable TriedEndpoints previous, boolean isExtra) {
     this.outer = outer;
     this.previous = previous;
+    this.isExtra = isExtra;
   }
 
   TriedEndpoints next() {
-    return new TriedEndpoints(outer, this);
+    return new TriedEndpoints(outer, this, /* isExtra= */ false);
+  }
+
+  TriedEndpoints extra() {
+    return new TriedEndpoints(outer, this, /* isExtra= */ true);
+  }
+
+  /** Returns whether this attempt, or one that encloses it, is an extra attempt of a hedge. */
+  public boolean isExtraAttempt() {
+    return isExtra || (outer != null && outer.isExtraAttempt());
   }
 
   /** Returns whether this attempt, or one that encloses it, repeats another. */

@@ -72,7 +72,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
             hedge
                 .scheduler()
                 .schedule(
-                    () -> attemptAgain(number + 1, context.forNextAttempt()),
+                    () -> attemptAgain(number + 1, context.forExtraAttempt()),
                     delay,
                     TimeUnit.NANOSECONDS);
       }

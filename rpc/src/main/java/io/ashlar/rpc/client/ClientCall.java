@@ -228,6 +228,11 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     return tried;
   }
 
+  /** Returns whether this is an extra attempt of a hedge, which runs beside the first one. */
+  final boolean isExtraAttempt() {
+    return attempt > 1 && tried != null && tried.allowsOnlyOthers();
+  }
+
   final @Nullable CallScope parent() {
     return parent;
   }

@@ -2,6 +2,7 @@ package io.ashlar.rpc.client;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
+import io.ashlar.loadbalancer.HealthReason;
 import io.ashlar.loadbalancer.Lease;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
@@ -129,42 +130,45 @@ final class Dispatcher implements ClientCall.Router {
   }
 
   private @Nullable ClientConnection tryAssignConnection(ClientCall call) {
+    TriedEndpoints tried = call.tried();
     try {
-      Lease lease = lease(call.tried());
-      ClientConnection ready = link(lease.endpoint()).ready();
-      if (ready == null) {
-        // Do not report a failure: the endpoint must get calls as soon as it has reconnected.
-        lease.close(Outcome.NONE);
-        TriedEndpoints tried = call.tried();
-        boolean onlyOthers = tried != null && tried.allowsOnlyOthers();
-        lease =
-            balancer.lease(
-                other -> isReady(other) && !(onlyOthers && tried != null && tried.contains(other)));
-        ready = link(lease.endpoint()).ready();
-        if (ready == null) {
-          lease.close(Outcome.NONE);
-          return null;
-        }
+      if (tried != null) {
+        return tryAssign(call, leaseUntried(tried));
       }
-      call.assign(lease, ready);
-      return ready;
+      // Nearly always, all endpoints are connected, and a lease without a filter costs less.
+      ClientConnection ready = tryAssign(call, balancer.lease());
+      return ready != null ? ready : tryAssign(call, balancer.lease(this::isReady));
     } catch (NoEndpointException e) {
       return null;
     }
   }
 
-  private Lease lease(@Nullable TriedEndpoints tried) {
-    if (tried == null) {
-      return balancer.lease();
-    }
+  /** Prefers a connected endpoint that other attempts have not used, even if it is ejected. */
+  private Lease leaseUntried(TriedEndpoints tried) {
     try {
-      return balancer.lease(endpoint -> !tried.contains(endpoint));
+      return balancer.lease(endpoint -> isReady(endpoint) && !tried.contains(endpoint));
     } catch (NoEndpointException e) {
       if (tried.allowsOnlyOthers()) {
         throw e;
       }
-      return balancer.lease();
+      return balancer.lease(this::isReady);
     }
+  }
+
+  private @Nullable ClientConnection tryAssign(ClientCall call, Lease lease) {
+    ClientConnection ready = link(lease.endpoint()).ready();
+    // The balancer cannot recognize an extra attempt that another thread has parked or moved.
+    if (ready == null || (call.isExtraAttempt() && isLastResort(lease))) {
+      // Do not report a failure: the endpoint must get calls as soon as it has reconnected.
+      lease.close(Outcome.NONE);
+      return null;
+    }
+    call.assign(lease, ready);
+    return ready;
+  }
+
+  private boolean isLastResort(Lease lease) {
+    return lease.member().has(HealthReason.EJECTED) && !balancer.snapshot().isPanic();
   }
 
   private boolean isReady(Endpoint endpoint) {

@@ -633,7 +633,7 @@ final class SimulatedCalls {
     if (sheds || drainsBriefly || maxCalls < 10) {
       return; // Under these limits, some calls are meant to fail.
     }
-    simulation.runFor(Duration.ofSeconds(65)); // until even the longest ejection has ended
+    simulation.runFor(Duration.ofSeconds(35)); // until even the longest ejection has ended
     isRestarting = true;
     List<CompletableFuture<Receipt>> results = new ArrayList<>();
     Future<?> traffic =

@@ -123,7 +123,7 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
       Member picked =
           balancer.pick(each -> candidates.contains(each.id()) && !tried.contains(each.id()));
       return candidates.positionOf(picked.endpoint().id());
-    } catch (NoEndpointException noneIsHealthy) {
+    } catch (NoEndpointException noneIsLeft) {
       return tried.isEmpty() ? pickAny(candidates) : pickByPolicy(candidates, Set.of());
     }
   }
@@ -148,7 +148,7 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
     return pickAny(candidates);
   }
 
-  /** The list is binding: a sticky session needs its server even if that server is ejected. */
+  /** The list is binding: a sticky session needs its server even if that server is unhealthy. */
   private static int pickAny(InstanceIndex candidates) {
     return ThreadLocalRandom.current().nextInt(candidates.size());
   }

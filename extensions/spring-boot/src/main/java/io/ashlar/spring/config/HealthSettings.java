@@ -1,6 +1,7 @@
 package io.ashlar.spring.config;
 
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
+import io.ashlar.loadbalancer.ejection.EjectionBackoff;
 import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HttpProbe;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param window Number of recent calls from which the failure rate is computed. Default: 10.
  * @param failureRate Share of failed calls that ejects an endpoint, up to 1. Default: 0.8.
- * @param openWait Time until an ejected endpoint is tried again. It doubles once if that fails.
- *     Default: 30 seconds.
+ * @param openWait Duration of an endpoint's first ejection. Each further one lasts twice as long,
+ *     up to 30 seconds or twice this value, whichever is more. Default: 1 second.
  * @param probePath Path that is requested from each endpoint every five seconds, over plain HTTP.
  *     Default: no probes.
  */
@@ -57,7 +58,7 @@ public record HealthSettings(
   private CircuitBreakerBuilder configure(CircuitBreakerBuilder breaker, Section section) {
     section.set("window", window, breaker::countWindow);
     section.set("failure-rate", failureRate, breaker::failureRate);
-    section.set("open-wait", openWait, wait -> breaker.openWait(wait, 2, wait.multipliedBy(2)));
+    section.set("open-wait", openWait, wait -> EjectionBackoff.configure(breaker, wait));
     return breaker;
   }
 }

@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
@@ -74,6 +75,26 @@ final class CloudApplication implements AutoCloseable {
           .filter(LoadBalancerFilterFunctions.lb("shop"))
           .build();
     }
+
+    /** Retries after I/O errors, as often as Gateway's own filter does by default. */
+    @Bean
+    RouterFunction<ServerResponse> retriedThrice() {
+      return GatewayRouterFunctions.route("retried-thrice")
+          .GET("/retried-thrice/**", HandlerFunctions.http())
+          .filter((request, next) -> {
+            for (int retry = 0; ; retry++) {
+              try {
+                return next.handle(request);
+              } catch (ResourceAccessException e) {
+                if (retry == 3) {
+                  throw e;
+                }
+              }
+            }
+          })
+          .filter(LoadBalancerFilterFunctions.lb("shop"))
+          .build();
+    }
   }
 
   private CloudApplication(SpringApplicationBuilder builder, String... properties) {
@@ -102,7 +123,11 @@ final class CloudApplication implements AutoCloseable {
                 gateway + "routes[1].id=retried",
                 gateway + "routes[1].uri=lb://shop",
                 gateway + "routes[1].predicates[0]=Path=/retried/**",
-                gateway + "routes[1].filters[0]=Retry=10"),
+                gateway + "routes[1].filters[0]=Retry=10",
+                gateway + "routes[2].id=retried-thrice",
+                gateway + "routes[2].uri=lb://shop",
+                gateway + "routes[2].predicates[0]=Path=/retried-thrice/**",
+                gateway + "routes[2].filters[0]=Retry=3"),
         properties);
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.spring.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.loadbalancer.HealthReason;
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.policy.Policies;
@@ -14,6 +15,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +48,8 @@ abstract class GatewayContract {
   @BeforeEach
   void startServers() {
     application.balancer().setPolicy(Policies.roundRobin());
+    // No ejection ends while a test counts the calls that fail, however slow the machine is.
+    application.balancer().setBreaker(breaker -> breaker.openWait(Duration.ofHours(1)));
     application.startServers(5);
   }
 
@@ -110,6 +118,39 @@ abstract class GatewayContract {
     application.startServers(2);
     assertThat(Client.get(application.uri("/retried/bug"))).isEqualTo(500);
     assertThat(requests()).isEqualTo(11);
+  }
+
+  @Test
+  void noRetriedCallFailsWhenOneServerIsKilledAndRestartedAndThenTheOtherStops() {
+    application.balancer().setPolicy(Policies.peakEwma());
+    application.balancer().setBreaker(UnaryOperator.identity());
+    application.startServers(2);
+    Server first = application.servers.get(0);
+    Server second = application.servers.get(1);
+    AtomicBoolean isDone = new AtomicBoolean();
+    Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Void> load =
+        CompletableFuture.runAsync(() -> {
+          while (!isDone.get()) {
+            statuses.add(Client.get(application.uri("/retried-thrice/items")));
+          }
+        });
+    try {
+      await().until(() -> first.requests.get() > 10);
+      first.become(Condition.DEAD);
+      await()
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> application.member(first).has(HealthReason.EJECTED));
+      first.become(Condition.HEALTHY);
+      second.stopGracefully();
+      int before = statuses.size();
+      await().until(() -> statuses.size() > before + 50);
+    } finally {
+      isDone.set(true);
+    }
+
+    load.join();
+    assertThat(statuses).containsOnly(200);
   }
 
   @Test

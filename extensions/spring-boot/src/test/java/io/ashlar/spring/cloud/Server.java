@@ -1,5 +1,7 @@
 package io.ashlar.spring.cloud;
 
+import static org.awaitility.Awaitility.await;
+
 import io.ashlar.testkit.process.FreePorts;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -41,9 +43,10 @@ final class Server implements AutoCloseable {
   final Map<String, String> metadata = new ConcurrentHashMap<>();
   final AtomicInteger requests = new AtomicInteger();
 
+  private final AtomicInteger running = new AtomicInteger();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile Condition condition = Condition.DEAD;
-  private DisposableServer listener;
+  private volatile DisposableServer listener;
 
   Server() {
     become(Condition.HEALTHY);
@@ -64,13 +67,28 @@ final class Server implements AutoCloseable {
               .host("127.0.0.1")
               .port(port)
               .doOnChannelInit((observer, channel, address) -> connections.add(channel))
-              .handle(this::handle)
+              .handle(this::handleAndCount)
               .bindNow();
     } else if (condition != Condition.DEAD && next == Condition.DEAD) {
       listener.disposeNow();
       connections.close().awaitUninterruptibly();
     }
     condition = next;
+  }
+
+  /** Refuses new connections, and closes the others once their requests have been served. */
+  void stopGracefully() {
+    listener.disposeNow();
+    await().pollInterval(Duration.ofMillis(1)).until(() -> running.get() == 0);
+    become(Condition.DEAD);
+  }
+
+  private Publisher<Void> handleAndCount(HttpServerRequest request, HttpServerResponse response) {
+    running.incrementAndGet();
+    if (listener != null && listener.isDisposed()) {
+      response.keepAlive(false);
+    }
+    return Flux.from(handle(request, response)).doFinally(signal -> running.decrementAndGet());
   }
 
   private Publisher<Void> handle(HttpServerRequest request, HttpServerResponse response) {

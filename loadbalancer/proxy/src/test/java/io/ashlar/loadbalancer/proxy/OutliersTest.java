@@ -30,13 +30,16 @@ class OutliersTest {
       "clusters: {a: {endpoints: ['%s', '%s'], %s}}\nroutes: [{cluster: a}]\n";
   private static final String UNHEALTHY = "endpoint_healthy\\{.*} 0";
 
+  /** Keeps a count of requests from depending on the speed of the machine. */
+  private static final String LASTING_EJECTIONS = "ejection: {duration: 1h}";
+
   private volatile String brokenServer = "";
 
   @Test
   void failingServerIsEjectedWhateverThePaths() throws IOException {
     try (Origin healthy = Origin.named("a");
         Origin broken = Origin.of(Origin.response(503, ""));
-        ReverseProxy proxy = Proxies.start(CONFIG, healthy, broken, "");
+        ReverseProxy proxy = Proxies.start(CONFIG, healthy, broken, LASTING_EJECTIONS);
         Client client = new Client(proxy.address())) {
       for (int i = 0; i < 80; i++) {
         client.get("/orders/" + i).response();
@@ -233,7 +236,8 @@ class OutliersTest {
   void serverThatFailsWhereOthersSucceedIsEjected() throws IOException {
     try (Origin sick = Origin.of(Origin.response(503, ""));
         Origin well = Origin.named("ok");
-        ReverseProxy proxy = Proxies.start(CONFIG, sick, well, "policy: round-robin")) {
+        ReverseProxy proxy =
+            Proxies.start(CONFIG, sick, well, "policy: round-robin, " + LASTING_EJECTIONS)) {
       for (int i = 0; i < 20; i++) {
         Proxies.get(proxy, "/");
       }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ashlar.conventions.NettyLeaks;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.FreePorts;
@@ -13,11 +14,23 @@ import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How often a request is sent, whatever its servers do. */
 @ExtendWith(NettyLeaks.class)
 class RetriesTest {
+  private static final int CLIENTS = 4;
   private static final String ONE =
       "clusters: {a: {endpoints: '%s', protocol: http2}}\nroutes: [{cluster: a}]";
 
@@ -87,6 +101,65 @@ class RetriesTest {
         assertThat(restarted.requests).hasSize(50);
       }
     }
+  }
+
+  @Test
+  void noRequestFailsWhenOneServerIsKilledAndRestartedAndThenTheOtherStops() throws Exception {
+    int firstPort = FreePorts.next();
+    int secondPort = FreePorts.next();
+    HttpServer first = startServer(firstPort);
+    HttpServer second = startServer(secondPort);
+    HttpServer restarted = null;
+    AtomicBoolean isDone = new AtomicBoolean();
+    Queue<String> responses = new ConcurrentLinkedQueue<>();
+    ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+    try (ReverseProxy proxy = ReverseProxy.start(Proxies.config("", "", firstPort, secondPort))) {
+      Callable<Void> sendRequests =
+          () -> {
+            try (Client client = new Client(proxy.address())) {
+              while (!isDone.get()) {
+                responses.add(client.get("/").response());
+              }
+            }
+            return null;
+          };
+      List<Future<Void>> load =
+          Stream.generate(() -> clients.submit(sendRequests)).limit(CLIENTS).toList();
+      awaitMore(responses);
+
+      first.stop(/* delay= */ 0);
+      Proxies.awaitAdmin(proxy, "/status", "ejected");
+      restarted = startServer(firstPort);
+      second.stop(/* delay= */ 1);
+      awaitMore(responses);
+
+      isDone.set(true);
+      assertThat(load)
+          .allSatisfy(client -> assertThat(client).succeedsWithin(Duration.ofMinutes(1)));
+      assertThat(responses).allMatch(response -> response.startsWith("HTTP/1.1 204"));
+    } finally {
+      isDone.set(true);
+      clients.shutdown();
+      Stream.of(first, second, restarted).filter(Objects::nonNull).forEach(each -> each.stop(0));
+    }
+  }
+
+  private static HttpServer startServer(int port) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
+
+  private static void awaitMore(Queue<String> responses) {
+    int before = responses.size();
+    await().until(() -> responses.size() > before + 200);
   }
 
   @Seeds(2)

@@ -16,7 +16,6 @@ clusters:
     # After this time, a read is sent to another instance.
     responseTimeout: $READ
     check: {path: /health, interval: 1s, timeout: $STEP, rise: 1, fall: 2}
-    ejection: {duration: 3s}
   edge:
     endpoints: ["$EDGE"]
     tls: $TLS

@@ -78,7 +78,6 @@ record StatusReport(ProxyContext context) {
         .value("backup", Cluster.isBackup(member.endpoint()))
         .value("calls", member.totals().calls() + member.cancelled())
         .value("inFlight", member.inFlight())
-        .value("millis", String.format(Locale.ROOT, "%.2f", member.latencyNanos() / 1e6))
-        .value("failures", String.format(Locale.ROOT, "%.3f", member.failureRate()));
+        .value("millis", String.format(Locale.ROOT, "%.2f", member.latencyNanos() / 1e6));
   }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.loadbalancer.proxy.config;
 
+import io.ashlar.loadbalancer.ejection.EjectionBackoff;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.breaker.CircuitBreakerBuilder;
 import java.time.Duration;
@@ -32,10 +33,9 @@ public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, F
       implements UnaryOperator<CircuitBreakerBuilder> {
     @Override
     public CircuitBreakerBuilder apply(CircuitBreakerBuilder builder) {
-      return builder
+      return EjectionBackoff.configure(builder, duration)
           .failureRate(failureRate)
-          .countWindow(window)
-          .openWait(duration, 2, duration.multipliedBy(2));
+          .countWindow(window);
     }
   }
 

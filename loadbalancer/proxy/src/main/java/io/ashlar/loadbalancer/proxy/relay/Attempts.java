@@ -13,7 +13,6 @@ import io.ashlar.resilience.Outcome;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,15 +92,12 @@ final class Attempts {
     return found;
   }
 
+  /** Takes the lease of the next attempt. Returns false if there is no server. */
   private boolean selectServer() {
     RequestHead request = requester.request();
     String preferred = cluster.stickyServer(request);
     String key = cluster.config().key().of(request, client);
-    return tryUse(cluster.lease(key, preferred, tried));
-  }
-
-  /** Makes a lease that of the next attempt. Returns false if there is none. */
-  private boolean tryUse(@Nullable Lease next) {
+    Lease next = cluster.lease(key, preferred, tried);
     if (next != null) {
       if (count > 0) {
         next.markRetry();
@@ -204,21 +200,7 @@ final class Attempts {
     if (!isFree && !cluster.retryBudget().tryWithdraw()) {
       return false;
     }
-    if (selectServer()) {
-      return true;
-    }
-    if (wasDeclined) {
-      return selectAnyServer();
-    }
-    boolean mayHaveStopped = cause.isUnreachable() || cause == Cause.SERVER_CLOSED;
-    return mayHaveStopped && selectEjectedServer();
-  }
-
-  /** During a rolling restart, the servers that work again may still be ejected. */
-  private boolean selectEjectedServer() {
-    Optional<Lease> next =
-        cluster.balancer().leaseIgnoringEjections(endpoint -> !tried.contains(endpoint.id()));
-    return tryUse(next.orElse(null));
+    return selectServer() || (wasDeclined && selectAnyServer());
   }
 
   private boolean selectAnyServer() {
