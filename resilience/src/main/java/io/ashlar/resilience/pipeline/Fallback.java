@@ -23,9 +23,18 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The steps see the exception without a {@code CompletionException} around it. They are tried in
- * order; if one fails or does not apply, the next one is tried. If none has a result, the caller
- * gets the exception of the call, with the exceptions of the steps as suppressed ones. Interrupted
- * calls and errors of the virtual machine have no fallback.
+ * order; if one fails or does not apply, the next one is tried. Interrupted calls and errors of the
+ * virtual machine have no fallback. If no step has a result, there are two cases:
+ *
+ * <ul>
+ *   <li>If the last step that applies throws an unchecked exception, the caller gets that one, as
+ *       it would from a {@code catch} block. A step can thus translate an exception. The call's
+ *       exception is added to it as suppressed, unless one is the other or the other's cause.
+ *   <li>Otherwise the caller gets the exception of the call.
+ * </ul>
+ *
+ * <p>All other exceptions of steps and predicates are added to the call's exception as suppressed.
+ * No exception gets more than 32 suppressed ones in this way.
  *
  * <p>A fallback is not a {@code Guard}, because it is tied to one result type. It does not reuse
  * the results of earlier calls, because they may belong to other users. To serve stale values, use
@@ -42,8 +51,18 @@ public final class Fallback<T extends @Nullable Object> {
   private final List<Step<T>> steps;
   private final LongAdder degraded = new LongAdder();
 
-  /** The result of a step. */
-  private record Result<T extends @Nullable Object>(T value) {}
+  /** What a step gives the caller: a value, or an unchecked exception in place of the call's. */
+  private record Result<T extends @Nullable Object>(@Nullable T value, @Nullable Throwable thrown) {
+    @SuppressWarnings("NullAway") // without an exception, the value is a T
+    T getOrThrow() {
+      if (thrown instanceof Error error) {
+        throw error;
+      } else if (thrown instanceof RuntimeException exception) {
+        throw exception;
+      }
+      return value;
+    }
+  }
 
   /** One step of the chain. */
   record Step<T extends @Nullable Object>(
@@ -75,7 +94,7 @@ public final class Fallback<T extends @Nullable Object> {
    * @param call the call
    * @param <X> the type of the call's checked exceptions
    * @return the result of the call or of the first step that has one
-   * @throws X if the call throws it and no step has a result
+   * @throws X if the call throws it, and no step has a result or translates it
    */
   public <X extends Exception> T call(Call<? extends T, X> call) throws X {
     Objects.requireNonNull(call, "call");
@@ -86,7 +105,7 @@ public final class Fallback<T extends @Nullable Object> {
       if (result == null) {
         throw failure;
       }
-      return result.value;
+      return result.getOrThrow();
     }
   }
 
@@ -112,7 +131,7 @@ public final class Fallback<T extends @Nullable Object> {
         if (result == null) {
           deliver(value, failure);
         } else {
-          deliver(result.value, null);
+          deliver(result.value, result.thrown);
         }
       }
     }.follow(stage);
@@ -122,7 +141,6 @@ public final class Fallback<T extends @Nullable Object> {
   private @Nullable Result<T> resultIn(CarriedContext context, Throwable failure) {
     try {
       return context.call(() -> resultFor(failure));
-
     } catch (RuntimeException | Error noContext) {
       suppress(failure, noContext);
       return null;
@@ -134,21 +152,55 @@ public final class Fallback<T extends @Nullable Object> {
         || failure instanceof VirtualMachineError) {
       return null;
     }
+    Throwable original = Calls.cause(failure);
+    Throwable ofLastStep = null;
     for (Step<T> step : steps) {
+      if (!applies(step, failure)) {
+        continue;
+      }
+      if (ofLastStep != null) {
+        suppress(failure, ofLastStep);
+      }
       try {
-        if (step.applies.test(Calls.cause(failure))) {
-          T value = step.alternative.to(Calls.cause(failure));
-          degraded.increment();
-          return new Result<>(value);
-        }
-      } catch (Throwable broken) {
-        if (broken instanceof InterruptedException) {
-          Thread.currentThread().interrupt();
-        }
-        suppress(failure, broken);
+        T value = step.alternative.to(original);
+        degraded.increment();
+        return new Result<>(value, null);
+      } catch (Throwable thrown) {
+        restoreInterrupt(thrown);
+        ofLastStep = thrown;
       }
     }
+    if (ofLastStep instanceof RuntimeException || ofLastStep instanceof Error) {
+      if (!isCauseOf(original, ofLastStep) && !isCauseOf(ofLastStep, original)) {
+        suppress(ofLastStep, original);
+      }
+      return new Result<>(null, ofLastStep);
+    }
+    if (ofLastStep != null) {
+      suppress(failure, ofLastStep);
+    }
     return null;
+  }
+
+  private boolean applies(Step<T> step, Throwable failure) {
+    try {
+      return step.applies.test(Calls.cause(failure));
+    } catch (Throwable broken) {
+      restoreInterrupt(broken);
+      suppress(failure, broken);
+      return false;
+    }
+  }
+
+  private static void restoreInterrupt(Throwable thrown) {
+    if (thrown instanceof InterruptedException) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // only the very same exception is attached already
+  private static boolean isCauseOf(Throwable cause, Throwable exception) {
+    return exception.getCause() == cause;
   }
 
   @SuppressWarnings("ReferenceEquality") // an exception cannot be suppressed by itself

@@ -26,7 +26,8 @@ public final class FallbackBuilder<T extends @Nullable Object> {
      * {@return another result}
      *
      * @param failure the exception of the call
-     * @throws Exception if there is none; the next step is tried then
+     * @throws Exception if there is none; the next step is tried then. If no later step applies,
+     *     the caller gets an unchecked exception in place of the call's
      */
     T to(Throwable failure) throws Exception;
   }

@@ -200,7 +200,7 @@ class PipelineModelTest {
       assertThat(breaker.stats().calls()).isEqualTo(failed + succeeded);
       assertThat(bulkhead.inFlight()).isZero();
       if (isFailure(last)) {
-        checkFallback(last, blocks);
+        checkFallback(last, blocks, random.nextBoolean());
       }
     }
   }
@@ -285,9 +285,17 @@ class PipelineModelTest {
     return response.handle((result, failure) -> failure).join();
   }
 
-  private static void checkFallback(Exception failure, boolean blocks) {
+  private static void checkFallback(Exception failure, boolean blocks, boolean translates) {
+    RuntimeException translated = new IllegalStateException("translated");
     Fallback<Integer> fallback =
-        Fallback.<Integer>builder().to(IOException.class::isInstance, any -> 0).build();
+        Fallback.<Integer>builder()
+            .to(IOException.class::isInstance, any -> 0)
+            .to(
+                any -> translates,
+                any -> {
+                  throw translated;
+                })
+            .build();
     CompletableFuture<Integer> response;
     try {
       response =
@@ -301,7 +309,7 @@ class PipelineModelTest {
       response = failedFuture(thrown);
     }
     assertThat(response.<Object>handle((result, thrown) -> thrown == null ? result : thrown).join())
-        .isEqualTo(failure instanceof IOException ? 0 : failure);
+        .isEqualTo(failure instanceof IOException ? 0 : translates ? translated : failure);
   }
 
   /** A request spends a random part of its time elsewhere, and then calls a healthy service. */

@@ -2,13 +2,19 @@ package io.ashlar.resilience.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
+import io.ashlar.resilience.pipeline.FallbackBuilder.Alternative;
 import java.io.IOException;
+import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 
 /** Tests chains of fallback steps. */
@@ -130,6 +136,93 @@ class FallbackTest {
                   throw own;
                 }))
         .isSameAs(own);
+  }
+
+  /** Returns what the caller of a call that throws this exception gets. */
+  private static Throwable thrownBy(Fallback<String> fallback, Exception failure, boolean blocks) {
+    return blocks
+        ? catchThrowable(() ->
+            fallback.call(() -> {
+              throw failure;
+            }))
+        : fallback
+            .callAsync(() -> CompletableFuture.<String>failedFuture(failure).thenApply(any -> any))
+            .handle((result, thrown) -> thrown)
+            .join();
+  }
+
+  private static Alternative<String> throwing(Exception exception) {
+    return failure -> {
+      throw exception;
+    };
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lastStepThatAppliesMayTranslateTheException(boolean blocks) {
+    IOException own = new IOException("own");
+    RuntimeException earlier = new IllegalStateException("the replica is down too");
+    RuntimeException ofPredicate = new IllegalStateException("broken");
+    RuntimeException translated = new NoSuchElementException("no stock");
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(throwing(earlier))
+            .to(throwing(translated))
+            .to(failure -> false, failure -> "does not apply")
+            .to(
+                failure -> {
+                  throw ofPredicate;
+                },
+                failure -> "does not apply either")
+            .build();
+
+    assertThat(thrownBy(fallback, own, blocks)).isSameAs(translated);
+
+    assertThat(translated.getSuppressed()).containsExactly(own);
+    assertThat(own.getSuppressed()).containsExactly(earlier, ofPredicate);
+    assertThat(fallback.degraded()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void exceptionThatIsRethrownOrWrappedIsNotAlsoSuppressed(boolean blocks) {
+    RuntimeException own = new IllegalStateException("own");
+    RuntimeException wrapper = new IllegalArgumentException(own);
+
+    for (RuntimeException thrown : List.of(own, wrapper)) {
+      Fallback<String> fallback = Fallback.<String>builder().to(throwing(thrown)).build();
+
+      assertThat(thrownBy(fallback, own, blocks)).isSameAs(thrown).hasNoSuppressedExceptions();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void checkedExceptionOfTheLastStepTranslatesNothing(boolean blocks) {
+    IOException own = new IOException("own");
+    Fallback<String> fallback =
+        Fallback.<String>builder()
+            .to(throwing(new IllegalStateException("down")))
+            .to(failure -> alsoDown())
+            .build();
+
+    assertThat(thrownBy(fallback, own, blocks)).isSameAs(own);
+
+    assertThat(own.getSuppressed())
+        .extracting(Throwable::getMessage)
+        .containsExactly("down", "also down");
+  }
+
+  @Test
+  void boundsTheSuppressedExceptionsOfAReusedTranslation() {
+    RuntimeException always = new NoSuchElementException("no stock");
+    Fallback<String> fallback = Fallback.<String>builder().to(throwing(always)).build();
+
+    for (int i = 0; i < 1_000; i++) {
+      assertThatThrownBy(() -> fallback.call(FallbackTest::down)).isSameAs(always);
+    }
+
+    assertThat(always.getSuppressed()).hasSize(32);
   }
 
   @Test
