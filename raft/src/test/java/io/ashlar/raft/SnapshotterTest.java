@@ -8,17 +8,29 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.Default;
 import io.ashlar.raft.wire.Request;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Timestamp;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,5 +141,32 @@ class SnapshotterTest {
     Snapshotter.ofValue(Previews.class, () -> saved, value -> {}).snapshot(folder).write();
 
     assertThat(restore(Previews.class)).isEqualTo(saved);
+  }
+
+  record Bookings(Map<Date, Collection<Date>> byDay, Set<Collection<Long>> groups) {}
+
+  @Seeds(value = 50, quick = 5)
+  @Tag("generated")
+  void datesAndCollectionsAreRestoredAlsoAsKeys(SeededRandom random) throws IOException {
+    Bookings saved = new Bookings(new LinkedHashMap<>(), new LinkedHashSet<>());
+    Bookings expected = new Bookings(new HashMap<>(), new HashSet<>());
+    for (int entry = random.nextInt(1, 300); entry > 0; entry--) {
+      long day = random.nextLong() >> 20;
+      List<Long> times =
+          random.longs(random.nextInt(1, 4)).map(time -> time >> 20).boxed().toList();
+      saved
+          .byDay()
+          .put(new Timestamp(day), new ArrayDeque<>(times.stream().map(Timestamp::new).toList()));
+      saved.groups().add(new LinkedHashSet<>(times));
+      expected.byDay().put(new Date(day), times.stream().map(Date::new).toList());
+      expected.groups().add(times);
+    }
+    AtomicReference<Bookings> state = new AtomicReference<>(saved);
+    Snapshotter snapshotter = Snapshotter.ofValue(Bookings.class, state::get, state::set);
+
+    snapshotter.snapshot(folder).write();
+    snapshotter.restore(folder);
+
+    assertThat(state).hasValue(expected);
   }
 }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +63,14 @@ class RandomVersionsTest {
           "String",
           "byte[]",
           "E",
+          "java.util.Date",
+          "java.util.Collection<Long>",
           "java.util.List<Long>",
           "java.util.Map<E, Integer>");
   private static final List<String> DEFAULTS =
-      List.of("0", "0", "false", "null", "null", "null", "[]", "{}");
+      List.of("0", "0", "false", "null", "null", "null", "null", "[]", "[]", "{}");
+  private static final Set<String> SEQUENCES =
+      Set.of("java.util.Collection<Long>", "java.util.List<Long>");
   private static final String FAILS = "fails";
 
   @RegisterExtension final Resources resources = new Resources();
@@ -132,7 +137,8 @@ class RandomVersionsTest {
         case "String" -> "%012d".formatted(slot.number);
         case "byte[]" -> new byte[] {(byte) slot.number};
         case "E" -> constant.apply(constants.get((int) (slot.number % constants.size())));
-        case "java.util.List<Long>" -> List.of(slot.number);
+        case "java.util.Date" -> new Date(1_000 * slot.number);
+        case "java.util.Collection<Long>", "java.util.List<Long>" -> List.of(slot.number);
         default -> {
           Map<Object, Integer> map = new LinkedHashMap<>();
           constants.forEach(name -> map.put(constant.apply(name), (int) name.charAt(0)));
@@ -159,6 +165,7 @@ class RandomVersionsTest {
 
     static boolean converts(Slot sent, Slot own) {
       return sent.type.equals(own.type)
+          || SEQUENCES.containsAll(List.of(sent.type, own.type))
           || (Set.of("int", "long").containsAll(List.of(sent.type, own.type))
               && sent.number <= Integer.MAX_VALUE);
     }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A list or a set: the number of elements plus one, then the elements. */
+/**
+ * A list, a set or any collection: the number of elements plus one, then the elements. A plain
+ * collection is read as a list.
+ */
 final class CollectionShape extends Shape implements TypeModel.Sequence {
   private static final int MAX_INITIAL_CAPACITY = 32;
 

@@ -3,6 +3,7 @@ package io.ashlar.network.codec;
 import io.ashlar.network.codec.ConvertedShape.Converter;
 import java.lang.reflect.Type;
 import java.net.URI;
+import java.time.Instant;
 import java.time.MonthDay;
 import java.time.OffsetTime;
 import java.time.Period;
@@ -11,8 +12,10 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Currency;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,14 +32,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>primitive types and their boxes, {@code String}, arrays, {@code UUID}, {@code BigInteger},
- *       {@code BigDecimal}, {@code URI}, {@code Currency} and the value classes of {@code
- *       java.time}
+ *       {@code BigDecimal}, {@code URI}, {@code Currency}, {@code java.util.Date} and the value
+ *       classes of {@code java.time}
  *   <li>records, enums and sealed types of these, also generic ones
  *   <li>beans and Kotlin data classes of these, if the value has exactly the declared class
- *   <li>{@code List}, {@code Set}, {@code Map} and {@code Optional}, declared as exactly these
- *       types. The elements of a set and the keys of a map must not contain a set or a map
+ *   <li>{@code Collection}, {@code List}, {@code Set}, {@code Map} and {@code Optional}, declared
+ *       as exactly these types. The elements of a set and the keys of a map must not contain a set
+ *       or a map
  *   <li>any other class {@linkplain #withConverter with a converter}
  * </ul>
+ *
+ * <p>There are two exceptions to "an equal value". A value that is declared as {@code
+ * java.util.Date} arrives as a plain {@code Date} with its milliseconds, even if it was a {@code
+ * java.sql.Timestamp}. A {@code Collection} arrives as a list, in its iteration order. Keys of a
+ * set or a map must still differ in that form.
  *
  * <p>Other types are rejected when their format is created, and so are arrays of generic types and
  * an {@code Optional} of an {@code Optional}. A bean's static and transient fields are not sent. A
@@ -56,8 +65,9 @@ import org.jspecify.annotations.Nullable;
  *       or {@code @Nullable}. Otherwise decoding fails and names it.
  *   <li>An unknown constant becomes the one with {@link Default}, or else decoding fails.
  *   <li>Integers convert into each other while the value fits, and {@code float} into {@code
- *       double}. Arrays other than {@code byte[]}, lists and sets convert into each other, and so
- *       do records and classes.
+ *       double}. Arrays other than {@code byte[]}, collections, lists and sets convert into each
+ *       other, and so do records and classes. A {@code Date} converts into an {@code Instant}, and
+ *       back if that is a whole number of milliseconds.
  * </ul>
  *
  * <p>The page {@code docs/formats/rpc.md} specifies every byte. Immutable and thread-safe.
@@ -73,6 +83,8 @@ public final class CompactCodec implements Codec {
       new CompactCodec(
           Stream.of(
               Converter.ofText(Currency.class, Currency::getInstance),
+              Converter.of(
+                  Date.class, Instant.class, CompactCodec::toInstant, CompactCodec::toDate),
               Converter.ofText(MonthDay.class, MonthDay::parse),
               Converter.ofText(OffsetTime.class, OffsetTime::parse),
               Converter.ofText(Period.class, Period::parse),
@@ -97,6 +109,23 @@ public final class CompactCodec implements Codec {
     this.converters =
         converters.collect(
             Collectors.toUnmodifiableMap(Converter::type, each -> each, (old, later) -> later));
+  }
+
+  /**
+   * Avoids {@link Date#toInstant}, which fails or adds nanoseconds in subclasses of {@code
+   * java.sql}.
+   */
+  @SuppressWarnings("JavaUtilDate") // the application has declared it
+  private static Instant toInstant(Date date) {
+    return Instant.ofEpochMilli(date.getTime());
+  }
+
+  /** Another version may declare an {@code Instant}, whose value must not be rounded silently. */
+  private static Date toDate(Instant instant) {
+    if (!instant.truncatedTo(ChronoUnit.MILLIS).equals(instant)) {
+      throw new IllegalArgumentException(instant + " is more precise than a millisecond");
+    }
+    return Date.from(instant);
   }
 
   /** {@return the codec without further converters} */

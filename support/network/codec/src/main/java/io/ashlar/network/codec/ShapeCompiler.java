@@ -13,6 +13,7 @@ import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 /** Builds the shapes of some Java types and of all types in them. Used once, by one thread. */
 final class ShapeCompiler {
   private static final Set<Class<?>> CONTAINERS =
-      Set.of(List.class, Set.class, Map.class, Optional.class);
+      Set.of(Collection.class, List.class, Set.class, Map.class, Optional.class);
 
   /** A class with its arguments, all type variables replaced. */
   private record Generic(Class<?> raw, List<Generic> arguments) {}
@@ -110,7 +111,7 @@ final class ShapeCompiler {
   private Shape container(Class<?> raw, List<Generic> arguments) {
     if (arguments.isEmpty()) {
       throw CONTAINERS.contains(raw) ? missingTypeArguments(raw) : unsupported(raw);
-    } else if (raw == List.class) {
+    } else if (raw == List.class || raw == Collection.class) {
       return CollectionShape.listOf(shape(arguments.get(0)));
     } else if (raw == Set.class) {
       return CollectionShape.setOf(key(arguments.get(0)));

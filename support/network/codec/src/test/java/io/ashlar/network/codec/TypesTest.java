@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Method;
 import java.net.URI;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentMap;
 import java.util.regex.Pattern;
@@ -204,6 +207,20 @@ class TypesTest {
         .isInstanceOf(CodecException.class);
   }
 
+  record Audit(Date created, Collection<Integer> roles) {}
+
+  @Test
+  void timestampArrivesAsAPlainDateAndACollectionAsAList() {
+    Timestamp created = Timestamp.from(Instant.parse("2026-02-28T12:00:00.123456789Z"));
+
+    for (Codec codec : List.of(CODEC, JsonCodec.ofDefaults())) {
+      Audit copy = copy(codec, Audit.class, new Audit(created, new TreeSet<>(Set.of(7, 3))));
+
+      assertThat(copy.created()).isExactlyInstanceOf(Date.class).hasTime(created.getTime());
+      assertThat(copy.roles()).isEqualTo(List.of(3, 7));
+    }
+  }
+
   record Tagged(Set<String> tags) {}
 
   record Family(Set<Family> children) {}
@@ -216,13 +233,15 @@ class TypesTest {
   interface Outsiders {
     Shipment<Object> untyped();
 
-    Shipment<Date> date();
+    Shipment<Timestamp> timestamp();
+
+    Shipment<java.sql.Date> sqlDate();
 
     Shipment<Locale> locale();
 
     Shipment<OptionalInt> primitiveOptional();
 
-    Shipment<Collection<String>> collection();
+    Shipment<Iterable<String>> iterable();
 
     Shipment<ArrayList<String>> implementation();
 

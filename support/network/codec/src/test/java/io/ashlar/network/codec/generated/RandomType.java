@@ -19,6 +19,7 @@ record RandomType(Kind kind, String name, List<Member> members) {
     RECORD,
     BEAN,
     SEALED,
+    COLLECTION,
     LIST,
     SET,
     ARRAY,
@@ -84,7 +85,7 @@ record RandomType(Kind kind, String name, List<Member> members) {
   /** Returns whether Java and the codec accept this container with its immediate parts. */
   boolean isValid() {
     return switch (kind) {
-      case LIST -> !part(0).isPrimitive();
+      case COLLECTION, LIST -> !part(0).isPrimitive();
       case OPTIONAL -> !part(0).isPrimitive() && part(0).kind != Kind.OPTIONAL;
       case SET -> !part(0).isPrimitive() && part(0).canBeKey();
       case MAP -> !part(0).isPrimitive() && part(0).canBeKey() && !part(1).isPrimitive();
@@ -96,6 +97,7 @@ record RandomType(Kind kind, String name, List<Member> members) {
   /** Returns the type as a field declares it. */
   String reference() {
     return switch (kind) {
+      case COLLECTION -> "Collection<" + part(0).reference() + ">";
       case LIST -> "List<" + part(0).reference() + ">";
       case SET -> "Set<" + part(0).reference() + ">";
       case OPTIONAL -> "Optional<" + part(0).reference() + ">";

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Currency;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -97,6 +99,7 @@ final class RandomTypes {
         BigDecimal.class);
     add(() -> URI.create("urn:" + number()), URI.class);
     add(() -> Currency.getInstance(pick(List.of("EUR", "JPY"))), Currency.class);
+    add(this::date, Date.class);
     add(() -> time().toInstant(), Instant.class);
     add(() -> Duration.ofSeconds(number() / 2, random.nextInt(1_000_000_000)), Duration.class);
     add(() -> time().toLocalDate(), LocalDate.class);
@@ -169,6 +172,17 @@ final class RandomTypes {
     return random.nextBoolean() ? filler + pick(pieces) : pick(pieces) + filler + pick(pieces);
   }
 
+  /** JDBC drivers put subclasses into fields of the type {@code Date}. */
+  private Date date() {
+    long millis = random.nextLong() >> 20;
+    if (random.nextBoolean()) {
+      return random.nextBoolean() ? new Date(number()) : new java.sql.Date(millis);
+    }
+    Timestamp precise = new Timestamp(millis);
+    precise.setNanos(precise.getNanos() + random.nextInt(1_000_000));
+    return precise;
+  }
+
   private ZonedDateTime time() {
     // The clocks of Oslo show the same time at the first two instants.
     long seconds =
@@ -189,7 +203,8 @@ final class RandomTypes {
                     ? RandomType.scalar(pick(NUMBERS))
                     : new RandomType(kind, pick(List.copyOf(scalars.keySet())), List.of());
             case MAP -> RandomType.container(kind, anyType(depth - 1), anyType(depth - 1));
-            case LIST, SET, ARRAY, OPTIONAL -> RandomType.container(kind, anyType(depth - 1));
+            case COLLECTION, LIST, SET, ARRAY, OPTIONAL ->
+                RandomType.container(kind, anyType(depth - 1));
             default ->
                 new RandomType(
                     kind,
@@ -204,7 +219,7 @@ final class RandomTypes {
 
   /**
    * Returns pairs of versions that random types rarely form: scalars at the root, narrower numbers,
-   * and keys that merge.
+   * keys that merge, and dates and collections as keys.
    */
   List<RandomType> rarePairs() {
     List<RandomType> types = new ArrayList<>();
@@ -249,6 +264,16 @@ final class RandomTypes {
       types.addAll(
           List.of(RandomType.container(Kind.LIST, key), RandomType.container(Kind.SET, key)));
     }
+    RandomType date = RandomType.scalar(Date.class);
+    RandomType dates = RandomType.container(Kind.COLLECTION, date);
+    RandomType instant = RandomType.scalar(Instant.class);
+    types.addAll(List.of(date, instant, dates, RandomType.container(Kind.LIST, date)));
+    types.addAll(
+        List.of(RandomType.container(Kind.SET, date), RandomType.container(Kind.SET, instant)));
+    types.addAll(
+        List.of(
+            RandomType.container(Kind.MAP, dates, date),
+            RandomType.container(Kind.MAP, RandomType.container(Kind.LIST, date), date)));
     return types;
   }
 
@@ -307,7 +332,8 @@ final class RandomTypes {
     } else if (change == Change.OTHER_KIND) {
       switch (kind) {
         case RECORD, BEAN -> kind = kind == Kind.BEAN ? Kind.RECORD : Kind.BEAN;
-        case LIST, SET, ARRAY -> kind = pick(List.of(Kind.LIST, Kind.SET, Kind.ARRAY));
+        case COLLECTION, LIST, SET, ARRAY ->
+            kind = pick(List.of(Kind.COLLECTION, Kind.LIST, Kind.SET, Kind.ARRAY));
         default -> {
           return RandomType.scalar(UUID.class);
         }
@@ -330,7 +356,7 @@ final class RandomTypes {
         Member variant = pick(type.members());
         yield Map.entry(variant.name(), fields(variant.type()));
       }
-      case LIST, ARRAY -> values(type.part(0)).toList();
+      case COLLECTION, LIST, ARRAY -> values(type.part(0)).toList();
       case SET -> values(type.part(0)).distinct().toList();
       case MAP ->
           values(type.part(0))

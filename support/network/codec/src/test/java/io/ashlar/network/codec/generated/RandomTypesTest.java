@@ -27,10 +27,12 @@ import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -61,8 +63,8 @@ class RandomTypesTest {
   private static final int CORRUPTIONS = Tier.select(1, 5, 60);
   private static final List<String> OUTSIDERS =
       List.of(
-          ("Object Number CharSequence Runnable StringBuilder Date Locale OptionalInt BitSet Exception Enum<?> Record"
-                  + " Collection<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String> SortedSet<String> SortedMap<String,String> HashSet<String>"
+          ("Object Number CharSequence Runnable StringBuilder java.sql.Date Locale OptionalInt BitSet Exception Enum<?> Record"
+                  + " Collection Collection<Object> Iterable<String> ArrayList<String> TreeSet<String> HashMap<String,String> Deque<String> SortedSet<String> SortedMap<String,String> HashSet<String>"
                   + " List List<?> List<Object> Object[] Set<Set<String>> Set<List<Set<String>>>"
                   + " Map<Set<String>,String> Map<Map<String,String>,String> Set<Optional<Set<String>>>"
                   + " Optional<Optional<String>> java.util.concurrent.atomic.AtomicLong java.sql.Timestamp")
@@ -129,7 +131,7 @@ class RandomTypesTest {
 
     assertThat(outcomes)
         .contains("delivered", "another type", "null", "too large", "unknown name", "missing")
-        .contains("duplicate", "corrupt");
+        .contains("duplicate", "too precise", "corrupt");
   }
 
   private void send(Codec codec, List<Object> values, Version writer, Version reader)
@@ -144,8 +146,9 @@ class RandomTypesTest {
                   .formatted(codec, value, source(writer.type), source(reader.type));
       Object expected;
       try {
-        expected = writer.equals(reader) ? value : convert(writer.type, reader.type, value);
+        expected = convert(writer.type, reader.type, value);
       } catch (Unbridgeable e) {
+        assertThat(writer).as(story).isNotEqualTo(reader);
         outcomes.add(e.getMessage());
         assertThat(catchThrowable(() -> decoder.decode(bytes)))
             .as(story)
@@ -288,6 +291,9 @@ class RandomTypesTest {
       require(!to.isPrimitive(), "null");
       return null;
     }
+    if (familyOf(to).equals("time")) {
+      return convertTime(value, to);
+    }
     return switch (to.kind()) {
       case SCALAR ->
           widens
@@ -328,6 +334,17 @@ class RandomTypesTest {
     };
   }
 
+  /** A date arrives as a plain {@code Date}, without the nanoseconds of a {@code Timestamp}. */
+  private static Object convertTime(Object value, RandomType to) {
+    Instant instant =
+        value instanceof Date date ? Instant.ofEpochMilli(date.getTime()) : (Instant) value;
+    if (to.equals(RandomType.scalar(Instant.class))) {
+      return instant;
+    }
+    require(instant.getNano() % 1_000_000 == 0, "too precise");
+    return Date.from(instant);
+  }
+
   private static Object convertFields(RandomType from, RandomType to, Map<?, ?> sent) {
     Map<String, Object> fields = new HashMap<>();
     for (Member field : to.members()) {
@@ -362,8 +379,11 @@ class RandomTypesTest {
   private static String familyOf(RandomType type) {
     return switch (type.kind()) {
       case RECORD, BEAN -> "fields";
-      case LIST, SET, ARRAY -> "sequence";
-      case SCALAR -> plainName(type).replaceAll("^(byte|short|int|long)$", "integer");
+      case COLLECTION, LIST, SET, ARRAY -> "sequence";
+      case SCALAR ->
+          plainName(type)
+              .replaceAll("^(byte|short|int|long)$", "integer")
+              .replaceAll("^(java.util.date|java.time.instant)$", "time");
       default -> type.kind().name();
     };
   }
@@ -434,9 +454,12 @@ class RandomTypesTest {
       IntStream.range(0, elements.size()).forEach(i -> Array.set(array, i, elements.get(i)));
       return array;
     }
-    return type.kind() == Kind.MAP
-        ? entries
-        : type.kind() == Kind.SET ? new LinkedHashSet<>(elements) : elements;
+    return switch (type.kind()) {
+      case MAP -> entries;
+      case SET -> new LinkedHashSet<>(elements);
+      case COLLECTION -> Collections.unmodifiableCollection(elements); // neither a list nor a set
+      default -> elements;
+    };
   }
 
   private static Object createStruct(RandomType type, Class<?> java, Map<?, ?> fields)
