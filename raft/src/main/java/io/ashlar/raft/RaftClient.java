@@ -8,6 +8,7 @@ import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.Deadline;
+import io.ashlar.resilience.DeadlineExceededException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -120,15 +121,18 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Runs a linearizable query, which writes nothing to the log.
+   * Runs a linearizable query, which writes nothing to the log. If the state machine has
+   * {@linkplain StateMachine#poll no result yet}, the query waits for one until the client's
+   * timeout or the current {@link Deadline}.
    *
    * @param query at least one byte
    * @return the result of {@link StateMachine#query}
-   * @throws IllegalArgumentException if the query is empty or too long, the group rejects it, or
-   *     the state machine has no result for it
+   * @throws IllegalArgumentException if the query is empty or too long, or the group rejects it
+   * @throws DeadlineExceededException if the state machine still has no result when the time is
+   *     over
    */
   public byte[] query(byte[] query) {
-    return caller.await(() -> send(Request.Kind.QUERY, query));
+    return caller.await(() -> send(Request.Kind.IMMEDIATE_QUERY, query));
   }
 
   /**
@@ -139,24 +143,26 @@ public final class RaftClient implements AutoCloseable {
    * @param <Q> the type of queries
    * @param <A> the type of responses
    * @return the result of {@link QueryableStateMachine#read}
-   * @throws IllegalArgumentException if the query is empty or too long, the group rejects it, or
-   *     the state machine has no result for it
+   * @throws IllegalArgumentException if the query is empty or too long, or the group rejects it
    */
   public <Q, A> A query(QueryTypes<Q, A> types, Q query) {
     return types.responses.decode(query(types.encodeQuery(query)));
   }
 
   /**
-   * {@return a future of {@link #query(byte[])}}
+   * {@return a future of {@link #query(byte[])}} The query can overtake a command that this client
+   * has sent earlier and that is not acknowledged yet. To see that command, wait for its future
+   * first.
    *
    * @param query at least one byte
    */
   public CompletableFuture<byte[]> queryAsync(byte[] query) {
-    return caller.deliver(send(Request.Kind.QUERY, query));
+    return caller.deliver(send(Request.Kind.IMMEDIATE_QUERY, query));
   }
 
   /**
-   * {@return a future of {@link #query(QueryTypes, Object)}}
+   * {@return a future of {@link #query(QueryTypes, Object)}} The query can overtake a command that
+   * this client has sent earlier and that is not acknowledged yet.
    *
    * @param types the state machine's query and response types
    * @param query the query
@@ -164,7 +170,8 @@ public final class RaftClient implements AutoCloseable {
    * @param <A> the type of responses
    */
   public <Q, A> CompletableFuture<A> queryAsync(QueryTypes<Q, A> types, Q query) {
-    return send(Request.Kind.QUERY, () -> types.encodeQuery(query), types.responses::decode);
+    return send(
+        Request.Kind.IMMEDIATE_QUERY, () -> types.encodeQuery(query), types.responses::decode);
   }
 
   /** Encodes inside a stage, so that a value that the codec rejects fails the future. */

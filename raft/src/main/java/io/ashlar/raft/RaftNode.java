@@ -217,7 +217,8 @@ public final class RaftNode implements AutoCloseable {
 
   /**
    * Returns why this member has stopped. It stops if its disk or its state machine fails, or if its
-   * {@link Peers} or their transport are closed, and must then be restarted.
+   * {@link Peers} or their transport are closed, and must then be restarted. If a command makes the
+   * state machine throw, every member stops, and only corrected code gets past that command.
    *
    * @return the failure, or empty if the member has not failed
    */

@@ -26,7 +26,9 @@ public interface StateMachine extends Snapshotter {
    * Applies a command.
    *
    * <p>An exception stops this member, because a state that has missed a command would permanently
-   * diverge from the other replicas.
+   * diverge from the other replicas. The command is committed, so it also stops every other member,
+   * and does so again after each restart. Corrected code recovers all committed commands. To reject
+   * a command before it is logged, throw from {@link #versionOf}.
    *
    * @param index the position of the command in the replicated log. It increases with each call
    * @param command the bytes that were proposed. They must not be modified
@@ -48,6 +50,10 @@ public interface StateMachine extends Snapshotter {
 
   /**
    * Starts a query that may wait for a change of the state: a long poll.
+   *
+   * <p>A client repeats its query until it has a result or its time is over, and this method runs
+   * again for each repetition, perhaps on another member. The first repetition follows immediately.
+   * The query itself must therefore say what it waits for, such as "a version above 7".
    *
    * @param query the client's bytes
    * @return a supplier of the result. The member calls it immediately, and again after new commands

@@ -46,6 +46,8 @@ public abstract class TypedStateMachine<C, R> implements StateMachine {
    * The rules of {@link StateMachine#versionOf} apply.
    *
    * @param command the command
+   * @throws IllegalArgumentException to reject a command before it is logged, such as one whose key
+   *     is too long for your store
    */
   protected int requiredVersion(C command) {
     return 1;

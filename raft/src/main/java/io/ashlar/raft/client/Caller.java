@@ -45,7 +45,7 @@ public final class Caller {
   private static final long RETRY_DELAY_MILLIS = 20;
 
   /** Longer than a member holds a long poll. */
-  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(3);
+  static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final long ADMIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -164,19 +164,16 @@ public final class Caller {
     return submit(Request.Kind.QUERY, query, settings.timeoutNanos + POLL_NANOS);
   }
 
-  /** Sends a request that always has a result. */
+  /**
+   * Sends a request that always has a result. An immediate query is repeated as a long poll until
+   * it has one.
+   */
   public CompletableFuture<byte[]> call(Request.Kind kind, byte[] bytes, long timeoutNanos) {
-    return submit(kind, bytes, timeoutNanos)
-        .thenApply(result -> {
-          if (result == null) {
-            throw new IllegalArgumentException("the state machine has no result for the query");
-          }
-          return result;
-        });
+    return submit(kind, bytes, timeoutNanos).thenApply(Objects::requireNonNull);
   }
 
   private CompletableFuture<byte @Nullable []> submit(Request.Kind kind, byte[] bytes, long nanos) {
-    ClientCall call = new ClientCall(kind, bytes, nanos);
+    ClientCall call = new ClientCall(kind, bytes, nanos, settings.ticker);
     long size = call.size();
     if (bytes.length < 1 || bytes.length > settings.maxBytes) {
       return CompletableFuture.failedFuture(
@@ -258,7 +255,7 @@ public final class Caller {
     inFlight.add(call);
     inFlightBytes += call.bytes.length;
     route.send(
-        call.kind,
+        call.nextKind(),
         bytes,
         reply -> {
           inFlight.remove(call);

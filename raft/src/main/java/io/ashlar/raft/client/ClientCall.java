@@ -4,8 +4,10 @@ import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.UnknownOutcomeException;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
+import io.ashlar.resilience.DeadlineExceededException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ final class ClientCall implements Timeouts.Call {
   final byte[] bytes;
   final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
   private final long timeoutNanos;
+  private final LongSupplier ticker;
 
   /** The number in the session, 0 before the first attempt. */
   long sequence;
@@ -36,7 +39,14 @@ final class ClientCall implements Timeouts.Call {
   /** Why the last attempt has failed. */
   String lastReason = "";
 
-  ClientCall(Request.Kind kind, byte[] bytes, long timeoutNanos) {
+  /** Whether the latest response to an immediate query said that there is no result yet. */
+  private boolean isPolling;
+
+  /** When that response arrived. */
+  private long polledAt;
+
+  ClientCall(Request.Kind kind, byte[] bytes, long timeoutNanos, LongSupplier ticker) {
+    this.ticker = ticker;
     this.kind = kind;
     this.bytes = bytes;
     this.timeoutNanos = timeoutNanos;
@@ -44,6 +54,11 @@ final class ClientCall implements Timeouts.Call {
 
   long size() {
     return (long) bytes.length + OVERHEAD_BYTES;
+  }
+
+  /** Returns the kind of the next attempt. */
+  Request.Kind nextKind() {
+    return isPolling ? Request.Kind.QUERY : kind;
   }
 
   @Override
@@ -61,6 +76,11 @@ final class ClientCall implements Timeouts.Call {
    * false.
    */
   boolean tryFinish(Reply reply) {
+    isPolling = kind == Request.Kind.IMMEDIATE_QUERY && reply.status() == Reply.Status.PENDING;
+    if (isPolling) {
+      polledAt = ticker.getAsLong();
+      return false;
+    }
     switch (reply.status()) {
       case OK -> result.complete(reply.bytes());
       case PENDING -> result.complete(null);
@@ -90,6 +110,20 @@ final class ClientCall implements Timeouts.Call {
   /** Completes the result in the event loop, because the application has no stages on it. */
   @Override
   public Runnable expire(String situation) {
+    // A member that works responds to each poll, so a longer silence means that none does.
+    boolean isHeld = isPolling && ticker.getAsLong() - polledAt < Caller.POLL_NANOS;
+    result.completeExceptionally(isHeld ? endOfLongPoll() : unavailability(situation));
+    return () -> {};
+  }
+
+  private RuntimeException endOfLongPoll() {
+    return new DeadlineExceededException(
+        "raft",
+        "the state machine had no result for the query within %d ms"
+            .formatted(TimeUnit.NANOSECONDS.toMillis(timeoutNanos)));
+  }
+
+  private RuntimeException unavailability(String situation) {
     String text =
         "no result within %d ms; the request %s. %s%s"
             .formatted(
@@ -97,9 +131,7 @@ final class ClientCall implements Timeouts.Call {
                 maybeExecuted() ? "may still take effect" : "had no effect",
                 lastReason.isEmpty() ? "" : "Last response: " + lastReason + ". ",
                 situation);
-    result.completeExceptionally(
-        maybeExecuted() ? new UnknownOutcomeException(text) : new NoLeaderException(text));
-    return () -> {};
+    return maybeExecuted() ? new UnknownOutcomeException(text) : new NoLeaderException(text);
   }
 
   /** Fails the call because its group cannot be used. */

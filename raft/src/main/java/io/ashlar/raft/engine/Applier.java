@@ -4,6 +4,7 @@ import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,6 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine on a dedicated thread. It applies commands, runs queries and starts
@@ -29,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class Applier {
   /** The {@link #progress} of a state machine that has no work. */
   static final long IDLE = -1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
   private final ReplicatedState state;
   private final Polls polls = new Polls();
@@ -204,8 +209,8 @@ final class Applier {
   }
 
   /** Starts a query of a client. Called in the state machine thread. */
-  void poll(byte[] query, Consumer<Reply> onReply) {
-    polls.start(state.machine(), query, onReply);
+  void poll(Request.Kind kind, byte[] query, Consumer<Reply> onReply) {
+    polls.start(state.machine(), kind, query, onReply);
   }
 
   /** Ends long polls that have waited long enough. Called at regular intervals. */
@@ -245,6 +250,12 @@ final class Applier {
           result = state.apply(entry);
         } catch (Throwable e) { // also an undeclared checked exception
           fail(e);
+          LOG.error(
+              "The state machine has thrown {} for the command at index {}. If that command is the"
+                  + " cause, every member stops, and stops again after each restart. Restart them"
+                  + " with corrected code, which recovers all committed commands",
+              e.getClass().getName(),
+              entry.index());
           reject("the state machine has failed: " + e);
           return;
         }

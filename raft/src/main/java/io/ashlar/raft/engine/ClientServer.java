@@ -116,8 +116,7 @@ final class ClientServer {
         throw new CodecException("this channel does not accept the message");
       }
       long size = (long) request.bytes().length + OVERHEAD_BYTES;
-      if (openBytes + size > MAX_OPEN_BYTES
-          || (request.type() == Request.Kind.QUERY && isSlow(peer.name()))) {
+      if (openBytes + size > MAX_OPEN_BYTES || (request.type().isQuery() && isSlow(peer.name()))) {
         respond(
             peer.name(),
             request,

@@ -2,6 +2,7 @@ package io.ashlar.raft.engine;
 
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -24,7 +25,7 @@ final class Polls {
       Reply.of(Reply.Status.BUSY, "too many large results are due at the same time");
 
   private record Poll(
-      Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long startedAtCheck) {}
+      Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long lastCheck) {}
 
   private final Queue<Poll> waiting = new ArrayDeque<>();
   private long checks;
@@ -38,10 +39,11 @@ final class Polls {
     resultBytes = 0;
   }
 
-  void start(StateMachine machine, byte[] query, Consumer<Reply> onReply) {
+  void start(StateMachine machine, Request.Kind kind, byte[] query, Consumer<Reply> onReply) {
+    long lastCheck = kind == Request.Kind.IMMEDIATE_QUERY ? checks : checks + MAX_CHECKS;
     Poll poll;
     try {
-      poll = new Poll(machine.poll(query), onReply, checks);
+      poll = new Poll(machine.poll(query), onReply, lastCheck);
     } catch (Throwable e) {
       onReply.accept(failure(e));
       return;
@@ -68,7 +70,7 @@ final class Polls {
     Reply reply;
     try {
       byte[] result = poll.result.get();
-      if (result == null && checks - poll.startedAtCheck < MAX_CHECKS) {
+      if (result == null && checks < poll.lastCheck) {
         return false;
       }
       reply =

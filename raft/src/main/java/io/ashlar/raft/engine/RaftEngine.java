@@ -658,7 +658,7 @@ final class RaftEngine implements Network.Inputs {
   private void fail(Throwable cause) {
     if (stopReason == null) {
       observer.failed(cause);
-      LOG.error("{} stops and must be restarted", settings.label(), cause);
+      LOG.error("{} stops. Fix the cause, and then restart it", settings.label(), cause);
       Throwable reason = cause.getCause();
       stop("has failed: " + cause + (reason == null ? "" : ", caused by " + reason), cause);
     }

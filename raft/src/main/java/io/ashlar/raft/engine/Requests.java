@@ -69,7 +69,7 @@ final class Requests {
       switch (kind) {
         case COMMAND, SESSION ->
             parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
-        case QUERY -> afterReadIndex(() -> query(bytes, later), later);
+        case QUERY, IMMEDIATE_QUERY -> afterReadIndex(() -> query(kind, bytes, later), later);
         case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), later);
         default -> onLeader(kind, bytes, mayForward, later);
       }
@@ -94,11 +94,11 @@ final class Requests {
     wake.run();
   }
 
-  private void query(byte[] bytes, Consumer<Reply> onReply) {
+  private void query(Request.Kind kind, byte[] bytes, Consumer<Reply> onReply) {
     if (queuedReplyBytes.get() > MAX_QUEUED_REPLY_BYTES) {
       onReply.accept(BUSY);
     } else {
-      parts.applier.poll(bytes, onReply);
+      parts.applier.poll(kind, bytes, onReply);
     }
   }
 

@@ -67,6 +67,6 @@ public record Reply(Status status, long index, byte[] bytes) {
       return this;
     }
     String reason = "result size " + bytes.length + " exceeds the maximum of " + maxBytes;
-    return of(kind == Request.Kind.QUERY ? Status.REJECTED : Status.LOST, reason);
+    return of(kind.isQuery() ? Status.REJECTED : Status.LOST, reason);
   }
 }

@@ -27,14 +27,21 @@ public record Request(long number, Kind type, byte[] bytes) implements EngineMes
     COMMAND,
     /** A {@link SessionCommand}. */
     SESSION,
-    /** A query for the state machine. */
+    /** A query for the state machine. The member holds it for a while if it has no result yet. */
     QUERY,
     /** Requests the leader's {@link MemberReport}s. */
     MEMBERS,
     /** A {@link Change}. */
     CHANGE,
     /** A {@link SnapshotFetch}. {@link SnapshotFetch#FIRST} requests a new snapshot. */
-    BACKUP;
+    BACKUP,
+    /** A query to which the member responds immediately, even if it has no result yet. */
+    IMMEDIATE_QUERY;
+
+    /** Returns whether the request is for the state machine, and changes nothing. */
+    public boolean isQuery() {
+      return this == QUERY || this == IMMEDIATE_QUERY;
+    }
 
     /** Returns whether an outside client must be an administrator. */
     public boolean isAdministrative() {

@@ -66,10 +66,8 @@ class CallerTest {
   }
 
   @Test
-  void queryWithoutAResultFailsUnlessItIsAPoll() {
+  void internalPollEndsWithoutAResult() {
     assertThat(group.result(caller.poll(new byte[1]))).isNull();
-    assertThatThrownBy(() -> group.result(client.queryAsync(new byte[1])))
-        .hasMessageContaining("has no result");
   }
 
   @Test

@@ -47,7 +47,7 @@ class SessionTest implements Route {
 
   private List<ClientCall> start(int count) {
     List<ClientCall> calls =
-        Stream.generate(() -> new ClientCall(Request.Kind.SESSION, new byte[1], 1))
+        Stream.generate(() -> new ClientCall(Request.Kind.SESSION, new byte[1], 1, () -> 0))
             .limit(count)
             .toList();
     calls.forEach(session::add);
@@ -93,7 +93,7 @@ class SessionTest implements Route {
   @Test
   void closedSessionTellsCallersWhetherTheyMayHaveHadAnEffect() {
     ClientCall doubtful = start(1).get(0);
-    ClientCall unsent = new ClientCall(Request.Kind.SESSION, new byte[1], 1);
+    ClientCall unsent = new ClientCall(Request.Kind.SESSION, new byte[1], 1, () -> 0);
     session.add(unsent);
 
     session.abort("closed");

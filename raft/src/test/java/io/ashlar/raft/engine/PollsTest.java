@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.raft.StateMachine;
 import io.ashlar.raft.StatelessMachine;
 import io.ashlar.raft.wire.Reply;
+import io.ashlar.raft.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,7 +42,9 @@ class PollsTest {
     Polls polls = new Polls();
     List<Reply.Status> replies = new ArrayList<>();
     IntStream.range(0, 100)
-        .forEach(watch -> polls.start(machine, new byte[1], reply -> replies.add(reply.status())));
+        .forEach(watch ->
+            polls.start(
+                machine, Request.Kind.QUERY, new byte[1], reply -> replies.add(reply.status())));
 
     hasChanged.set(true);
     polls.evaluate();
