@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * of the key fail or have unknown outcomes, and so can reads through that node.
  *
  * <p>All writes fail in the same ways as {@link #put(Object, Object)}, and take effect at most
- * once. Contention alone causes no {@link UnknownOutcomeException}. A fault or the move of a
- * partition can: the write may then have taken effect, or take effect later, but never over a write
- * that began after that exception, unless this store was closed first. For this reason, a write in
- * flight whose connection ends fails only after its whole timeout, or at the caller's earlier
- * {@code Deadline}. See that exception for abandoned writes and the assumption about clocks.
+ * once. Neither contention nor a planned stop causes an {@link UnknownOutcomeException}. A fault or
+ * an expired deadline can: the write may then have taken effect, or take effect later, but never
+ * over a write that began after that exception, unless this store was closed first. For this
+ * reason, a write in flight whose connection ends fails only after its whole timeout, or at the
+ * caller's earlier {@code Deadline}. See that exception for abandoned writes and the assumption
+ * about clocks.
  *
  * <p>Two values match if they are equal, or if this release encodes them to the same bytes.
  *
@@ -147,20 +148,34 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * an expiry, the new one keeps it. Otherwise the bucket's time to live applies.
    *
    * <p>The function runs in this process, and again whenever another write came first, so it should
-   * have no side effects. At most one of its results is written. If it throws, nothing is written.
-   * Each attempt has its own timeout. A call that still loses to other writes after one timeout
-   * fails with an {@link OverloadedException}, and had no effect.
+   * have no side effects. At most one of its results is written. If it throws, the call has no
+   * effect. Each attempt has its own timeout. A call that still loses to other writes after one
+   * timeout fails with an {@link OverloadedException}, and had no effect.
+   *
+   * <p><b>Concurrent updates of a key through this object share writes</b>, whether they block or
+   * not, so share the object among your threads. Updates through other objects compete with them.
+   * The outcome equals that of the same updates one after another: each caller gets its own
+   * function's result or exception, once the shared write has succeeded.
+   *
+   * <p>The function must not call the store. Without concurrent updates, it runs on the calling
+   * thread. Otherwise it may run on a thread that all keys share, so it should be quick.
+   *
+   * <p>A waiting update counts toward {@link KvStoreBuilder#maxCalls} and the memory budget. It has
+   * no effect if its deadline passes before its write is sent, or if its thread is interrupted
+   * while it waits for its turn. After waiting for a whole timeout, it fails with an {@link
+   * OverloadedException}.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or
    *     null to delete the key
-   * @return the result that was written
+   * @return the function's result
    * @throws IllegalArgumentException if the key or the value cannot be stored
    */
   @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function);
 
   /**
-   * {@return a future of {@link #update}} The function runs on a callback thread.
+   * {@return a future of {@link #update}} The function runs on a thread of the store. If you cancel
+   * the future while the update waits for its turn, the update has no effect.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

@@ -443,8 +443,22 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
   }
 
   /**
-   * Stops this node or client. Calls in progress fail. A node remains a member of its cluster, and
-   * syncs its buckets on disk. Takes a few seconds at most. Idempotent.
+   * Stops this node or client. A node remains a member of its cluster, and syncs its buckets on
+   * disk. Idempotent.
+   *
+   * <p>New calls fail immediately with an {@link IllegalStateException}, and have no effect. The
+   * calls on buckets that have already begun get up to the {@linkplain KvStoreBuilder#timeout
+   * timeout} to finish, including updates that wait for their turn, and so does a restore. An
+   * iteration over a bucket and a backup fail at their next page. A membership change continues in
+   * the cluster, but its caller stops waiting.
+   *
+   * <p>A node then finishes the writes that it carries out for others, and waits until its peers
+   * have acknowledged its stop. With three or more replicas and majority quorums, and while the
+   * other replicas are healthy, no call of another node or client fails. A process that is killed
+   * instead leaves writes with unknown outcomes.
+   *
+   * <p>This method usually takes a few round trips, and at most the timeout plus a few seconds. If
+   * another thread is already closing the store, it waits too.
    */
   @Override
   public final void close() {

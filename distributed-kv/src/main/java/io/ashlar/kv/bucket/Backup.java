@@ -4,6 +4,7 @@ import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.ConditionalWrite;
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.coordinator.Operation;
@@ -198,7 +199,8 @@ public final class Backup {
     long nowMillis = runtime.time().earliestMillis();
     List<Binding> types = new ArrayList<>();
     long[] values = {0};
-    try (CallWindow window = new CallWindow(runtime)) {
+    try (CompoundCall call = runtime.beginCompound();
+        CallWindow window = new CallWindow(runtime, call)) {
       read(
           file,
           bucket -> {

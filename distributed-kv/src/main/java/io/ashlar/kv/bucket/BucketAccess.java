@@ -7,6 +7,7 @@ import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.Page;
 import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.InspectOperation;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
@@ -190,15 +191,17 @@ public final class BucketAccess<K, V> {
    * @param deletion creates the deletion of a cell, from its encoded key
    */
   void clear(int quorum, BiFunction<byte[], Cell, Operation<@Nullable Void>> deletion) {
-    for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-      Scanner.Cells page = scanner.next(cursor.get(), quorum);
-      try (CallWindow window = new CallWindow(runtime)) {
-        page.cells()
-            .forEach((key, cell) ->
-                window.<@Nullable Void>add(
-                    () -> deletion.apply(KeyLayout.encoded(key), cell), done -> {}));
+    try (CompoundCall call = runtime.beginCompound()) {
+      for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
+        Scanner.Cells page = scanner.next(call, cursor.get(), quorum);
+        try (CallWindow window = new CallWindow(runtime, call)) {
+          page.cells()
+              .forEach((key, cell) ->
+                  window.<@Nullable Void>add(
+                      () -> deletion.apply(KeyLayout.encoded(key), cell), done -> {}));
+        }
+        cursor = page.next();
       }
-      cursor = page.next();
     }
   }
 

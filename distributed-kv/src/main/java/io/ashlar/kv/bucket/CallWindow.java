@@ -1,6 +1,7 @@
 package io.ashlar.kv.bucket;
 
 import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.node.KvRuntime;
 import java.util.ArrayDeque;
@@ -20,11 +21,14 @@ final class CallWindow implements AutoCloseable {
       Supplier<? extends Operation<T>> factory, Consumer<T> onResult, Operation<T> operation) {}
 
   private final KvRuntime runtime;
+  private final CompoundCall compound;
   private final Deque<Call<?>> calls = new ArrayDeque<>();
   private int limit = MAX_CALLS;
 
-  CallWindow(KvRuntime runtime) {
+  /** Creates a window for the steps of a compound call. */
+  CallWindow(KvRuntime runtime, CompoundCall compound) {
     this.runtime = runtime;
+    this.compound = compound;
   }
 
   /**
@@ -36,7 +40,7 @@ final class CallWindow implements AutoCloseable {
     while (calls.size() >= limit) {
       finishOldest();
     }
-    Operation<T> operation = runtime.beginAwaited(factory.get());
+    Operation<T> operation = runtime.beginAwaited(compound.step(factory.get()));
     calls.add(new Call<>(factory, onResult, operation));
     if (operation.future.isCompletedExceptionally()) {
       limit = Math.max(1, calls.size() / 2);
@@ -56,7 +60,7 @@ final class CallWindow implements AutoCloseable {
     long start = runtime.settings.ticker().getAsLong();
     for (Operation<T> attempt = call.operation;
         ;
-        attempt = runtime.beginAwaited(call.factory.get())) {
+        attempt = runtime.beginAwaited(compound.step(call.factory.get()))) {
       T result;
       try {
         result = runtime.await(attempt);
@@ -65,7 +69,7 @@ final class CallWindow implements AutoCloseable {
           throw e;
         }
         limit = Math.max(1, limit / 2);
-        runtime.pause();
+        runtime.backOff();
         continue;
       }
       limit = Math.min(MAX_CALLS, limit + 1);

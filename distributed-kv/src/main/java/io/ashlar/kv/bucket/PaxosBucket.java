@@ -4,17 +4,21 @@ import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 
 import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.ConditionalWrite;
-import io.ashlar.kv.coordinator.ReadOperation;
+import io.ashlar.kv.coordinator.Update;
+import io.ashlar.kv.coordinator.Updater;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements ConditionalBucket<K, V> {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
+  private final Updater updater;
+
   public PaxosBucket(BucketAccess<K, V> access, @Nullable Duration timeToLive) {
     super(access, MAJORITY, MAJORITY, timeToLive);
+    updater = new Updater(access.runtime.coordinator(), access.binding, millisOf(timeToLive));
   }
 
   @Override
@@ -90,22 +97,70 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
 
   @Override
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
-    Change change = new Change(key, function);
-    change.prepareNextWrite(access.runtime.call(change.reading()).whole()).run();
-    return change.value;
+    UpdateFunction applied = new UpdateFunction(function);
+    Throwable thrown = access.runtime.update(updater.newUpdate(access.key(key), applied));
+    if (thrown != null) {
+      PaxosBucket.<RuntimeException>rethrow(thrown);
+    }
+    return applied.result;
+  }
+
+  /** Throws what a function has thrown, even a checked exception that it did not declare. */
+  @SuppressWarnings("unchecked")
+  private static <X extends Throwable> void rethrow(Throwable thrown) throws X {
+    throw (X) thrown;
   }
 
   @Override
   public CompletableFuture<@Nullable V> updateAsync(
       K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
-    return this.<@Nullable V>begin(() -> {
-      Change change = new Change(key, function);
-      return access
-          .runtime
-          .begin(change.reading())
-          .thenCompose(read -> change.prepareNextWrite(read.whole()).runAsync())
-          .<@Nullable V>thenApply(isWritten -> change.value);
-    });
+    UpdateFunction applied;
+    Update update;
+    try {
+      applied = new UpdateFunction(function);
+      update = updater.newUpdate(access.key(key), applied);
+    } catch (Throwable e) { // A codec runs the application's code.
+      return CompletableFuture.failedFuture(new CompletionException(e));
+    }
+    CompletableFuture<@Nullable V> result =
+        access
+            .runtime
+            .begin(update)
+            .<@Nullable V>thenApply(thrown -> {
+              if (thrown != null) {
+                throw new CompletionException(thrown);
+              }
+              return applied.result;
+            });
+    CompletableFuture<?> unused = result.whenComplete((value, failure) -> update.cancel());
+    return result;
+  }
+
+  /**
+   * Applies the function of an update to cells. Each run decodes its own argument, so a function
+   * that changes it cannot change the result of another update.
+   */
+  private final class UpdateFunction implements UnaryOperator<Cell> {
+    private final Function<? super @Nullable V, ? extends @Nullable V> function;
+
+    /** The result of the last run. The event loop orders the runs and the end of the update. */
+    private @Nullable V result;
+
+    UpdateFunction(Function<? super @Nullable V, ? extends @Nullable V> function) {
+      this.function = Objects.requireNonNull(function, "function");
+    }
+
+    @Override
+    public Cell apply(Cell found) {
+      V next = function.apply(valueOf(found));
+      Cell cell = next == null ? Cell.tombstone() : cellOf(next, millisOf(timeToLive));
+      result = next;
+      return cell;
+    }
+  }
+
+  private @Nullable V valueOf(Cell cell) {
+    return cell.isTombstone() ? null : access.decodeValue(cell.payload());
   }
 
   /** Runs the start of a call, whose future also fails if an argument is rejected. */
@@ -119,8 +174,8 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   }
 
   private Change inserting(K key, V value, @Nullable Duration duration) {
-    return new Change(key, Objects::isNull, found -> value, duration)
-        .writing(Cell.tombstone(), requireValue(value));
+    return new Change(key, Objects::isNull, requireValue(value), duration)
+        .expecting(Cell.tombstone());
   }
 
   private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
@@ -131,7 +186,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
         found ->
             Objects.deepEquals(found, expected)
                 || (found != null && Arrays.equals(access.values.encode(found), guess.copyValue()));
-    return new Change(key, matches, found -> value, duration).writing(guess, value);
+    return new Change(key, matches, value, duration).expecting(guess);
   }
 
   /**
@@ -141,53 +196,37 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   private final class Change {
     private final byte[] key;
     private final Predicate<@Nullable V> condition;
-    private final Function<? super @Nullable V, ? extends @Nullable V> function;
+    private final Cell cell;
+    private final long timeToLiveMillis;
     private final @Nullable Deadline deadline = Deadline.current();
     private final long startNanos = access.runtime.settings.ticker().getAsLong();
-    private final long timeToLiveMillis;
-    private boolean keepsExpiry;
     private int attempts;
-    private @Nullable V value;
 
     /** The next write, or null if the condition has failed. */
     private @Nullable ConditionalWrite write;
 
-    /** Creates an update, which accepts any value and keeps its expiry. */
-    Change(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
-      this(key, found -> true, function, timeToLive);
-      keepsExpiry = true;
-    }
-
+    /** Creates the write of a value, or a deletion if the value is null. */
     Change(
-        K key,
-        Predicate<@Nullable V> condition,
-        Function<? super @Nullable V, ? extends @Nullable V> function,
-        @Nullable Duration duration) {
+        K key, Predicate<@Nullable V> condition, @Nullable V value, @Nullable Duration duration) {
       this.key = access.key(key);
       this.condition = condition;
-      this.function = Objects.requireNonNull(function, "function");
       this.timeToLiveMillis = millisOf(duration);
+      this.cell = value == null ? Cell.tombstone() : cellOf(value, timeToLiveMillis);
     }
 
-    ReadOperation reading() {
-      return access.read(key, MAJORITY);
-    }
-
-    Change writing(Cell expected, @Nullable V next) {
-      long millis = next == null ? NO_TIME_TO_LIVE : timeToLiveMillis;
-      Cell cell = next == null ? Cell.tombstone() : cellOf(next, millis);
-      value = next;
+    /** Prepares a write that expects the given cell. */
+    Change expecting(Cell expected) {
       write =
-          PaxosBucket.this.writing(key, cell, millis).expecting(expected, attempts++, keepsExpiry);
+          writing(key, cell, timeToLiveMillis)
+              .expecting(expected, attempts++, /* keepsExpiry= */ false);
       return this;
     }
 
-    /** Prepares a write that expects the given cell, or none if its value fails the condition. */
-    Change prepareNextWrite(Cell cell) {
-      V found = cell.isTombstone() ? null : access.decodeValue(cell.payload());
+    /** Prepares the write after a conflict, or none if the cell's value fails the condition. */
+    private void prepareNextWrite(Cell found) {
       write = null;
-      if (!condition.test(found)) {
-        return this;
+      if (!condition.test(valueOf(found))) {
+        return;
       }
       long elapsed = access.runtime.settings.ticker().getAsLong() - startNanos;
       if (attempts > 1 && elapsed > access.runtime.settings.timeout().toNanos()) {
@@ -197,34 +236,43 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
             "a write to %s had no effect, because other writes of its key came first %d times: retry later"
                 .formatted(access.name(), attempts));
       }
-      return writing(cell, function.apply(found));
+      expecting(found);
     }
 
     boolean run() {
-      for (ConditionalWrite next; (next = write) != null; ) {
-        access.runtime.call(next);
-        Cell conflict = next.conflict();
-        if (conflict == null) {
-          return true;
+      try (CompoundCall call = access.runtime.beginCompound()) {
+        for (ConditionalWrite next; (next = write) != null; ) {
+          access.runtime.call(call.step(next));
+          Cell conflict = next.conflict();
+          if (conflict == null) {
+            return true;
+          }
+          prepareNextWrite(conflict);
         }
-        prepareNextWrite(conflict);
+        return false;
       }
-      return false;
     }
 
     CompletableFuture<Boolean> runAsync() {
-      ConditionalWrite next = write;
-      if (next == null) {
+      CompoundCall call = access.runtime.beginCompound();
+      return continueAsync(call).whenComplete((isWritten, failure) -> call.close());
+    }
+
+    private CompletableFuture<Boolean> continueAsync(CompoundCall call) {
+      if (write == null) {
         return CompletableFuture.completedFuture(false);
       }
+      ConditionalWrite next = call.step(write);
       return (deadline == null
               ? access.runtime.begin(next)
               : deadline.<@Nullable Void>callAsync(() -> access.runtime.begin(next)))
           .thenCompose(done -> {
             Cell conflict = next.conflict();
-            return conflict == null
-                ? CompletableFuture.completedFuture(true)
-                : prepareNextWrite(conflict).runAsync();
+            if (conflict == null) {
+              return CompletableFuture.completedFuture(true);
+            }
+            prepareNextWrite(conflict);
+            return continueAsync(call);
           });
     }
   }

@@ -5,6 +5,7 @@ import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 import io.ashlar.kv.Bucket;
 import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.WriteOperation;
@@ -80,7 +81,8 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   @Override
   public Map<K, V> getAll(Iterable<? extends K> keys) {
     Map<K, V> found = new LinkedHashMap<>();
-    try (CallWindow window = new CallWindow(access.runtime)) {
+    try (CompoundCall call = access.runtime.beginCompound();
+        CallWindow window = new CallWindow(access.runtime, call)) {
       for (K key : keys) {
         window.add(
             () -> reading(key),
@@ -117,7 +119,8 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void putAll(Map<? extends K, ? extends V> entries) {
-    try (CallWindow window = new CallWindow(access.runtime)) {
+    try (CompoundCall call = access.runtime.beginCompound();
+        CallWindow window = new CallWindow(access.runtime, call)) {
       entries.forEach((key, value) ->
           window.<@Nullable Void>add(() -> putting(key, value, timeToLive), done -> {}));
     }

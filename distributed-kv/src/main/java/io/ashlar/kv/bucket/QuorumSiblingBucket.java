@@ -7,6 +7,7 @@ import io.ashlar.kv.Explanation;
 import io.ashlar.kv.Page;
 import io.ashlar.kv.SiblingBucket;
 import io.ashlar.kv.Versions;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.coordinator.SiblingWrite;
 import io.ashlar.kv.protocol.Fields;
@@ -16,6 +17,7 @@ import io.ashlar.kv.version.SiblingSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +96,18 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
     return access.<@Nullable Void>begin(() -> writing(key, null, context));
+  }
+
+  @Override
+  public V merge(K key, Function<? super List<V>, ? extends V> merger) {
+    byte[] encoded = access.key(key);
+    try (CompoundCall call = access.runtime.beginCompound()) {
+      Cell cell = access.runtime.call(call.step(access.read(encoded, readQuorum))).cell();
+      Versions<V> current = versions(encoded, cell);
+      V merged = merger.apply(current.values());
+      access.runtime.call(call.step(writing(key, access.value(merged), current.context())));
+      return merged;
+    }
   }
 
   private SiblingWrite writing(K key, byte @Nullable [] value, Context context) {

@@ -4,6 +4,7 @@ import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.coordinator.Binding;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.CountOperation;
 import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.ScanOperation;
@@ -54,6 +55,13 @@ final class Scanner {
    * optionally followed by a dot and the last key read, in Base64.
    */
   Cells next(String cursor, int quorum) {
+    try (CompoundCall call = runtime.beginCompound()) {
+      return next(call, cursor, quorum);
+    }
+  }
+
+  /** Returns the page at a cursor, as a part of a larger call. */
+  Cells next(CompoundCall call, String cursor, int quorum) {
     if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "the cursor has "
@@ -73,7 +81,7 @@ final class Scanner {
     SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
     long bytes = 0;
     while (cells.size() < MIN_ENTRIES && bytes < Entries.PAGE_BYTES) {
-      ScanOperation.Result page = read(partition, after, quorum);
+      ScanOperation.Result page = read(call, partition, after, quorum);
       cells.putAll(page.cells());
       bytes += page.cells().values().stream().mapToLong(cell -> cell.length).sum();
       after = page.isLast() ? null : KeyLayout.encoded(page.last());
@@ -87,10 +95,12 @@ final class Scanner {
     return new Cells(cells, Optional.of(partition + key));
   }
 
-  private ScanOperation.Result read(int partition, byte @Nullable [] after, int quorum) {
+  private ScanOperation.Result read(
+      CompoundCall call, int partition, byte @Nullable [] after, int quorum) {
     ScanOperation.Result page =
-        runtime.call(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum));
-    try (CallWindow window = new CallWindow(runtime)) {
+        runtime.call(
+            call.step(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum)));
+    try (CallWindow window = new CallWindow(runtime, call)) {
       for (byte[] key : page.undecided()) {
         window.add(
             () ->
@@ -104,30 +114,31 @@ final class Scanner {
 
   /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */
   long size() {
-    long size = sizeOf(0, runtime.call(count(0)));
-    int partitions = bound().topology().partitions();
-    long[] rest = {0};
-    try (CallWindow window = new CallWindow(runtime)) {
+    long[] size = {0};
+    try (CompoundCall call = runtime.beginCompound();
+        CallWindow window = new CallWindow(runtime, call)) {
+      size[0] = sizeOf(call, 0, runtime.call(call.step(count(0))));
+      int partitions = bound().topology().partitions();
       for (int next = 1; next < partitions; next++) {
         int partition = next;
-        window.add(() -> count(partition), counted -> rest[0] += sizeOf(partition, counted));
+        window.add(() -> count(partition), counted -> size[0] += sizeOf(call, partition, counted));
       }
     }
-    return size + rest[0];
+    return size[0];
   }
 
   private CountOperation count(int partition) {
     return new CountOperation(runtime.coordinator(), binding, partition);
   }
 
-  private long sizeOf(int partition, OptionalLong counted) {
+  private long sizeOf(CompoundCall call, int partition, OptionalLong counted) {
     if (counted.isPresent()) {
       return counted.getAsLong();
     }
-    ScanOperation.Result page = read(partition, null, MAJORITY);
+    ScanOperation.Result page = read(call, partition, null, MAJORITY);
     long size = page.cells().size();
     while (!page.isLast()) {
-      page = read(partition, KeyLayout.encoded(page.last()), MAJORITY);
+      page = read(call, partition, KeyLayout.encoded(page.last()), MAJORITY);
       size += page.cells().size();
     }
     return size;

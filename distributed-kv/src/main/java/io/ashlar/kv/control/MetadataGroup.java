@@ -144,6 +144,7 @@ public final class MetadataGroup {
       Topology topology,
       Heartbeat.Health health,
       boolean isEmpty,
+      boolean isHandingOver,
       Heartbeat.Memory memory,
       Progress progress) {
     RaftNode current = member(topology);
@@ -161,6 +162,7 @@ public final class MetadataGroup {
         votes,
         health,
         isEmpty,
+        isHandingOver,
         memory,
         progress);
   }

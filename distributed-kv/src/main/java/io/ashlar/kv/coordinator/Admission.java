@@ -4,6 +4,7 @@ import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ public final class Admission {
   private final String name;
   private final Bulkhead calls;
   private final MemoryBudget budget;
+  private final AtomicInteger compoundCalls = new AtomicInteger();
 
   public Admission(String name, int maxCalls, MemoryBudget budget, LongSupplier ticker) {
     this.name = name;
@@ -38,9 +40,16 @@ public final class Admission {
    * success, and otherwise the rejection.
    */
   @Nullable OverloadedException tryGrow(long held, long bytes) {
-    return budget.tryReserve(held, bytes)
-        ? null
-        : overloaded("reached its memory budget (memoryBytes): " + budget);
+    return budget.tryReserve(held, bytes) ? null : outOfMemory();
+  }
+
+  /** Like {@link #tryAcquire}, but leaves a part of the memory to other calls. */
+  @Nullable OverloadedException tryAcquireWithHeadroom(long bytes) {
+    return budget.hasHeadroom() ? tryAcquire(bytes) : outOfMemory();
+  }
+
+  private OverloadedException outOfMemory() {
+    return overloaded("reached its memory budget (memoryBytes): " + budget);
   }
 
   private OverloadedException overloaded(String state) {
@@ -60,5 +69,22 @@ public final class Admission {
 
   public int inFlight() {
     return calls.inFlight();
+  }
+
+  long memoryLimit() {
+    return budget.limit();
+  }
+
+  void beginCompoundCall() {
+    compoundCalls.incrementAndGet();
+  }
+
+  void endCompoundCall() {
+    compoundCalls.decrementAndGet();
+  }
+
+  /** Returns whether no call is in progress, not even between two of its steps. */
+  public boolean isIdle() {
+    return compoundCalls.get() == 0 && calls.inFlight() == 0;
   }
 }

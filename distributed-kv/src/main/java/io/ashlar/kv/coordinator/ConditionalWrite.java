@@ -18,6 +18,11 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private boolean keepsExpiry;
   private @Nullable Cell conflict;
 
+  // The following concern only a shared write.
+  private long earliestDeadlineNanos;
+  private int earlierResultBytes;
+  private boolean isWithdrawn;
+
   /** Creates the write of a cell without a tag. A time to live of 0 leaves its expiry as it is. */
   public ConditionalWrite(
       Coordinator coordinator,
@@ -45,8 +50,25 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   }
 
   /**
+   * Describes the updates that share this write.
+   *
+   * @param earliestDeadlineNanos until when the proposer may accept the write
+   * @param earlierResultBytes the size of the results that the cell has replaced
+   */
+  ConditionalWrite shared(long earliestDeadlineNanos, long earlierResultBytes) {
+    this.earliestDeadlineNanos = earliestDeadlineNanos;
+    this.earlierResultBytes = Math.toIntExact(earlierResultBytes);
+    return this;
+  }
+
+  /** Returns whether a shared write has ended without effect, because it was overdue. */
+  boolean isWithdrawn() {
+    return isWithdrawn;
+  }
+
+  /**
    * Returns the cell that the key held instead of the expected value, or null if the write was
-   * applied.
+   * applied or {@linkplain #isWithdrawn withdrawn}.
    */
   public @Nullable Cell conflict() {
     return conflict;
@@ -54,12 +76,26 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   int size() {
-    return encodedKey.length + cell.length + (expected == null ? 0 : expected.length);
+    return encodedKey.length
+        + cell.length
+        + (expected == null ? 0 : expected.length)
+        + earlierResultBytes;
   }
 
   @Override
   void resume() {
     forwardToProposer();
+  }
+
+  /** Withdraws a shared write that no proposer has, and that none would accept any more. */
+  @Override
+  boolean tryPrepareRequests() {
+    isWithdrawn =
+        sharedBy != null && !mayHaveWritten() && coordinator.now - earliestDeadlineNanos >= 0;
+    if (isWithdrawn) {
+      succeed(null);
+    }
+    return !isWithdrawn;
   }
 
   @Override
@@ -72,7 +108,8 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
       expected.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
     }
     byte[] fingerprint = expected == null ? null : Swap.fingerprint(expected);
-    long deadline = proposer.earliestTickerAt(deadlineNanos);
+    long deadline =
+        proposer.earliestTickerAt(sharedBy == null ? deadlineNanos : earliestDeadlineNanos);
     propose(proposer, new Swap(retries, fingerprint, cell, keepsExpiry, deadline));
   }
 

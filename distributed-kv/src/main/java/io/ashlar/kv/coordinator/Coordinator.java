@@ -46,6 +46,12 @@ public final class Coordinator {
     /** Completes the future of a call, in a thread that may run the application's code. */
     void deliver(Operation<?> operation);
 
+    /** Runs the functions of updates in a thread that may run the application's code. */
+    void runFunctions(Runnable functions);
+
+    /** Runs a task in the event loop. Called by any thread. */
+    void execute(Runnable task);
+
     /** Explains why the cluster's metadata is not available. */
     String situation();
   }
@@ -81,7 +87,7 @@ public final class Coordinator {
   private final HybridLogicalClock clock;
   private final ClusterClock clusterClock;
   private final Message response = new Message();
-  private final Proposer proposer = new Proposer(this);
+  private final Proposer proposer;
 
   /** The calls in progress. A message names its call by the slot and a round number. */
   private final List<@Nullable Operation<?>> slots = new ArrayList<>();
@@ -113,6 +119,7 @@ public final class Coordinator {
     this.name = settings.name();
     this.links = links;
     this.members = new MemberView(links);
+    this.proposer = new Proposer(this, links);
     this.admission = admission;
     this.environment = environment;
     this.clock = new HybridLogicalClock(() -> checkedInstant, settings.maxClockSkew());
@@ -141,13 +148,17 @@ public final class Coordinator {
     return isStarting && settings.ticker().getAsLong() - settings.startupEndNanos() < 0;
   }
 
+  long timeoutNanos() {
+    return settings.timeout().toNanos();
+  }
+
   /**
    * Returns how long a proposal may take, which usually leaves its callers time to try another
    * proposer. The callers' deadlines are ignored, because one short deadline would fail the whole
    * batch.
    */
   long proposalNanos() {
-    return settings.timeout().toNanos() / 4 * 3;
+    return timeoutNanos() / 4 * 3;
   }
 
   void endStartup() {
@@ -159,7 +170,27 @@ public final class Coordinator {
   /** Begins an admitted call. */
   public void begin(Operation<?> operation) {
     register(operation);
-    bind(operation);
+    operation.onRegistered();
+    if (!operation.isDone()) {
+      bind(operation);
+    }
+  }
+
+  /** Begins the read or the write of an {@link UpdateQueue}, which needs only memory. */
+  void beginShared(Operation<?> operation) {
+    register(operation);
+    if (operation.tryReserve(operation.size())) {
+      bind(operation);
+    }
+  }
+
+  void runFunctions(Runnable functions) {
+    environment.runFunctions(functions);
+  }
+
+  /** Runs a task in the event loop. Called by any thread. */
+  void execute(Runnable task) {
+    environment.execute(task);
   }
 
   /** Fails an admitted call without sending anything. */
@@ -237,6 +268,9 @@ public final class Coordinator {
     if (operation instanceof Proposal proposal) {
       proposer.ended(proposal, failure);
       return;
+    } else if (operation.sharedBy != null) {
+      operation.sharedBy.onStepEnded(operation, failure);
+      return;
     }
     stats.add(operation.kind(), failure);
     if (operation.delivery() != Operation.Delivery.AWAITED_AND_TIMED) {
@@ -262,13 +296,13 @@ public final class Coordinator {
   public void adopt(Topology next) {
     boolean hasNewEpoch = next.epoch() != topology.epoch();
     topology = next;
-    proposer.adopt(next);
     time = null;
     counters.adopt(next);
     Member self = next.member(name);
     long id = self == null ? 0 : self.id();
     writer = id << Cell.MEMBER_SHIFT | settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
     members.adopt(next, now);
+    proposer.adopt(next);
     forEach(operation -> {
       if (hasNewEpoch
           || !operation.hasBegun()
@@ -278,6 +312,30 @@ public final class Coordinator {
         operation.tick(now);
       }
     });
+  }
+
+  /** Continues the calls that wait for the former proposer of their key, if that is done. */
+  public void onHeartbeat() {
+    proposer.reviewHandover();
+  }
+
+  /** Returns whether this node still runs proposals for partitions that have a new proposer. */
+  public boolean isHandingOver() {
+    return proposer.isHandingOver();
+  }
+
+  /** Begins no further proposal, and sends their callers to the next replica instead. */
+  public void stopProposing() {
+    proposer.stop();
+  }
+
+  public boolean isProposing() {
+    return proposer.isProposing();
+  }
+
+  /** Returns whether any call would have an unknown outcome if a node closed now. */
+  public boolean dependsOn(Neighbor node) {
+    return slots.stream().anyMatch(operation -> operation != null && operation.dependsOn(node));
   }
 
   public void connected() {
@@ -290,7 +348,8 @@ public final class Coordinator {
         operation.onDisconnected(neighbor);
       }
     });
-    members.findNeighbors();
+    members.onDisconnected(neighbor);
+    proposer.reviewHandover();
     tick();
   }
 
@@ -330,12 +389,17 @@ public final class Coordinator {
   /** Fails all calls. */
   public void failAll(String circumstance, RuntimeException failure) {
     forEach(operation -> {
-      if (operation instanceof QuorumOperation<?> write && write.mayHaveWritten()) {
-        write.abort(circumstance);
+      if (operation.mayHaveWritten()) {
+        operation.abort(circumstance);
       } else {
         operation.fail(failure);
       }
     });
+  }
+
+  /** Returns the version of the topology by which calls choose their replicas. */
+  long topologyVersion() {
+    return topology.version();
   }
 
   long writer() {

@@ -3,6 +3,7 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,15 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     AWAITED_AND_TIMED
   }
 
+  /** The calls for which one operation reads or writes, in place of a caller of its own. */
+  interface Sharers {
+    /** Continues after the operation, and takes over its memory. */
+    void onStepEnded(Operation<?> step, @Nullable Throwable failure);
+
+    /** Returns the memory that the calls hold themselves. */
+    long reservedBytes();
+  }
+
   public final CompletableFuture<T> future = new CompletableFuture<>();
   public final Binding binding;
 
@@ -39,6 +49,13 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   long number;
 
   long reservedBytes;
+
+  /** Whether this is a step of a {@link CompoundCall}. */
+  boolean continuesCall;
+
+  /** Null if this operation has a caller of its own. */
+  @Nullable Sharers sharedBy;
+
   private Delivery delivery = Delivery.CALLBACK;
   private boolean isDone;
   private @Nullable T result;
@@ -53,6 +70,9 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
 
   /** Returns the size of the key and value that it holds from the start. */
   abstract int size();
+
+  /** Called once when the call reaches the event loop, possibly before its bucket is defined. */
+  void onRegistered() {}
 
   /** Begins the call, or resumes it in a new epoch. */
   abstract void begin(Binding.Bound bound);
@@ -70,17 +90,39 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Ends the call before it has a result. */
   abstract void abort(String circumstance);
 
+  /** Called once, after the call has ended. */
+  void onEnded() {}
+
+  /** Returns whether a request may have changed a replica. */
+  boolean mayHaveWritten() {
+    return false;
+  }
+
+  /** Returns whether the call would have an unknown outcome if a node closed now. */
+  boolean dependsOn(Neighbor node) {
+    return false;
+  }
+
   /** Acquires the call's share of the limits, or returns why it cannot. */
   public final @Nullable OverloadedException admit(long start, long deadline, Delivery delivery) {
     this.delivery = delivery;
     startNanos = start;
     deadlineNanos = deadline;
     reservedBytes = (long) OVERHEAD_BYTES + size();
-    return coordinator.admission.tryAcquire(reservedBytes);
+    return tryAcquire(reservedBytes);
+  }
+
+  @Nullable OverloadedException tryAcquire(long bytes) {
+    return coordinator.admission.tryAcquire(bytes);
   }
 
   public final Delivery delivery() {
     return delivery;
+  }
+
+  /** Returns whether this belongs to a call that has begun, so that a closing store admits it. */
+  public final boolean continuesCall() {
+    return continuesCall;
   }
 
   /**
@@ -91,7 +133,8 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     if (bytes < OVERHEAD_BYTES) {
       return true;
     }
-    OverloadedException rejection = coordinator.admission.tryGrow(reservedBytes, bytes);
+    long held = reservedBytes + (sharedBy == null ? 0 : sharedBy.reservedBytes());
+    OverloadedException rejection = coordinator.admission.tryGrow(held, bytes);
     if (rejection != null) {
       fail(rejection);
       return false;
@@ -102,6 +145,11 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
 
   final boolean isDone() {
     return isDone;
+  }
+
+  /** Returns the result of a call that has succeeded with one. */
+  final T result() {
+    return Objects.requireNonNull(result);
   }
 
   final void succeed(@Nullable T value) {
@@ -118,6 +166,7 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     if (!isDone) {
       isDone = true;
       coordinator.ended(this, failure);
+      onEnded();
     }
   }
 

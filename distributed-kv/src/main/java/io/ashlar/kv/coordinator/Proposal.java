@@ -45,8 +45,15 @@ import org.jspecify.annotations.Nullable;
  * reads through a proposal too, so the key would be rewritten indefinitely.
  */
 final class Proposal extends QuorumOperation<@Nullable Void> {
-  /** A forwarded call, and the memory that it holds. */
-  record Call(Neighbor sender, long number, Swap swap, int bytes) {}
+  /**
+   * A forwarded call.
+   *
+   * @param topologyVersion of the topology by which its sender chose this node
+   * @param bytes the memory that it holds
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Call(
+      Neighbor sender, long number, long topologyVersion, byte[] key, Swap swap, int bytes) {}
 
   /** The effect of a call on its key. */
   enum Outcome {
@@ -258,6 +265,13 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
         cell = call.swap.replacementOf(found).acceptedAt(ballot);
         found = cell;
         fingerprint = Swap.fingerprint(found);
+      }
+    }
+    // A write that has lost gets the final value, or its retry would be outdated from the start.
+    for (int i = 0; i < batch.size(); i++) {
+      if (results.get(i).outcome == Outcome.NOT_APPLIED
+          && !batch.get(i).swap.appliesTo(fingerprint)) {
+        results.set(i, new Verdict(found, Outcome.NOT_APPLIED));
       }
     }
     return new Attempt(cell, results);

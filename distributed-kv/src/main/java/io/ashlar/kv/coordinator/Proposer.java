@@ -2,6 +2,7 @@ package io.ashlar.kv.coordinator;
 
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.link.Links;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Lane;
@@ -20,8 +21,10 @@ import io.ashlar.network.bytes.CodecException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,19 +34,47 @@ import org.jspecify.annotations.Nullable;
  * <p>Two proposals for one key can complete each other's writes, and then neither knows its
  * outcome. All callers therefore choose the key's first live replica, so that proposals compete
  * only while processes disagree about which replica that is. Safety rests on the ballots alone.
+ * Planned changes of the proposer cause no competition: see {@link Handover} and {@link #stop}.
  */
 final class Proposer {
   private final Coordinator coordinator;
   private final Map<ByteBuffer, Proposal> proposals = new HashMap<>();
   private final Map<Integer, Binding> bindings = new HashMap<>();
-  private Topology topology = Topology.NONE;
+  private final Handover handover;
 
-  Proposer(Coordinator coordinator) {
+  /** The running proposals for keys that have a new proposer, which waits for them. */
+  private final Set<Proposal> outgoing = new HashSet<>();
+
+  /** The calls that wait for the former proposer of their key. */
+  private final List<Proposal.Call> deferred = new ArrayList<>();
+
+  private Topology topology = Topology.NONE;
+  private boolean isServing;
+  private boolean isStopping;
+
+  Proposer(Coordinator coordinator, Links links) {
     this.coordinator = coordinator;
+    this.handover = new Handover(links);
   }
 
   void adopt(Topology next) {
+    Topology last = topology;
     topology = next;
+    Member self = next.member(coordinator.name);
+    isServing = self != null && self.isServing();
+    bindBuckets(next);
+    if (handover.adopt(last, next)) {
+      for (Proposal proposal : proposals.values()) {
+        if (handover.isLost(proposal.key)) {
+          outgoing.add(proposal);
+          dispatchAgain(proposal.waiting);
+        }
+      }
+    }
+    reviewHandover();
+  }
+
+  private void bindBuckets(Topology next) {
     bindings.clear();
     for (BucketDefinition bucket : next.buckets()) {
       if (bucket.model() == Model.CONDITIONAL) {
@@ -62,6 +93,30 @@ final class Proposer {
     }
   }
 
+  /** Proposes the deferred calls once the former proposers are done. */
+  void reviewHandover() {
+    if (handover.tryComplete()) {
+      dispatchAgain(deferred);
+    }
+  }
+
+  boolean isHandingOver() {
+    return !outgoing.isEmpty();
+  }
+
+  /**
+   * Begins no further proposal. A call on a key with a running proposal still waits for that one,
+   * because the next replica would otherwise become its rival.
+   */
+  void stop() {
+    isStopping = true;
+    dispatchAgain(deferred);
+  }
+
+  boolean isProposing() {
+    return !proposals.isEmpty();
+  }
+
   /** Handles a {@code PROPOSE}, which may come from a faulty client. */
   void handle(Neighbor sender, long epoch, Message request) {
     byte[] key = request.key;
@@ -73,24 +128,43 @@ final class Proposer {
       reject(sender, request.call, Rejection.MALFORMED, Message.NO_CULPRIT);
       return;
     }
-    Binding binding = bindings.get(KeyLayout.bucket(key));
     int bytes = Operation.OVERHEAD_BYTES + key.length + swap.growthBytes();
-    if (binding == null) {
-      reject(sender, request.call, Rejection.OTHER_EPOCH, Message.NO_CULPRIT);
-    } else if (swap.isOverdue(coordinator.now)) {
-      // Its prepare round would only disturb the proposer to which the caller has turned.
-      reject(sender, request.call, Rejection.OVERDUE, Message.NO_CULPRIT);
+    if (!isServing) {
+      // The caller has learned first that this node serves, so the handover has not begun here.
+      reject(sender, request.call, Rejection.CATCHING_UP, Message.NO_CULPRIT);
     } else if (coordinator.admission.tryGrow(/* held= */ 0, bytes) != null) {
       reject(sender, request.call, Rejection.BUSY, Message.NO_CULPRIT);
     } else {
-      Proposal.Call call = new Proposal.Call(sender, request.call, swap, bytes);
-      Proposal running = proposals.get(ByteBuffer.wrap(key));
-      if (running == null) {
-        begin(binding, key, List.of(call), List.of());
-      } else {
-        running.waiting.add(call);
-      }
+      dispatch(
+          new Proposal.Call(sender, request.call, request.topologyVersion(), key, swap, bytes));
     }
+  }
+
+  /** Proposes, queues or rejects a call that is in no proposal's batch. */
+  private void dispatch(Proposal.Call call) {
+    Binding binding = bindings.get(KeyLayout.bucket(call.key()));
+    Proposal running = proposals.get(ByteBuffer.wrap(call.key()));
+    if (binding == null || handover.isMisdirected(call.key(), call.topologyVersion())) {
+      reject(call, Rejection.OTHER_EPOCH, Message.NO_CULPRIT);
+    } else if (call.swap().isOverdue(coordinator.now)) {
+      // Its prepare round would only disturb the proposer to which the caller has turned.
+      reject(call, Rejection.OVERDUE, Message.NO_CULPRIT);
+    } else if (running != null) {
+      running.waiting.add(call);
+    } else if (isStopping) {
+      reject(call, Rejection.STOPPING, Message.NO_CULPRIT);
+    } else if (handover.isPending(call.key())) {
+      deferred.add(call);
+    } else {
+      begin(binding, call.key(), List.of(call), List.of());
+    }
+  }
+
+  /** Empties a list of calls, and dispatches them. Some may return to the same list. */
+  private void dispatchAgain(List<Proposal.Call> calls) {
+    List<Proposal.Call> taken = List.copyOf(calls);
+    calls.clear();
+    taken.forEach(this::dispatch);
   }
 
   private static @Nullable Swap swapOf(Message request) {
@@ -116,6 +190,7 @@ final class Proposer {
    */
   void ended(Proposal proposal, @Nullable Throwable failure) {
     proposals.remove(ByteBuffer.wrap(proposal.key));
+    outgoing.remove(proposal);
     coordinator.admission.shrink(proposal.reservedBytes);
     boolean lacksCapacity = failure instanceof OverloadedException && proposal.growthBytes() > 0;
     List<Proposal.Call> toRetry = new ArrayList<>();
@@ -135,6 +210,9 @@ final class Proposer {
     }
     if (failure instanceof NotEnoughReplicasException) {
       proposal.waiting.forEach(call -> reject(call, proposal, failure));
+    } else if (isStopping) {
+      dispatchAgain(toRetry);
+      dispatchAgain(proposal.waiting);
     } else if (!toRetry.isEmpty()) {
       begin(proposal.binding, proposal.key, toRetry, proposal.waiting);
     } else if (!proposal.waiting.isEmpty()) {

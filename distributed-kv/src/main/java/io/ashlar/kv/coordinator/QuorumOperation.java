@@ -5,7 +5,6 @@ import static io.ashlar.kv.coordinator.Positions.contains;
 import static io.ashlar.kv.coordinator.Positions.count;
 import static io.ashlar.kv.coordinator.Positions.intersection;
 import static io.ashlar.kv.coordinator.Positions.union;
-import static io.ashlar.kv.protocol.Message.NO_NUMBER;
 import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
 
 import io.ashlar.kv.ClockSkewException;
@@ -95,7 +94,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     return round.quorum;
   }
 
-  /** Prepares the requests once a quorum is available. Returns false if the call has failed. */
+  /** Prepares the requests once a quorum is available. Returns false if the call has ended. */
   boolean tryPrepareRequests() {
     return true;
   }
@@ -177,6 +176,17 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     return round instanceof SingleReplicaRound.ToProposer;
   }
 
+  @Override
+  final boolean dependsOn(Neighbor node) {
+    return hasBegun && hasEffect() && node.equals(round.pinnedTo());
+  }
+
+  /** Returns whether this write waits for a single node that is disconnected or silent. */
+  final boolean isStranded() {
+    Neighbor node = hasBegun && hasEffect() ? round.pinnedTo() : null;
+    return node != null && (!node.isReachable() || node.isSuspected());
+  }
+
   /** Returns a requested quorum, raised to a majority in a linearizable bucket. */
   final int atLeastMajority(int requested) {
     return bound.bucket().model().isLinearizable() && requested <= replicas.required(MAJORITY)
@@ -198,7 +208,10 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
       if (tryPrepareRequests()) {
         round.askMissing(health, coordinator.now);
       }
-    } else if (!canSucceedWith(health.reachable()) && !coordinator.isStarting()) {
+      return;
+    }
+    int dialed = coordinator.members.beingDialed(replicas, coordinator.now);
+    if (!canSucceedWith(union(health.reachable(), dialed)) && !coordinator.isStarting()) {
       giveUp(); // Otherwise it waits for replicas that are connecting or catching up.
     }
   }
@@ -240,7 +253,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   final void propose(Neighbor proposer, Swap swap) {
     byte[] body = swap.encode();
     ByteOutput batch = coordinator.links.to(proposer, Lane.COORDINATOR, key.length + body.length);
-    Message.write(batch, MessageType.PROPOSE, number, key, NO_NUMBER, body);
+    Message.write(batch, MessageType.PROPOSE, number, key, coordinator.topologyVersion(), body);
   }
 
   // Receiving
@@ -289,7 +302,8 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
 
   private void continueAfterRejection(Message response) {
     Rejection reason = response.rejection();
-    if (isForwarding() && !reason.isTransient && reason != Rejection.NO_QUORUM) {
+    boolean concernsOnlyTheProposer = reason == Rejection.NO_QUORUM || reason == Rejection.STOPPING;
+    if (isForwarding() && !reason.isTransient && !concernsOnlyTheProposer) {
       giveUp(); // A proposer that reaches a quorum speaks for all replicas.
     } else if (reason == Rejection.BELOW_FLOOR || reason == Rejection.PREEMPTED) {
       onOutdated(response.counter());
@@ -329,6 +343,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     return round.isHopeless() && !canRecover();
   }
 
+  @Override
   final boolean mayHaveWritten() {
     return effects > 0;
   }
@@ -340,6 +355,11 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
 
   @Override
   final void abort(String circumstance) {
+    fail(failure(circumstance));
+  }
+
+  /** Returns the exception with which this call would fail now. */
+  final RuntimeException failure(String circumstance) {
     String subject =
         (kind() == OperationKind.WRITE ? "a write to " : "a read of ") + binding.request.name();
     String reason = rejection == null ? "" : "; " + rejecter + " " + rejection.text;
@@ -348,24 +368,22 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     }
     String details = circumstance + ": " + coordinator.members.describe(replicas) + reason;
     if (mayHaveWritten()) {
-      fail(unknownOutcome(subject, details));
+      return unknownOutcome(subject, details);
     } else if (rejection == Rejection.FULL
         || rejection == Rejection.DISK_FULL
         || rejection == Rejection.BUSY) {
-      fail(new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + details));
+      return new OverloadedException(rejecter, RETRY_AFTER, subject + " had no effect" + details);
     } else if (rejection == Rejection.TOO_LARGE
         || rejection == Rejection.INVALID_CONTEXT
         || rejection == Rejection.UNREADABLE) {
-      fail(new KvException(subject + " had no effect" + reason));
+      return new KvException(subject + " had no effect" + reason);
     } else if (rejection == Rejection.BELOW_FLOOR
         && bound.bucket().model() == Model.LAST_WRITE_WINS) {
-      fail(
-          new ClockSkewException(
-              "%s had no effect, because its timestamp is too old%s. Check the clocks, and write again"
-                  .formatted(subject, reason)));
-    } else {
-      fail(notEnoughReplicas(subject, details));
+      return new ClockSkewException(
+          "%s had no effect, because its timestamp is too old%s. Check the clocks, and write again"
+              .formatted(subject, reason));
     }
+    return notEnoughReplicas(subject, details);
   }
 
   private UnknownOutcomeException unknownOutcome(String subject, String details) {

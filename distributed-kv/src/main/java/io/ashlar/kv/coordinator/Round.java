@@ -12,6 +12,7 @@ import io.ashlar.kv.protocol.Rejection;
 import io.ashlar.kv.topology.ReplicaSet;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request of a call, and its state at each replica of the partition.
@@ -142,8 +143,13 @@ abstract class Round {
   }
 
   /** Returns whether a request is open that must not be replaced by a second one. */
-  boolean isPinned() {
-    return false;
+  final boolean isPinned() {
+    return pinnedTo() != null;
+  }
+
+  /** Returns the receiver of the request that {@linkplain #isPinned pins} the round, or null. */
+  @Nullable Neighbor pinnedTo() {
+    return null;
   }
 
   /** Returns whether a replica may have stored a write although it has rejected it. */

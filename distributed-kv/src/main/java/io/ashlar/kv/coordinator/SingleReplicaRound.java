@@ -4,6 +4,7 @@ import static io.ashlar.kv.coordinator.Positions.NONE;
 import static io.ashlar.kv.coordinator.Positions.first;
 import static io.ashlar.kv.coordinator.Positions.intersection;
 import static io.ashlar.kv.coordinator.Positions.only;
+import static io.ashlar.kv.coordinator.Positions.union;
 import static io.ashlar.kv.coordinator.Positions.without;
 
 import io.ashlar.kv.link.Neighbor;
@@ -28,7 +29,12 @@ class SingleReplicaRound extends Round {
 
   @Override
   void askMissing(MemberView.Health health, long now) {
-    askCheapest(intersection(health.serving(), replicas.currentMask()), health);
+    askCheapest(candidatesAmong(health.serving(), health), health);
+  }
+
+  /** Leaves out the nodes that are stopping, because they may close before they respond. */
+  final int candidatesAmong(int live, MemberView.Health health) {
+    return without(intersection(live, replicas.currentMask()), health.stopping());
   }
 
   @Override
@@ -43,8 +49,8 @@ class SingleReplicaRound extends Round {
   }
 
   @Override
-  boolean isPinned() {
-    return open != NONE;
+  @Nullable Neighbor pinnedTo() {
+    return open != NONE ? receiver : null;
   }
 
   @Override
@@ -57,7 +63,7 @@ class SingleReplicaRound extends Round {
 
   /**
    * Asks the {@link Proposer} of the key, which is its first live replica. A process that is still
-   * connecting waits for that one, so as not to start a rival.
+   * connecting to that replica waits for it, so as not to start a rival.
    */
   static final class ToProposer extends SingleReplicaRound {
     ToProposer(Start start) {
@@ -66,8 +72,10 @@ class SingleReplicaRound extends Round {
 
     @Override
     void askMissing(MemberView.Health health, long now) {
-      int live = members.isConnecting(now) ? replicas.allMask() : health.serving();
-      int candidates = without(intersection(live, replicas.currentMask()), rejected);
+      int expected =
+          intersection(members.beingDialed(replicas, now), members.listedAsServing(replicas));
+      int live = union(health.serving(), expected);
+      int candidates = without(candidatesAmong(live, health), rejected);
       int trusted = without(candidates, health.suspected());
       if (candidates != NONE) {
         int proposer = first(trusted != NONE ? trusted : candidates);

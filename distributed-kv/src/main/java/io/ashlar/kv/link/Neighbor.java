@@ -51,6 +51,7 @@ public final class Neighbor {
   private final PhiAccrualDetector detector = new PhiAccrualDetector(Heartbeat.INTERVAL, GRACE);
   private @Nullable Heartbeat heartbeat;
   private boolean isSuspected;
+  private boolean isStopping;
   private int heartbeats;
   private long detectedNanos;
 
@@ -133,6 +134,16 @@ public final class Neighbor {
    */
   public boolean isSuspected() {
     return isSuspected;
+  }
+
+  /** Records that it has announced its stop. */
+  public void markStopping() {
+    isStopping = true;
+  }
+
+  /** Returns whether it is about to close, so that no write may begin there. */
+  public boolean isStopping() {
+    return isStopping;
   }
 
   /** Returns its time of day at a reading of the local ticker. Requires a heartbeat. */

@@ -43,12 +43,20 @@ public final class MemoryBudget {
    */
   public boolean tryReserve(long held, long bytes) {
     long before = calls.getAndAdd(bytes);
-    if (before > held
-        && before + bytes > Math.max(limit / 8, limit - queued.get() - stored.get()) / 2) {
+    if (before > held && before + bytes > maxCallBytes()) {
       release(bytes);
       return false;
     }
     return true;
+  }
+
+  private long maxCallBytes() {
+    return Math.max(limit / 8, limit - queued.get() - stored.get()) / 2;
+  }
+
+  /** Returns whether calls have used less than three quarters of the memory that they may use. */
+  public boolean hasHeadroom() {
+    return calls.get() < maxCallBytes() / 4 * 3;
   }
 
   public void release(long bytes) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of asynchronous calls, away from the event loop. One thread does that for
- * all calls of an iteration. If a callback blocks it, another thread takes over the queue.
+ * all calls of an iteration. If a callback blocks it, another thread takes over the queue. A second
+ * instance runs the functions of updates in the same way.
  */
 final class Callbacks {
   private static final int MAX_THREADS = 512;
@@ -51,6 +52,7 @@ final class Callbacks {
   /**
    * Creates an empty queue.
    *
+   * @param name the prefix of the threads' names
    * @param onPause is called by the worker after some callbacks, and before it rests
    */
   Callbacks(String name, Machine machine, Runnable onPause) {
@@ -65,7 +67,7 @@ final class Callbacks {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                Threads.daemonFactory(name + "-kv-callbacks"));
+                Threads.daemonFactory(name));
   }
 
   void add(Runnable callback) {

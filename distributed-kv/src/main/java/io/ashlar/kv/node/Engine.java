@@ -28,6 +28,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.peer.ClusterView;
 import io.ashlar.network.peer.PeerStatus;
 import io.ashlar.network.peer.Peers;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +42,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +82,14 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private final MemoryBudget budget;
   private final ScheduledExecutorService executor;
   private final Callbacks callbacks;
+
+  /**
+   * Runs the functions of updates. In one queue with the callbacks, a callback that blocks on an
+   * update would hold up the very function that it waits for.
+   */
+  private final Callbacks functions;
+
+  private final PlannedStop plannedStop;
   private final Message control = new Message();
   private final Queue<Operation<?>> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isAwake = new AtomicBoolean();
@@ -100,6 +108,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   /** Connected nodes that are not members here, and have the metadata of another side of a fork. */
   private final Set<String> forkedNonMembers = new HashSet<>();
 
+  /** The entry of this node in the topology from which it was just removed, or null. */
+  private @Nullable Member formerSelf;
+
   private boolean isInTurn;
   private @Nullable Future<?> heartbeats;
 
@@ -115,11 +126,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     this.budget = budget;
     this.executor = peers.executor();
     long run = settings.random().nextLong() | 1; // Never 0, which marks an unregistered member.
-    callbacks =
-        new Callbacks(
-            settings.cluster().isClient() ? "client" : settings.name(),
-            settings.machine(),
-            this::wake);
+    String process = settings.cluster().isClient() ? "client" : settings.name();
+    callbacks = new Callbacks(process + "-kv-callbacks", settings.machine(), this::wake);
+    functions = new Callbacks(process + "-kv-functions", settings.machine(), () -> {});
     links = new Links(peers, budget, this);
     requests = new MetadataRequests(links, run, this::situation);
     coordinator =
@@ -135,6 +144,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
             links,
             admission,
             this);
+    plannedStop = new PlannedStop(settings, links, coordinator);
     NodeSettings node = settings.node();
     server = node == null ? null : new Server(settings, node, run, peers, links, budget, this);
     executor.execute(() -> turn(this::start));
@@ -214,15 +224,21 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     if (server != null) {
       server.endTurn();
     }
-    callbacks.wake();
+    plannedStop.advance();
+    wakeWorkers();
     links.flush();
-    callbacks.wake();
+    wakeWorkers();
     isInTurn = false;
-    if (!isTicking && (coordinator.isBusy() || !callbacks.isIdle())) {
+    if (!isTicking && (coordinator.isBusy() || !callbacks.isIdle() || plannedStop.isDraining())) {
       isTicking = true;
       Future<?> unused =
           executor.schedule(() -> turn(this::tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private void wakeWorkers() {
+    callbacks.wake();
+    functions.wake();
   }
 
   private void tick() {
@@ -230,6 +246,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     links.updateUnsent();
     coordinator.tick();
     callbacks.check();
+    functions.check();
     wake();
   }
 
@@ -309,6 +326,16 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   @Override
+  public void runFunctions(Runnable task) {
+    functions.add(task);
+  }
+
+  @Override
+  public boolean isHandingOver() {
+    return coordinator.isHandingOver();
+  }
+
+  @Override
   public CompletableFuture<?> define(Request.Define request) {
     return requests.submit(request, settings.nanos(), REQUEST_TIMEOUT_NANOS);
   }
@@ -351,12 +378,13 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       links.all().forEach(neighbor -> sendTopology(neighbor, encoded));
     }
     links.setEpoch(next.epoch());
+    // First, because the heartbeat that reports this topology must also report its handover.
+    coordinator.adopt(next);
     if (server != null) {
       connectMembers(last, next);
       advertise();
       server.adopted(next, encoded);
     }
-    coordinator.adopt(next);
   }
 
   /** The other side may use our bucket ids for other buckets, so no data may be exchanged. */
@@ -380,8 +408,12 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   private void advertise() {
     if (server != null && server.servesClients()) {
-      Map<String, String> addresses =
-          topology.members().stream().collect(Collectors.toMap(Member::name, Member::address));
+      Map<String, String> addresses = new HashMap<>();
+      if (formerSelf != null) {
+        // Clients would otherwise disconnect before they have the responses to their writes.
+        addresses.put(formerSelf.name(), formerSelf.address());
+      }
+      topology.members().forEach(member -> addresses.put(member.name(), member.address()));
       peers.advertise(
           SERVICE, new ClusterView(topology.clusterId(), topology.version(), addresses));
     }
@@ -412,7 +444,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       }
     }
     for (Member member : last.members()) {
-      if (next.member(member.name()) == null && settings.sharedPeers() == null) {
+      if (next.member(member.name()) == null) {
+        if (member.name().equals(cluster.self())) {
+          formerSelf = member;
+        }
         Future<?> unused =
             executor.schedule(
                 () -> turn(() -> forget(member.name())),
@@ -423,7 +458,11 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   private void forget(String name) {
-    if (topology.member(name) == null) {
+    if (name.equals(settings.cluster().self())) {
+      formerSelf = null;
+      advertise();
+    }
+    if (topology.member(name) == null && settings.sharedPeers() == null) {
       peers.remove(name);
     }
   }
@@ -448,12 +487,14 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       }
       server.connected(neighbor);
     }
+    plannedStop.onConnected(neighbor);
   }
 
   @Override
   public void disconnected(Neighbor neighbor) {
     beginTurn();
     forkedNonMembers.remove(neighbor.name);
+    plannedStop.onDisconnected(neighbor);
     coordinator.disconnected(neighbor);
     if (server != null) {
       server.connectionChanged(neighbor);
@@ -478,7 +519,10 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   private void onControl(Neighbor from) {
-    if (from.isClient()) {
+    if (control.type == MessageType.STOP_ACK) {
+      plannedStop.onAcknowledged(from);
+      return;
+    } else if (from.isClient()) {
       Request request = Request.read(control.body());
       if (!request.needsAdministrator()) {
         forward(from, control.call, request);
@@ -488,6 +532,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     switch (control.type) {
       case HEARTBEAT -> onHeartbeat(from, Heartbeat.read(control.body()));
       case TOPOLOGY -> onTopology(from, Topology.read(control.body()));
+      case STOP -> plannedStop.onPeerStopping(from);
       case REQUEST ->
           Objects.requireNonNull(server)
               .onRequest(from, control.call, Request.read(control.body()));
@@ -509,6 +554,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   private void onHeartbeat(Neighbor from, Heartbeat heartbeat) {
     Heartbeat last = from.heartbeat();
     from.onHeartbeat(heartbeat, settings.nanos());
+    coordinator.onHeartbeat();
     if (!heartbeat.hasSameEffect(last)) {
       requests.tick(settings.nanos());
       if (server != null) {
@@ -573,6 +619,12 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   // The end
 
+  /** Begins a planned stop, and returns a future of its end. Called once, by any thread. */
+  CompletableFuture<Boolean> drain() {
+    execute(plannedStop::begin);
+    return plannedStop.drained;
+  }
+
   boolean isInLoop() {
     return Thread.currentThread().equals(thread);
   }
@@ -599,7 +651,9 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       coordinator.failAll(" before " + settings.name() + " was closed", closedException());
       requests.failAll(closedException());
       callbacks.close();
+      functions.close();
       links.close();
+      plannedStop.drained.complete(false);
     }
   }
 }

@@ -9,11 +9,13 @@ import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.UnknownOutcomeException;
 import io.ashlar.kv.coordinator.Admission;
+import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.Coordinator;
 import io.ashlar.kv.coordinator.KvStats;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.Operation.Delivery;
 import io.ashlar.kv.coordinator.OperationKind;
+import io.ashlar.kv.coordinator.Update;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.ClusterTime;
 import io.ashlar.kv.topology.BucketDefinition;
@@ -32,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -66,6 +69,9 @@ public final class KvRuntime {
   /** How long the running nodes need to connect to a node that has just started. */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** How much longer than the timeout a thread waits for the {@link #close} of another one. */
+  private static final long MAX_STOP_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   public final KvSettings settings;
   public final MemoryBudget budget;
 
@@ -77,6 +83,7 @@ public final class KvRuntime {
   private volatile long firstHeardNanos;
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
   /** Starts a node or a client, and leaves nothing open if that fails. */
   public KvRuntime(KvSettings settings) {
@@ -194,8 +201,9 @@ public final class KvRuntime {
 
   /** Hands a call to the event loop, or throws the reason why it cannot begin. */
   private void submit(Operation<?> operation, long now, long leftNanos, Delivery delivery) {
-    requireOpen();
-    if (leftNanos <= 0) {
+    if (!mayBegin(operation)) {
+      throw engine.closedException();
+    } else if (leftNanos <= 0) {
       throw new DeadlineExceededException(settings.name());
     }
     OverloadedException overload = operation.admit(now, now + leftNanos, delivery);
@@ -203,7 +211,60 @@ public final class KvRuntime {
       engine.coordinator.stats.addRejected(operation.kind());
       throw overload;
     }
-    engine.submit(operation);
+    // A close() that began meanwhile may have found no call to wait for.
+    if (mayBegin(operation)) {
+      engine.submit(operation);
+    } else {
+      operation.reject(engine.closedException());
+    }
+  }
+
+  private boolean mayBegin(Operation<?> operation) {
+    return operation.continuesCall() ? !engine.isEnded() : !isClosed();
+  }
+
+  /** Begins a call that consists of several operations. Throws if this store is closing. */
+  public CompoundCall beginCompound() {
+    requireOpen();
+    CompoundCall call = new CompoundCall(engine.coordinator.admission);
+    if (isClosed()) { // As in submit, the call counts before the last check.
+      call.close();
+      throw engine.closedException();
+    }
+    return call;
+  }
+
+  /**
+   * Carries out an update and waits for it. If it has no competitors, this thread runs its
+   * function.
+   *
+   * @return the exception that ended its function, or null if its result was written
+   */
+  public @Nullable Throwable update(Update update) {
+    requireMayBlock();
+    KvStats stats = engine.coordinator.stats;
+    boolean isTimed = stats.hasTimers();
+    long start = settings.nanos();
+    long left = timeLeftNanos(start, timeoutNanos);
+    submit(update, start, left, isTimed ? Delivery.AWAITED_AND_TIMED : Delivery.AWAITED);
+    try {
+      while (!update.future.isDone()) {
+        int renewals = update.renewals();
+        CompletableFuture<Runnable> task = update.callerTask();
+        boolean hasEnded = tryAwait(CompletableFuture.anyOf(update.future, task), left);
+        if (task.isDone()) {
+          update.runCallerTask();
+        } else if (!hasEnded && renewals == update.renewals()) {
+          throw timedOut(update.kind());
+        }
+      }
+      return resultOf(update.future);
+    } finally {
+      update.cancel(); // If this thread has given up, it cannot run the function any more.
+      if (isTimed) {
+        stats.time(update.kind(), settings.nanos() - start);
+      }
+    }
   }
 
   // Waiting
@@ -227,34 +288,49 @@ public final class KvRuntime {
     }
   }
 
-  /**
-   * Waits for a future. A failure is rethrown with the caller's stack trace, which is more useful
-   * than the event loop's.
-   */
   private <T extends @Nullable Object> T await(
       CompletableFuture<T> future, long nanos, OperationKind kind) {
+    if (!tryAwait(future, nanos)) {
+      throw timedOut(kind);
+    }
+    return resultOf(future);
+  }
+
+  /** Waits a little longer than the given time, and returns whether the future has completed. */
+  private boolean tryAwait(CompletableFuture<?> future, long nanos) {
     try {
       settings.machine().blocking().await(future, Math.max(nanos, 0) + SLACK_NANOS);
-      return future.get();
-    } catch (ExecutionException e) {
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallAbandonedException(
+          "a call to " + settings.name() + " was interrupted, and may continue until its deadline",
+          e);
+    } catch (ExecutionException | TimeoutException e) {
+      // The future tells which of them it was.
+    }
+    return future.isDone();
+  }
+
+  /**
+   * Returns the result of a completed future. A failure is rethrown with the caller's stack trace,
+   * which is more useful than the event loop's.
+   */
+  private static <T extends @Nullable Object> T resultOf(CompletableFuture<T> future) {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
       RuntimeException failure =
           e.getCause() instanceof RuntimeException cause
               ? cause
               : new IllegalStateException(e.getCause());
       failure.setStackTrace(new Throwable().getStackTrace());
       throw failure;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CallAbandonedException(
-          "a call to " + settings.name() + " was interrupted, and continues until its deadline", e);
-    } catch (TimeoutException e) {
-      requireOpen();
-      throw blockedEventLoop(kind);
     }
   }
 
   /** No replica is at fault here. A write may have been sent before the event loop was blocked. */
-  private RuntimeException blockedEventLoop(OperationKind kind) {
+  private RuntimeException timedOut(OperationKind kind) {
+    requireOpen();
     String message = "the event loop of " + settings.name() + " is blocked; the log has its stack";
     return kind == OperationKind.WRITE
         ? new UnknownOutcomeException(message)
@@ -355,9 +431,14 @@ public final class KvRuntime {
     return heard == nodes.size() || (heard > 0 && settings.nanos() - firstHeardNanos > DIAL_NANOS);
   }
 
-  /** Waits briefly between two polls or retries. Throws if the caller's deadline has passed. */
+  /** Waits briefly between two polls. Throws if this is closed, or the deadline has passed. */
   public void pause() {
     requireOpen();
+    backOff();
+  }
+
+  /** Waits briefly before a step is retried. Throws if the caller's deadline has passed. */
+  public void backOff() {
     requireMayBlock();
     Deadline deadline = Deadline.current();
     if (deadline != null && deadline.leftNanos() <= 0) {
@@ -369,7 +450,7 @@ public final class KvRuntime {
       Thread.currentThread().interrupt();
       throw new CallAbandonedException("the caller of " + settings.name() + " was interrupted", e);
     } catch (ExecutionException | TimeoutException e) {
-      // The pause is over, and this is still open.
+      // The pause is over.
     }
   }
 
@@ -424,19 +505,44 @@ public final class KvRuntime {
     CompletableFuture<?> unused = ended.thenRun(action);
   }
 
-  /** Stops everything. In an event loop, another thread does that. Idempotent. */
+  /**
+   * Rejects new calls, {@linkplain PlannedStop drains}, and then stops everything. An event loop
+   * cannot wait for that, so another thread finishes it there. Idempotent.
+   */
   public void close() {
     if (isClosed.compareAndSet(false, true)) {
-      ended.complete(true);
-      if (mayBlock()) {
-        stop();
-      } else {
-        settings.machine().occasional(settings.name(), "kv-close").execute(this::stop);
-      }
+      drainAndStop();
+    } else if (mayBlock()) {
+      // If this is a shutdown hook, returning early would end the process in the middle of a drain.
+      long limit = timeoutNanos + MAX_STOP_NANOS;
+      stopped.copy().completeOnTimeout(false, limit, TimeUnit.NANOSECONDS).join();
+    }
+  }
+
+  private void drainAndStop() {
+    CompletableFuture<Boolean> drained = engine.drain();
+    if (mayBlock()) {
+      // The event loop ends the drain in time, unless it is blocked itself.
+      long limit = timeoutNanos + PlannedStop.GRACE_NANOS;
+      drained.completeOnTimeout(false, limit, TimeUnit.NANOSECONDS).join();
+      stop();
+    } else {
+      CompletableFuture<?> unused =
+          drained.thenRunAsync(
+              this::stop, settings.machine().occasional(settings.name(), "kv-close"));
     }
   }
 
   private void stop() {
+    try {
+      ended.complete(true);
+      closeParts();
+    } finally {
+      stopped.complete(true);
+    }
+  }
+
+  private void closeParts() {
     Server server = engine.server;
     if (server != null) {
       server.closeGroup();

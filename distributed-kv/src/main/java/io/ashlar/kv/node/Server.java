@@ -59,6 +59,9 @@ public final class Server implements Controller.Environment {
 
     void execute(Runnable task);
 
+    /** Returns the value of {@link Heartbeat#isHandingOver}. */
+    boolean isHandingOver();
+
     /** Runs a task after the connections and timers have had their turn. */
     void executeLater(Runnable task);
   }
@@ -314,9 +317,11 @@ public final class Server implements Controller.Environment {
     }
   }
 
-  /** Reports progress immediately, because a start or a move waits for it. */
+  /** Reports progress immediately, because a start, a move or a new proposer waits for it. */
   void endTurn() {
-    if (lastHeartbeat != null && !lastHeartbeat.progress().hasSameEffect(progress())) {
+    if (lastHeartbeat != null
+        && (!lastHeartbeat.progress().hasSameEffect(progress())
+            || lastHeartbeat.isHandingOver() != loop.isHandingOver())) {
       announce();
     }
   }
@@ -345,6 +350,7 @@ public final class Server implements Controller.Environment {
         topology(),
         health(),
         disk != null && disk.state().isEmpty(),
+        loop.isHandingOver(),
         new Heartbeat.Memory(budget.stored(), budget.limit()),
         progress());
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param placement the configured partitions and hosts, on which the initial members must agree
  */
 public record Handshake(long clusterId, boolean hasDirectory, String placement) {
-  private static final int VERSION = 6;
+  private static final int VERSION = 7;
 
   public byte[] encode() {
     return Fields.encode(out -> {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param votes whether the group counts its vote
  * @param health whether it can serve requests
  * @param isEmpty whether it began with an empty directory, and has never caught up since
+ * @param isHandingOver whether it still runs proposals for partitions that have a new proposer
  */
 public record Heartbeat(
     long millis,
@@ -30,6 +31,7 @@ public record Heartbeat(
     boolean votes,
     Health health,
     boolean isEmpty,
+    boolean isHandingOver,
     Memory memory,
     Progress progress) {
   /** Whether a node can serve requests. The order of the constants is part of the format. */
@@ -73,6 +75,7 @@ public record Heartbeat(
     Fields.writeBoolean(out, votes);
     Fields.writeEnum(out, health);
     Fields.writeBoolean(out, isEmpty);
+    Fields.writeBoolean(out, isHandingOver);
     out.writeVarint(memory.storedBytes);
     out.writeVarint(memory.limitBytes);
     out.writeVarint(progress.incarnation());
@@ -95,6 +98,7 @@ public record Heartbeat(
         Fields.readBoolean(in),
         Fields.readBoolean(in),
         Fields.readEnum(in, Health.values()),
+        Fields.readBoolean(in),
         Fields.readBoolean(in),
         new Memory(in.readVarint(), in.readVarint()),
         new Progress(

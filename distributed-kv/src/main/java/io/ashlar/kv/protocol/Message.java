@@ -131,6 +131,13 @@ public final class Message {
     return number;
   }
 
+  /**
+   * Returns the version of the topology by which the sender of a {@code PROPOSE} chose this node.
+   */
+  public long topologyVersion() {
+    return number;
+  }
+
   /** Returns whether the response to a {@code PROPOSE} reports a write. */
   public boolean isApplied() {
     return number != 0;

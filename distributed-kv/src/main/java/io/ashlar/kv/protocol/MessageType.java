@@ -51,7 +51,13 @@ public enum MessageType {
   PREPARE,
 
   /** Asks a node to carry out a {@link Swap}. It goes to the coordinator's lane. */
-  PROPOSE;
+  PROPOSE,
+
+  /** Announces that a node is about to close, so that no further write begins there. */
+  STOP,
+
+  /** Acknowledges a {@link #STOP}: none of the sender's writes depends on that node any more. */
+  STOP_ACK;
 
   /** Returns whether this is a response. */
   public boolean isResponse() {

@@ -31,7 +31,9 @@ public enum Rejection {
   /** A proposer has sent the write to the replicas, and it may take effect. */
   UNDECIDED(false, "was interrupted while it proposed the write"),
   /** The caller may still have time, because it underestimates the ticker of the proposer. */
-  OVERDUE(true, "could not propose the write before its deadline");
+  OVERDUE(true, "could not propose the write before its deadline"),
+  /** The node has no proposal for the key and begins none, so the next replica can propose. */
+  STOPPING(false, "is stopping");
 
   /** Whether the same request can succeed a moment later. */
   public final boolean isTransient;

@@ -30,7 +30,7 @@ import java.util.function.Function;
 /**
  * Administers a cluster that spans {@link Regions}, while a client writes without a pause. Each
  * operation must succeed at its first attempt, and no write may fail, except that some can have an
- * unknown outcome when a node leaves or crashes.
+ * unknown outcome when a node crashes.
  */
 final class DistantOperations {
   private enum Operation {
@@ -63,8 +63,7 @@ final class DistantOperations {
 
   private final List<Throwable> failures = new ArrayList<>();
 
-  /** Whether a node is leaving the cluster, or has crashed. */
-  private boolean isNodeDeparting;
+  private boolean hasNodeCrashed;
 
   private Future<?> metadataWrite = CompletableFuture.completedFuture(null);
 
@@ -118,18 +117,17 @@ final class DistantOperations {
   /** These writes begin at one replica, and cannot be retried if its response is lost. */
   private boolean isDocumented(Key key, Throwable failure) {
     boolean beginsAtOneReplica = key.model() == Model.SIBLINGS || key.model() == Model.CONDITIONAL;
-    return isNodeDeparting && beginsAtOneReplica && failure instanceof UnknownOutcomeException;
+    return hasNodeCrashed && beginsAtOneReplica && failure instanceof UnknownOutcomeException;
   }
 
   private void perform(Operation operation) {
     String member = stage.any(stage.nodes.members());
     regions.arrange(member);
-    isNodeDeparting = operation != Operation.JOIN_AND_LEAVE && operation != Operation.BACKUP;
+    hasNodeCrashed = operation == Operation.HEAL;
     switch (operation) {
       case JOIN_AND_LEAVE -> {
         admitNextNode(ClusterChange::join);
         regions.arrange(member);
-        isNodeDeparting = true;
         change(ClusterChange.leave(member));
       }
       case REPLACE -> admitNextNode(joiner -> ClusterChange.replace(member, joiner));

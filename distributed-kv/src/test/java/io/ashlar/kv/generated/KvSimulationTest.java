@@ -142,6 +142,28 @@ class KvSimulationTest {
   }
 
   @Test
+  void plannedStopsFailNoCall() {
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(3, 6, 500));
+
+    Map<String, Integer> reached = sweep(PlannedStops.check(), plan);
+
+    if (isExhaustive(plan, 3)) {
+      assertThat(reached.keySet()).containsAll(PlannedStops.situations());
+    }
+  }
+
+  @Test
+  void sharedWritesAreLinearizable() {
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(2, 12, 2_000));
+
+    Map<String, Integer> reached = sweep(SharedWrites.check(), plan);
+
+    if (isExhaustive(plan, 2)) {
+      assertThat(reached.keySet()).containsAll(SharedWrites.SITUATIONS);
+    }
+  }
+
+  @Test
   void sameSeedGivesTheSameTrace() {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }

@@ -150,8 +150,8 @@ enum Mutant {
   STARTS_A_RIVAL_WHILE_CONNECTING(
       episodic(Episode.CONTENTION, "only the first replica"),
       "coordinator/SingleReplicaRound",
-      "members.isConnecting(now)",
-      "false"),
+      "union(health.serving(), expected)",
+      "health.serving()"),
   RESENDS_A_WRITE_AFTER_A_LOST_CONNECTION(
       episodic(Episode.RIVAL_PROPOSERS, "linearizable"),
       "coordinator/QuorumOperation",

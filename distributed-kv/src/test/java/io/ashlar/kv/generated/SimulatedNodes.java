@@ -147,6 +147,7 @@ public final class SimulatedNodes implements NodeProgram {
   private final Map<String, List<String>> configurations = new HashMap<>();
   private final Map<String, CrashFileSystem> backups = new HashMap<>();
   private final Set<String> restoring = new HashSet<>();
+  private final Map<String, CompletableFuture<Boolean>> stops = new HashMap<>();
   private final Map<String, Integer> boots = new HashMap<>();
 
   /** A dead process closes nothing, but this JVM must let go of its directories. */
@@ -187,7 +188,7 @@ public final class SimulatedNodes implements NodeProgram {
   boolean isClientLocal;
 
   /** Whether processes that start from now on support {@link #close}, which slows them down. */
-  boolean isClosable;
+  public boolean isClosable;
 
   /** Changes the options of the processes that start from now on. */
   public Consumer<KvStoreBuilder<?>> options = builder -> {};
@@ -287,6 +288,7 @@ public final class SimulatedNodes implements NodeProgram {
   @Override
   public void start(SimulatedNode node) {
     backUpOrRestore(node);
+    stops.put(node.name(), new CompletableFuture<>());
     String[] members =
         configurations.get(node.name()).stream().map(SimulatedNodes::member).toArray(String[]::new);
     KvStore store =
@@ -350,21 +352,34 @@ public final class SimulatedNodes implements NodeProgram {
         Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /** Closes a process in one event, because its threads cannot wait for each other. */
+  /** Closes a process, and runs the simulation until it has stopped. */
   public void close(String name) {
-    call(
-            name,
-            at -> {
-              servers.remove(name);
-              isClosing = true;
-              try {
-                at.store.close();
-              } finally {
-                isClosing = false;
-              }
-              return CompletableFuture.completedFuture(true);
-            })
-        .join();
+    CompletableFuture<?> stopped = beginClose(name);
+    assertThat(simulation.runUntil(stopped::isDone, Duration.ofSeconds(30)))
+        .as("%s has stopped", name)
+        .isTrue();
+  }
+
+  /** Begins to close a process, and returns a future of its stop. */
+  public CompletableFuture<?> beginClose(String name) {
+    return begin(
+        name,
+        at -> {
+          at.store.close();
+          return stops.get(name);
+        });
+  }
+
+  /** Stops a drained process in one event, because its threads cannot wait for each other. */
+  private void stop(String name, Runnable task) {
+    servers.remove(name);
+    isClosing = true;
+    try {
+      task.run();
+    } finally {
+      isClosing = false;
+    }
+    stops.get(name).complete(true);
   }
 
   private <B extends KvStoreBuilder<B>> B configure(B builder, SimulatedNode node) {
@@ -381,9 +396,11 @@ public final class SimulatedNodes implements NodeProgram {
         builder,
         new Machine(
             purpose ->
-                purpose.equals("kv-group")
-                    ? task -> node.executor().execute(() -> reopenGroup(task))
-                    : threadOf(node, purpose),
+                switch (purpose) {
+                  case "kv-group" -> task -> node.executor().execute(() -> reopenGroup(task));
+                  case "kv-close" -> task -> node.executor().execute(() -> stop(node.name(), task));
+                  default -> threadOf(node, purpose);
+                },
             () -> "boot " + boots.getOrDefault(node.name(), 0),
             (path, lsm) -> open(path, lsm, node),
             path -> usableBytes(node.name(), path),
@@ -584,6 +601,10 @@ public final class SimulatedNodes implements NodeProgram {
   public NodeState state(String name) {
     Incarnation incarnation = incarnations.get(name);
     return incarnation == null ? NodeState.UNREACHABLE : incarnation.runtime().state();
+  }
+
+  boolean isReadable(String name) {
+    return state(name) == NodeState.SERVING;
   }
 
   /** Returns the running nodes by name. */

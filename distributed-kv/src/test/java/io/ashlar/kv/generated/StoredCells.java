@@ -29,7 +29,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at the cells that nodes hold, between two events. Keys and values are strings. */
-final class StoredCells {
+public final class StoredCells {
   private static final Format<Object> TEXT = CompactCodec.ofDefaults().format((Type) String.class);
 
   private StoredCells() {}
@@ -38,7 +38,7 @@ final class StoredCells {
     return KeyLayout.of(topology.bucket(bucket).id(), topology.partitions(), TEXT.encode(key));
   }
 
-  static ReplicaSet replicasOf(Topology topology, String bucket, String key) {
+  public static ReplicaSet replicasOf(Topology topology, String bucket, String key) {
     return topology
         .tableOf(topology.bucket(bucket))
         .get(KeyLayout.partition(keyOf(topology, bucket, key)));

@@ -45,6 +45,18 @@ class NeighborTest {
   private static Heartbeat heartbeat(long nanos) {
     Heartbeat.Memory memory = new Heartbeat.Memory(0, 1);
     return new Heartbeat(
-        0, nanos, 1, "", 1, 1, false, true, Heartbeat.Health.OK, false, memory, Progress.NONE);
+        0,
+        nanos,
+        1,
+        "",
+        1,
+        1,
+        false,
+        true,
+        Heartbeat.Health.OK,
+        false,
+        false,
+        memory,
+        Progress.NONE);
   }
 }

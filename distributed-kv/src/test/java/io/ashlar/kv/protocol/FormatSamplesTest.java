@@ -195,6 +195,7 @@ class FormatSamplesTest {
             false,
             Heartbeat.Health.STALLED,
             true,
+            false,
             new Heartbeat.Memory(4, 5),
             new Progress(6, 7, 8, 9, 10, 11, 12));
     assertThat(Heartbeat.read(Fields.input(add("heartbeat", Fields.encode(heartbeat::write)))))

@@ -35,7 +35,7 @@ class FormatsTest {
     newer[0]++;
 
     assertThatThrownBy(() -> Handshake.decode(newer))
-        .hasMessageContaining("format version 7, this release reads 6");
+        .hasMessageContaining("format version 8, this release reads 7");
     assertThat(own.conflict("a", Handshake.decode(own.encode()), "b")).isNull();
     assertThat(own.conflict("a", new Handshake(2, true, ""), "b"))
         .contains("another or an earlier cluster");

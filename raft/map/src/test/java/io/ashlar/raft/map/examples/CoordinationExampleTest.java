@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.Cluster;
+import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.Condition;
 import io.ashlar.raft.map.FencedLock;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,21 @@ class CoordinationExampleTest {
   }
 
   @Test
+  void closingAMapAndThenItsClientReleasesItsLocksAndLeases() {
+    RaftClient client = RaftClient.connect(Cluster.ofClient(members));
+    ReplicatedMap leaving = ReplicatedMap.of(client);
+    leaving.lock("report", Duration.ofHours(1)).acquire().join();
+    leaving.put("servers/1", ONE, leaving.lease(Duration.ofHours(1)));
+
+    leaving.close();
+    client.close();
+
+    assertThat(map.leases()).isEmpty();
+    assertThat(map.get("servers/1")).isNull();
+    assertThat(map.lock("report").tryAcquire()).isPresent();
+  }
+
+  @Test
   void releaseReturnsWhenTheLockIsFree() {
     FencedLock.Hold hold = map.lock("report").acquire().join();
 
@@ -132,6 +149,36 @@ class CoordinationExampleTest {
       assertThatThrownBy(() -> map.put("late", ONE, lease))
           .isInstanceOf(LeaseExpiredException.class);
     }
+  }
+
+  @Test
+  void everyInstanceKnowsWhichOthersAreAlive() {
+    ReplicatedMap other = ReplicatedMap.of(node.client());
+    other.put("instances/web-2", ONE, other.lease(Duration.ofSeconds(10)));
+    byte[] address = "host1:8080".getBytes(UTF_8);
+    // snippet: register
+    Lease lease = map.lease(Duration.ofSeconds(10));
+    map.put("instances/web-1", address, lease);
+
+    Listing listing = map.list("instances/");
+    Set<String> alive = ConcurrentHashMap.newKeySet();
+    listing.entries().forEach(entry -> alive.add(entry.key()));
+    Watch watch = map.watch("instances/", listing.revision());
+    // end
+    assertThat(alive).containsOnly("instances/web-1", "instances/web-2");
+
+    other.close();
+
+    // snippet: follow
+    for (WatchEvent event : watch.next(WAIT)) {
+      if (event.isDeletion()) {
+        alive.remove(event.entry().key());
+      } else {
+        alive.add(event.entry().key());
+      }
+    }
+    // end
+    assertThat(alive).containsOnly("instances/web-1");
   }
 
   @Test

@@ -1,0 +1,370 @@
+package io.ashlar.kv.coordinator;
+
+import static io.ashlar.kv.topology.ReplicaSet.MAJORITY;
+
+import io.ashlar.kv.OverloadedException;
+import io.ashlar.kv.coordinator.Evaluation.Outcome;
+import io.ashlar.kv.coordinator.Operation.Delivery;
+import io.ashlar.kv.version.Cell;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The updates of one key through one bucket object. Those that arrive during a write share the next
+ * one, as in a group commit. A queue exists only while it has updates. Confined to the event loop.
+ *
+ * <p>The updates that will share the next write are the <i>batch</i>, and the others are
+ * <i>waiting</i>. A batch passes through three states:
+ *
+ * <ol>
+ *   <li><b>Reading</b> the key. The waiting updates join the batch when the value arrives.
+ *   <li><b>Evaluating</b> the functions, outside the event loop.
+ *   <li><b>Writing</b> the last result, on the condition that the key still has the value that was
+ *       read. A conflict returns the current value, and the batch evaluates again.
+ * </ol>
+ *
+ * <p>These invariants make the outcome equal to that of the same updates one after another:
+ *
+ * <ul>
+ *   <li>A caller gets the result or the exception of its function only after the write has
+ *       succeeded, because it may depend on the result of an earlier function.
+ *   <li>If all functions throw, nothing is written, so no write confirms the value. An exception
+ *       then counts only if the value was requested after its update had arrived.
+ *   <li>An update that ends before its write is sent has no effect, because the rest of the batch
+ *       starts again without it.
+ *   <li>The proposer accepts a write only until the earliest deadline of its updates, so it cannot
+ *       overwrite a write that began after one of them had failed. The others still wait for the
+ *       response.
+ * </ul>
+ */
+final class UpdateQueue implements Operation.Sharers {
+  private final Updater updater;
+  private final Coordinator coordinator;
+  private final Binding binding;
+  private final byte[] key;
+
+  private Set<Update> waiting = new LinkedHashSet<>();
+  private Set<Update> batch = new LinkedHashSet<>();
+
+  /** The updates of the batch that arrived after its value had been requested. */
+  private Set<Update> latecomers = Set.of();
+
+  /** The read or the write in progress, or null while the batch is evaluating. */
+  private @Nullable QuorumOperation<?> step;
+
+  /** The evaluation that is running or being written, or null while the batch is reading. */
+  private @Nullable Evaluation evaluation;
+
+  /**
+   * Whether the batch starts again because one of its updates has ended. It then admits no others,
+   * or a stream of updates with short deadlines could keep it from ever being written.
+   */
+  private boolean isRepeating;
+
+  /** The memory of the last step, whose values are still in use. */
+  private long heldBytes;
+
+  UpdateQueue(Updater updater, byte[] key) {
+    this.updater = updater;
+    this.coordinator = updater.coordinator;
+    this.binding = updater.binding;
+    this.key = key;
+  }
+
+  void add(Update update) {
+    update.queue = this;
+    waiting.add(update);
+    if (batch.isEmpty()) {
+      read();
+    }
+  }
+
+  // Reading
+
+  /** Reads the key for the rest of the batch, or else for the waiting updates. */
+  private void read() {
+    abandonStep();
+    dropAbandoned();
+    isRepeating &= !batch.isEmpty();
+    admitWaiting();
+    if (batch.isEmpty()) {
+      updater.retire(key, this);
+    } else {
+      begin(new ReadOperation(coordinator, binding, key, MAJORITY));
+    }
+  }
+
+  private void repeat() {
+    isRepeating = true;
+    read();
+  }
+
+  /** Moves the waiting updates into the batch, and returns them. */
+  private Set<Update> admitWaiting() {
+    if (isRepeating || waiting.isEmpty()) {
+      return Set.of();
+    }
+    Set<Update> admitted = waiting;
+    waiting = new LinkedHashSet<>();
+    admitted.forEach(update -> update.hasJoinedABatch = true);
+    batch.addAll(admitted);
+    return admitted;
+  }
+
+  /** Starts a read or a write, which continues for as long as any update waits for it. */
+  private void begin(QuorumOperation<?> next) {
+    long now = coordinator.now;
+    step = next;
+    next.sharedBy = this;
+    next.startNanos = now;
+    next.deadlineNanos = now + timesLeft().max(Long::compare).orElseThrow();
+    coordinator.beginShared(next);
+  }
+
+  private Stream<Long> timesLeft() {
+    return batch.stream().map(update -> update.deadlineNanos - coordinator.now);
+  }
+
+  @Override
+  public void onStepEnded(Operation<?> ended, @Nullable Throwable failure) {
+    if (!ended.equals(step)) {
+      coordinator.admission.shrink(ended.reservedBytes); // It was abandoned.
+      return;
+    }
+    step = null;
+    heldBytes = ended.reservedBytes;
+    if (ended instanceof ConditionalWrite write) {
+      onWriteEnded(write, Objects.requireNonNull(evaluation), failure);
+    } else if (failure != null) {
+      failBatch(failure);
+    } else {
+      ReadOperation read = (ReadOperation) ended;
+      evaluate(read.result().whole(), read.bound.type());
+    }
+  }
+
+  // Evaluating
+
+  private void evaluate(Cell found, int type) {
+    latecomers = admitWaiting();
+    dropAbandoned();
+    if (batch.isEmpty()) {
+      read();
+      return;
+    }
+    evaluation = new Evaluation(coordinator, this, List.copyOf(batch), found, type);
+    Update first = batch.iterator().next();
+    if (batch.size() > 1) {
+      coordinator.runFunctions(evaluation);
+      return;
+    }
+    first.suspendTimeout(); // The time of its own function does not count against a caller.
+    if (first.delivery() == Delivery.CALLBACK) {
+      coordinator.runFunctions(evaluation);
+    } else {
+      first.callerTask().complete(evaluation);
+    }
+  }
+
+  /** Writes the result of an evaluation, unless it is no longer valid. */
+  void onEvaluated(Evaluation done) {
+    if (!done.equals(evaluation)) {
+      return; // All its updates have ended.
+    }
+    dropAbandoned();
+    List<Update> evaluated = done.outcomes.stream().map(Outcome::update).toList();
+    if (evaluated.isEmpty() || !batch.containsAll(evaluated)) {
+      batch.forEach(Update::renewTimeout);
+      repeat();
+      return;
+    }
+    postponeAllBut(evaluated);
+    batch.forEach(Update::renewTimeout);
+    if (done.result != null) {
+      write(done, done.result);
+      return;
+    }
+    for (Outcome outcome : done.outcomes) {
+      if (!latecomers.contains(outcome.update())) {
+        takeOut(outcome.update()).endWith(outcome.thrown());
+      }
+    }
+    read();
+  }
+
+  /** Returns the updates that an evaluation has left out to the head of the queue. */
+  private void postponeAllBut(List<Update> evaluated) {
+    if (evaluated.size() < batch.size()) {
+      Set<Update> postponed = batch;
+      evaluated.forEach(postponed::remove);
+      postponed.addAll(waiting);
+      waiting = postponed;
+      batch = new LinkedHashSet<>(evaluated);
+    }
+  }
+
+  // Writing
+
+  private void write(Evaluation done, Cell result) {
+    releaseMemory(); // The write reserves it again.
+    long timeToLiveMillis = result.isTombstone() ? 0 : updater.timeToLiveMillis;
+    int conflicts = batch.stream().mapToInt(update -> update.conflicts).max().orElseThrow();
+    long earliestDeadline = coordinator.now + timesLeft().min(Long::compare).orElseThrow();
+    begin(
+        new ConditionalWrite(coordinator, binding, key, result, timeToLiveMillis)
+            .expecting(done.found, conflicts, done.keepsExpiry)
+            .shared(earliestDeadline, done.earlierResultBytes));
+  }
+
+  private void onWriteEnded(ConditionalWrite write, Evaluation done, @Nullable Throwable failure) {
+    if (failure instanceof OverloadedException) {
+      onNoCapacity(done, failure);
+      return;
+    } else if (failure != null) {
+      failBatch(failure);
+      return;
+    }
+    // The time that the updates have waited for this write does not count against their own.
+    waiting.stream().filter(update -> !update.hasJoinedABatch).forEach(Update::renewTimeout);
+    Cell conflict = write.conflict();
+    if (write.isWithdrawn()) {
+      repeat();
+    } else if (conflict != null) {
+      onConflict(conflict, write.bound.type());
+    } else {
+      onWritten(done);
+    }
+  }
+
+  private void onWritten(Evaluation done) {
+    List<Outcome> outcomes = outcomesOfBatch(done);
+    // The results occupy memory until the last caller has received its own.
+    outcomes.get(outcomes.size() - 1).update().reservedBytes += heldBytes;
+    heldBytes = 0;
+    outcomes.forEach(outcome -> takeOut(outcome.update()).endWith(outcome.thrown()));
+    read();
+  }
+
+  private void onConflict(Cell found, int type) {
+    for (Update update : List.copyOf(batch)) {
+      update.conflicts++;
+      if (update.conflicts > 1
+          && coordinator.now - update.startNanos > coordinator.timeoutNanos()) {
+        String reason = "other writes of its key came first " + update.conflicts + " times";
+        takeOut(update).fail(update.overloaded(reason));
+      } else {
+        update.renewTimeout();
+      }
+    }
+    isRepeating = false;
+    evaluate(found, type);
+  }
+
+  /**
+   * Fails the updates whose results are about as large as the value that did not fit. The others
+   * start again, because a deletion or a much smaller value may succeed.
+   */
+  private void onNoCapacity(Evaluation done, Throwable failure) {
+    Cell rejected = Objects.requireNonNull(done.result);
+    int minFailedBytes = rejected.isTombstone() ? 0 : rejected.length / 2;
+    for (Outcome outcome : outcomesOfBatch(done)) {
+      if (outcome.valueBytes() >= minFailedBytes) {
+        takeOut(outcome.update()).fail(failure);
+      }
+    }
+    repeat();
+  }
+
+  private List<Outcome> outcomesOfBatch(Evaluation done) {
+    return done.outcomes.stream().filter(outcome -> batch.contains(outcome.update())).toList();
+  }
+
+  // Updates that end early
+
+  /** Returns the read or the write that an update takes part in, or null. */
+  @Nullable QuorumOperation<?> stepOf(Update update) {
+    return batch.contains(update) ? step : null;
+  }
+
+  /** Does the periodic work for one update. */
+  void tick(Update update) {
+    if (update.isCancelled() && stepOf(update) == null) {
+      update.endWith(new CancellationException());
+    } else if (step != null && step.isStranded() && !waiting.isEmpty()) {
+      moveWaitingToNewQueue();
+    }
+  }
+
+  /**
+   * Moves the waiting updates to a new queue, which competes with this one. The batch has to wait
+   * out its deadlines for a proposer that has failed, but the others can use the next proposer.
+   */
+  private void moveWaitingToNewQueue() {
+    updater.retire(key, this);
+    List<Update> moved = List.copyOf(waiting);
+    waiting.clear();
+    moved.forEach(update -> updater.queueOf(key).add(update));
+  }
+
+  /** Forgets an update that has expired, was cancelled, or has failed with its store. */
+  void remove(Update update) {
+    if (!batch.remove(update)) {
+      waiting.remove(update);
+    } else if (batch.isEmpty() || (step instanceof ConditionalWrite && !step.mayHaveWritten())) {
+      repeat();
+    }
+  }
+
+  /** Ends the updates of the batch that no caller waits for. No write may be in flight. */
+  private void dropAbandoned() {
+    for (Update update : List.copyOf(batch)) {
+      if (update.isCancelled()) {
+        takeOut(update).endWith(new CancellationException());
+      } else if (update.isOverdue()) {
+        coordinator.expireIfOverdue(takeOut(update));
+      }
+    }
+  }
+
+  private void failBatch(Throwable failure) {
+    List.copyOf(batch).forEach(update -> takeOut(update).fail(failure));
+    read();
+  }
+
+  /** Removes an update from the batch, so that ending it does not call {@link #remove}. */
+  private Update takeOut(Update update) {
+    batch.remove(update);
+    update.queue = null;
+    return update;
+  }
+
+  private void abandonStep() {
+    QuorumOperation<?> abandoned = step;
+    step = null;
+    evaluation = null;
+    latecomers = Set.of();
+    releaseMemory();
+    if (abandoned != null) {
+      abandoned.fail(new CancellationException());
+    }
+  }
+
+  // Memory
+
+  private void releaseMemory() {
+    coordinator.admission.shrink(heldBytes);
+    heldBytes = 0;
+  }
+
+  @Override
+  public long reservedBytes() {
+    return Stream.concat(batch.stream(), waiting.stream())
+        .mapToLong(update -> update.reservedBytes)
+        .sum();
+  }
+}
