@@ -10,6 +10,7 @@ import io.ashlar.network.Cluster;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,24 @@ final class AshlarStore implements ReplicatedStore {
       @Override
       public boolean compareAndSet(long key, byte[] expected, byte[] value) {
         return bucket.compareAndSet(key, expected, value);
+      }
+
+      @Override
+      public void close() {
+        client.close();
+      }
+    };
+  }
+
+  @Override
+  public Counter connectToCounter(List<Integer> ports) {
+    KvClient client = clientOf(ports);
+    ConditionalBucket<Long, Long> bucket =
+        client.conditionalBucket("counters", Long.class, Long.class);
+    return new Counter() {
+      @Override
+      public long increment() {
+        return Objects.requireNonNull(bucket.update(0L, old -> old == null ? 1 : old + 1));
       }
 
       @Override

@@ -9,10 +9,15 @@ import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.util.ConcurrencyUtil;
+import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.ashlar.benchmarks.remote.Polling;
 import java.io.Closeable;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class HazelcastStore implements ReplicatedStore {
   private static final String HOST = "127.0.0.1";
   private static final String MAP = "entries";
+  private static final int FACTORY_ID = 1;
 
   HazelcastStore() {
     // On a machine with two cores, Hazelcast would start a new thread for every callback.
@@ -40,6 +46,7 @@ final class HazelcastStore implements ReplicatedStore {
             .setProperty("hazelcast.socket.bind.any", "false")
             .setProperty("hazelcast.wait.seconds.before.join", "0")
             .addMapConfig(new MapConfig(MAP).setBackupCount(2).setStatisticsEnabled(false));
+    config.getSerializationConfig().addDataSerializableFactory(FACTORY_ID, id -> new Increment());
     NetworkConfig network = config.getNetworkConfig();
     network.setPort(ports.get(index)).setPortAutoIncrement(false);
     network.getInterfaces().setEnabled(true).addInterface(HOST);
@@ -91,6 +98,54 @@ final class HazelcastStore implements ReplicatedStore {
         client.shutdown();
       }
     };
+  }
+
+  /** The owner of the key runs the processor, and then each backup runs it again. */
+  @Override
+  public Counter connectToCounter(List<Integer> ports) {
+    HazelcastInstance client = clientOf(ports);
+    IMap<Long, Long> map = client.getMap(MAP);
+    return new Counter() {
+      @Override
+      public long increment() {
+        return map.executeOnKey(0L, new Increment());
+      }
+
+      @Override
+      public void close() {
+        client.shutdown();
+      }
+    };
+  }
+
+  /** Uses Hazelcast's fastest serialization, because Java's would dominate the cost of a call. */
+  private static final class Increment
+      implements EntryProcessor<Long, Long, Long>, IdentifiedDataSerializable {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public Long process(Map.Entry<Long, Long> entry) {
+      Long old = entry.getValue();
+      long next = old == null ? 1 : old + 1;
+      entry.setValue(next);
+      return next;
+    }
+
+    @Override
+    public int getFactoryId() {
+      return FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+      return 1;
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) {}
+
+    @Override
+    public void readData(ObjectDataInput in) {}
   }
 
   @Override

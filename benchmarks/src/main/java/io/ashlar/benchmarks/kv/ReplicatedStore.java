@@ -25,6 +25,17 @@ interface ReplicatedStore {
   /** Returns a client of a map with compare-and-set, once all nodes have joined the cluster. */
   Registers connectToRegisters(List<Integer> ports);
 
+  /** Returns a client of one counter, once all nodes have joined the cluster. */
+  default Counter connectToCounter(List<Integer> ports) {
+    throw new UnsupportedOperationException("this library cannot update a value with a function");
+  }
+
+  /** A number that starts at zero, and that a function updates atomically. Thread-safe. */
+  interface Counter extends Closeable {
+    /** Adds one, and returns the new value. */
+    long increment();
+  }
+
   /** Values that are replaced conditionally. Thread-safe. */
   interface Registers extends Closeable {
     byte @Nullable [] get(long key);

@@ -30,6 +30,10 @@ class ReplicatedStoreTest {
       assertThat(client.get(2)).containsExactly(20);
       assertThat(client.get(3)).isNull();
       requireCompareAndSet(store, ports);
+      try (ReplicatedStore.Counter counter = store.connectToCounter(ports)) {
+        assertThat(counter.increment()).isEqualTo(1);
+        assertThat(counter.increment()).isEqualTo(2);
+      }
     } finally {
       for (Closeable node : nodes) {
         node.close();
