@@ -283,8 +283,9 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
-   * Waits up to two seconds for in-flight commands, and disconnects. Has no effect on a member's
-   * own client, which is closed together with the member. Idempotent.
+   * Waits up to two seconds for in-flight commands, and disconnects. New calls fail immediately
+   * with an {@link IllegalStateException}, and have no effect. Has no effect on a member's own
+   * client, which is closed together with the member. Idempotent.
    */
   @Override
   public void close() {

@@ -241,11 +241,12 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Stops this member without removing it from the group. A leader first lets in-flight commands
-   * complete and transfers the leadership to another voter. Together with waiting for the leader
-   * task and the disk, this takes at most a few seconds. Commands still in flight after that have
-   * an unknown outcome. Any thread may call this method, but a call from the event loop or the
-   * state machine thread skips the leadership transfer. Idempotent.
+   * Stops this member without removing it from the group. New calls of this process fail
+   * immediately with an {@link IllegalStateException}, and have no effect. A leader first lets
+   * in-flight commands complete and transfers the leadership to another voter. Together with
+   * waiting for the leader task and the disk, this takes at most a few seconds. Commands still in
+   * flight after that have an unknown outcome. Any thread may call this method, but a call from the
+   * event loop or the state machine thread skips the leadership transfer. Idempotent.
    */
   @Override
   public void close() {

@@ -1,6 +1,7 @@
 package io.ashlar.raft;
 
 import static io.ashlar.raft.TestCluster.result;
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -21,9 +22,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications close nodes at the most inconvenient moments, and from every thread. */
 class ClosingTest {
@@ -58,6 +63,54 @@ class ClosingTest {
       assertThat(Thread.interrupted()).isTrue();
       assertThat(result(task)).isEqualTo("interrupted");
     }
+  }
+
+  /** A member once kept accepting its own calls, and gave the last ones an unknown outcome. */
+  @ParameterizedTest
+  @ValueSource(strings = {"leader", "follower", "client"})
+  void closeFinishesSubmittedCommandsAndRejectsLaterOnes(String subject) {
+    try (TestCluster cluster = new TestCluster(directory, "alpha", "beta", "gamma")) {
+      List<RaftNode> nodes =
+          Stream.of("alpha", "beta", "gamma")
+              .map(name -> cluster.start(name, RaftNodeBuilder::serveClients))
+              .toList();
+      RaftNode leader = cluster.awaitLeader();
+      RaftNode follower = nodes.get((nodes.indexOf(leader) + 1) % nodes.size());
+      RaftNode member = subject.equals("leader") ? leader : follower;
+      RaftClient client =
+          subject.equals("client")
+              ? RaftClient.connect(Cluster.ofClient(cluster.members()))
+              : member.client();
+      client.call(new byte[] {1});
+      AtomicInteger acknowledged = new AtomicInteger(1);
+      List<CompletableFuture<Void>> callers =
+          Stream.generate(() -> callUntilItFails(client, acknowledged)).limit(32).toList();
+      eventually(() -> assertThat(acknowledged).hasValueGreaterThan(100));
+
+      if (subject.equals("client")) {
+        client.close();
+      } else {
+        cluster.stop(member.name());
+      }
+
+      assertThat(callers)
+          .allSatisfy(caller ->
+              assertThatThrownBy(caller::join)
+                  .hasCauseExactlyInstanceOf(IllegalStateException.class));
+      assertThat(cluster.texts(cluster.awaitLeader().name())).hasSize(acknowledged.get());
+    }
+  }
+
+  private static CompletableFuture<Void> callUntilItFails(
+      RaftClient client, AtomicInteger acknowledged) {
+    return CompletableFuture.runAsync(
+        () -> {
+          while (true) {
+            client.call(new byte[] {1});
+            acknowledged.incrementAndGet();
+          }
+        },
+        task -> new Thread(task).start());
   }
 
   @Test

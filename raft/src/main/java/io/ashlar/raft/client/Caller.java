@@ -73,6 +73,7 @@ public final class Caller {
   private final Route route;
   private final Queue<ClientCall> added = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
+  private volatile boolean isClosing;
   private volatile @Nullable String closeReason;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
@@ -89,6 +90,7 @@ public final class Caller {
   private final Set<ClientCall> inFlight = new LinkedHashSet<>();
   private long inFlightBytes;
   private boolean isPaused;
+  private boolean isDrained;
 
   /** Creates a caller without calls. */
   public Caller(Settings settings, Route route, Supplier<String> situation) {
@@ -165,11 +167,21 @@ public final class Caller {
   }
 
   /**
-   * Sends a request that always has a result. An immediate query is repeated as a long poll until
-   * it has one.
+   * Sends a request that always has a result, unless this caller is closing. An immediate query is
+   * repeated as a long poll until it has one.
    */
   public CompletableFuture<byte[]> call(Request.Kind kind, byte[] bytes, long timeoutNanos) {
-    return submit(kind, bytes, timeoutNanos).thenApply(Objects::requireNonNull);
+    return isClosing
+        ? CompletableFuture.failedFuture(new IllegalStateException(settings.name + " is closed"))
+        : submit(kind, bytes, timeoutNanos).thenApply(Objects::requireNonNull);
+  }
+
+  /**
+   * Sends a command that renews or releases what an earlier one has acquired, such as a lease. A
+   * closing caller still accepts it, or the lease would remain until it expires.
+   */
+  public CompletableFuture<byte[]> maintain(byte[] command, long timeoutNanos) {
+    return submit(Request.Kind.SESSION, command, timeoutNanos).thenApply(Objects::requireNonNull);
   }
 
   private CompletableFuture<byte @Nullable []> submit(Request.Kind kind, byte[] bytes, long nanos) {
@@ -221,6 +233,10 @@ public final class Caller {
   private void admit() {
     timeouts.beginIteration();
     for (ClientCall call = added.poll(); call != null; call = added.poll()) {
+      if (isDrained && call.kind == Request.Kind.SESSION) {
+        call.abort(settings.name + " is closed"); // No response would arrive in time.
+        continue;
+      }
       timeouts.add(call);
       if (call.kind == Request.Kind.SESSION) {
         session.add(call);
@@ -314,6 +330,16 @@ public final class Caller {
   public void sweep() {
     timeouts.removeDone();
     inFlight.removeIf(ClientCall::isDone);
+  }
+
+  /** Rejects the application's new calls, so that the open ones can come to an end. */
+  public void beginClosing() {
+    isClosing = true;
+  }
+
+  /** Sends no further command, because the member is about to stop. Called in the event loop. */
+  public void markDrained() {
+    isDrained = true;
   }
 
   /** Returns whether commands are open. Called in the event loop. */

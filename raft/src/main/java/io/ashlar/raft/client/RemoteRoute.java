@@ -223,7 +223,7 @@ public final class RemoteRoute implements Route {
     return peers.status(channel).stream()
             .noneMatch(link -> link.reason() == PeerStatus.Reason.SERVES_NO_CLIENTS)
         ? text.toString()
-        : text + "\n  Members need RaftNodeBuilder.serveClients()";
+        : text + "\n  A member that is not just starting needs RaftNodeBuilder.serveClients()";
   }
 
   @Override
@@ -260,6 +260,7 @@ public final class RemoteRoute implements Route {
 
   /** Waits a moment for open commands, and disconnects. Called by any thread. */
   public void close() {
+    caller.beginClosing();
     if (!closing.getAndSet(true)) {
       wake();
       if (mustNotBlock()

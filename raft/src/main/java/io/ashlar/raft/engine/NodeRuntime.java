@@ -291,6 +291,7 @@ public final class NodeRuntime {
 
   /** Stops the member. Idempotent. */
   public void close() {
+    caller().beginClosing();
     if (!closed.compareAndSet(false, true)) {
       return;
     }

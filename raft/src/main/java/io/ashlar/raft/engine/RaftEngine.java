@@ -640,6 +640,7 @@ final class RaftEngine implements Network.Inputs {
     }
     boolean isTransferring = core.tryTransferLeadership();
     if (!isTransferring && !caller.hasOpenCommands() && timeouts.countOpen(call -> true) == 0) {
+      caller.markDrained();
       done.complete(true);
     }
   }

@@ -233,7 +233,7 @@ public final class FencedLock {
       }
       byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
       return caller
-          .call(Request.Kind.SESSION, command, caller.settings().timeoutNanos())
+          .maintain(command, caller.settings().timeoutNanos())
           .whenComplete((done, failure) -> {
             if (failure != null) {
               caller.schedule(() -> release(lease, number), RETRY_NANOS);

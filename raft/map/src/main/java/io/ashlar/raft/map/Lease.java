@@ -81,10 +81,7 @@ public final class Lease implements AutoCloseable {
     }
     Object unused =
         caller
-            .call(
-                Request.Kind.SESSION,
-                MapFormat.encode(MapFormat.Command.RENEW, "", id, 0),
-                leftNanos())
+            .maintain(MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
             .whenComplete((result, failure) -> {
               if (failure != null) {
                 caller.schedule(this::renew, TimeUnit.MILLISECONDS.toNanos(10));
@@ -100,8 +97,7 @@ public final class Lease implements AutoCloseable {
   void finish(boolean isLost) {
     if (end.complete(isLost) && generation == caller.generation()) {
       Object unused =
-          caller.call(
-              Request.Kind.SESSION,
+          caller.maintain(
               MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0),
               caller.settings().timeoutNanos());
     }

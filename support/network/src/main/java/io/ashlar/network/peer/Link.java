@@ -364,7 +364,12 @@ final class Link implements ConnectionHandler, Session.Carrier {
       closed = true;
       connection.close();
       endReason = reason.isEmpty() ? Reason.DISCONNECTED : FrameFormat.reasonOf(reason);
-      end(reason.isEmpty() ? null : "rejects this node: " + reason);
+      // A node opens its port a moment before its channels.
+      String hint =
+          endReason == Reason.SERVES_NO_CLIENTS
+              ? ". It may still be starting, or serve only members"
+              : "";
+      end(reason.isEmpty() ? null : "rejects this node: " + reason + hint);
     } else if (peer != null) {
       onEstablished(kind, channel, body);
     } else if (kind == FrameFormat.HELLO) {

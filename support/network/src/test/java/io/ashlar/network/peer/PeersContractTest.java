@@ -415,7 +415,7 @@ abstract class PeersContractTest {
     Peers ada = start("ada", "ada");
     SequenceCheckingHandler internal = record(ada);
     Peers client = start("app", Cluster.ofClient(members("ada")), builder -> builder);
-    awaitState(client, "has no channel for clients");
+    awaitState(client, "has no channel for clients. It may still be starting");
 
     SequenceCheckingHandler served = record(ada, "public", Audience.CLIENTS);
     record(ada, "admin", Audience.ADMINISTRATORS);
