@@ -212,7 +212,8 @@ public final class ReverseProxy implements AutoCloseable {
 
   /**
    * Stops accepting connections, waits up to {@code drainTimeout} for in-flight requests, and
-   * closes all connections. Idempotent.
+   * closes all connections. Within that time, a connection that has had no request yet gets two
+   * seconds to begin its first one. Idempotent.
    */
   @Override
   public void close() {

@@ -7,6 +7,7 @@ import io.ashlar.loadbalancer.proxy.log.Cause;
 import io.ashlar.loadbalancer.proxy.message.Sender;
 import io.ashlar.loadbalancer.proxy.relay.ClientConnection;
 import io.ashlar.loadbalancer.proxy.relay.ProxyLoop;
+import io.ashlar.loadbalancer.proxy.transport.LoopResources;
 import io.ashlar.loadbalancer.proxy.transport.MemoryBudget;
 import io.ashlar.loadbalancer.proxy.transport.MessageChannel;
 import io.ashlar.loadbalancer.proxy.transport.TlsHandler;
@@ -64,6 +65,13 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   private static final long MAX_LINGER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /**
+   * How long a stopping proxy waits for a new connection to finish its handshake and begin a
+   * request. It includes one interval between checks, by which the start of the wait is uncertain.
+   */
+  private static final long FIRST_REQUEST_GRACE_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(2_000 + LoopResources.CHECK_MILLIS);
+
   private final ProxyLoop loop;
   private final SocketChannel socket;
   private final int listenerIndex;
@@ -78,6 +86,9 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   /** Of the handshake, or of the lingering close. */
   private long deadline;
+
+  /** When this connection was accepted, or last checked before the proxy began to stop. */
+  private long lastRunningNanos;
 
   private long lingerEnd;
   private boolean isLingering;
@@ -102,6 +113,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   void start() {
     progressNanos = loop.resources().coarseNanos();
+    lastRunningNanos = progressNanos;
     loop.resources().memory().mayGrow(BASE_BYTES);
     socket.closeFuture().addListener(closed -> onClosed());
     socket.config().setRecvByteBufAllocator(loop.resources().buffers());
@@ -226,11 +238,23 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   }
 
   void check(long now) {
+    if (!loop.context().isDraining()) {
+      lastRunningNanos = now;
+    }
     if (protocol != null && !isLingering) {
       protocol.check(now);
-    } else if (now - deadline >= 0 || (protocol == null && loop.context().isDraining())) {
+    } else if (now - deadline >= 0 || (protocol == null && isTooLateForFirstRequest(now))) {
       close();
     }
+  }
+
+  /**
+   * Returns whether the proxy is stopping, and no longer waits for a first request. An idle
+   * connection can be closed at once, because its client expects that and retries. A client does
+   * not retry on a connection that has never worked.
+   */
+  boolean isTooLateForFirstRequest(long now) {
+    return loop.context().isDraining() && now - lastRunningNanos >= FIRST_REQUEST_GRACE_NANOS;
   }
 
   boolean isLingering() {

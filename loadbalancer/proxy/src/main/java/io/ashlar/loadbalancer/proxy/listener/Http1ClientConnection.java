@@ -331,9 +331,14 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
       if (now - deadline >= 0) {
         session.linger(); // The rest of the last response still has the usual time limit.
       }
-    } else if (now - deadline >= 0 || (loop.context().isDraining() && !input.isReadable())) {
+    } else if (now - deadline >= 0 || (isDrained(now) && !input.isReadable())) {
       channel.close();
     }
+  }
+
+  /** Returns whether the proxy is stopping, and waits for no further request here. */
+  private boolean isDrained(long now) {
+    return isFirstRequest ? session.isTooLateForFirstRequest(now) : loop.context().isDraining();
   }
 
   @Override

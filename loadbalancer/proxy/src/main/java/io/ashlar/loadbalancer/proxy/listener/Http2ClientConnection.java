@@ -221,7 +221,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
         session.linger();
       }
     } else if (goAways == 1
-        || loop.context().isDraining()
+        || isDrained(now)
         || session.admission() != Cause.NONE
         || (isIdle && now - deadline >= 0)) {
       // The first GOAWAY still admits the streams that are on their way: RFC 9113, section 6.8.
@@ -236,6 +236,12 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
               context().newPromise());
       scheduleFlush();
     }
+  }
+
+  /** Returns whether the proxy is stopping, and waits for no further stream here. */
+  private boolean isDrained(long now) {
+    boolean isUnused = connection().remote().lastStreamCreated() == 0;
+    return isUnused ? session.isTooLateForFirstRequest(now) : loop.context().isDraining();
   }
 
   @Override
