@@ -13,6 +13,7 @@ import io.javalin.http.HttpStatus;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,11 +37,13 @@ final class Api {
     this.publicUrl = publicUrl;
   }
 
-  Javalin start(String host, int port) {
+  /** Starts a server whose {@code stop()} waits up to the given time for running requests. */
+  Javalin start(String host, int port, Duration stopTimeout) {
     return Javalin.create(
             config -> {
               config.startup.showJavalinBanner = false;
               config.startup.showOldJavalinVersionWarning = false;
+              config.jetty.modifyServer(jetty -> jetty.setStopTimeout(stopTimeout.toMillis()));
               config.routes.get("/", Api::page);
               Assets.TYPES.forEach((name, type) ->
                   config.routes.get(

@@ -21,6 +21,7 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.javalin.Javalin;
+import io.javalin.util.JavalinException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class Instance implements Node {
     map.put(INSTANCES + name, new byte[0]);
 
     int port = settings.port(8101);
-    http = new Api(links, clicks, this::instances, publicUrl).start(host, port);
+    http = new Api(links, clicks, this::instances, publicUrl).start(host, port, timeout);
     coordinator.registry().register(SERVICE, Endpoint.of(name, host, port));
   }
 
@@ -133,12 +134,17 @@ final class Instance implements Node {
   }
 
   /**
-   * Stops without waiting for a majority, which the last instance would not get. The proxy notices
-   * the closed port immediately, and the registration expires.
+   * Finishes the running requests, and stops without waiting for a majority, which the last
+   * instance would not get. The proxy notices the closed port immediately, and the registration
+   * expires.
    */
   @Override
   public void close() {
-    http.stop();
+    try {
+      http.stop();
+    } catch (JavalinException e) { // The server has stopped anyway, and the rest must follow.
+      LOG.warn("the HTTP server has stopped before all its requests had finished", e);
+    }
     clicks.close();
     store.close();
     map.close();

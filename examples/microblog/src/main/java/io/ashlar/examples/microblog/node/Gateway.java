@@ -81,6 +81,7 @@ public final class Gateway implements Node {
     telemetry.bind(edge, new RpcMetrics(origin));
     images =
         Servers.create(config -> {
+          Servers.drainOnStop(config, timeouts.total());
           config.routes.get("/metrics", http -> http.result(telemetry.scrape()));
           config.routes.head("/images/*", edge::serve);
           config.routes.get(
@@ -106,7 +107,7 @@ public final class Gateway implements Node {
   @Override
   public void close() {
     proxy.close();
-    images.stop();
+    Servers.stop(images);
     purges.close();
     origin.close();
     transport.close();

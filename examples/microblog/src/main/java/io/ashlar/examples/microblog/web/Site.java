@@ -90,6 +90,7 @@ public final class Site implements AutoCloseable {
     telemetry.bind(new ResilienceMetrics().bulkhead(shedder).keyedLimiter(writes));
     server =
         Servers.create(config -> {
+          Servers.drainOnStop(config, timeouts.total());
           config.http.maxRequestSize = 100_000;
           config.jetty.multipartConfig.maxTotalRequestSize(MAX_BODY_BYTES, SizeUnit.BYTES);
           probes.forEach((path, probe) ->
@@ -237,9 +238,10 @@ public final class Site implements AutoCloseable {
     }
   }
 
+  /** Ends the streams of live updates, which would never finish, and waits for other requests. */
   @Override
   public void close() {
     live.close();
-    server.stop();
+    Servers.stop(server);
   }
 }
