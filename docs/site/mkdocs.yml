@@ -73,6 +73,7 @@ nav:
   - Operations:
       - docs/monitoring/
       - docs/metrics.md
+      - docs/deployments.md
       - docs/failures.md
       - docs/security.md
       - docs/compatibility.md

@@ -26,7 +26,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-@Tag("long")
+@Tag("server")
 class RpcTest {
   public interface Prices {
     int of(String item);

@@ -420,6 +420,28 @@ class InboxTest {
   }
 
   @Test
+  void closeWaitsForASlowHandlerAndCommitsItsMessage() {
+    CompletableFuture<Void> mayFinish = new CompletableFuture<>();
+    Inbox inbox =
+        start(
+            test.inbox(),
+            (connection, message) -> {
+              mayFinish.get();
+              Fixture.record(connection, message);
+            });
+    test.send(outbox, "a1");
+    eventually(() -> assertThat(inbox.describe()).contains("has been in the handler"));
+
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(inbox::close, task -> new Thread(task).start());
+    eventually(() -> assertThat(inbox.isClosed()).isTrue());
+    mayFinish.complete(null);
+    closed.join();
+
+    assertThat(test.effects()).containsExactly("a1");
+  }
+
+  @Test
   void closeInterruptsAHandlerThatHangsWithoutCountingAFailure() {
     Inbox inbox =
         start(

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-@Tag("long")
+@Tag("server")
 class GrpcServerTest {
   private static final io.grpc.Metadata.Key<String> AUTHORIZATION =
       io.grpc.Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
