@@ -72,6 +72,20 @@ class ImageUploadTest {
   }
 
   @Test
+  void siteSurvivesHostileImagesAndStillAcceptsAPhoto(RunningSite site) throws Exception {
+    for (byte[] image : HostileInputs.images().values()) {
+      User eve = site.signUp("eve");
+      for (int i = 0; i < 10; i++) {
+        site.client.upload(eve.token(), "", "k" + i, image).join();
+      }
+    }
+
+    User ada = site.signUp("ada");
+    site.client.upload(ada.token(), "a photo", "k", Landscapes.draw(3)).join();
+    assertThat(ada.feed()).containsExactly("a photo");
+  }
+
+  @Test
   void oversizedAndMalformedUploadsAreExplainedAndPostNothing(RunningSite site)
       throws SQLException {
     User ada = site.signUp("ada");

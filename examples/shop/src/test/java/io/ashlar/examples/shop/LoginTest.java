@@ -204,6 +204,19 @@ class LoginTest {
     assertThat(register("long@shop.example", "ü".repeat(40))).contains("72 bytes");
   }
 
+  /** Both once took quadratic time: normalizing the accents, and converting to lower case. */
+  @Test
+  @Tag("long")
+  void overlongAddressIsTruncatedBeforeItIsProcessed() {
+    String accents = "a@a" + "\u0301".repeat(5_000) + "\u0316".repeat(5_000);
+
+    assertThat(register(accents, Visitor.PASSWORD))
+        .contains("between 0 and 200")
+        .doesNotContain("\u0316");
+    assertThat(browser.stranger().logIn("Σ".repeat(10_000), "a password").header("Location"))
+        .endsWith("error");
+  }
+
   private String register(String address, String password) {
     Map<String, String> form = Map.of("email", address, "name", "Eve", "password", password);
     return browser.stranger().submit("/register", "/register", form).expect(400).body();

@@ -66,6 +66,14 @@ final class Links {
 
   /** Returns the target in ASCII, which is safe in a header. */
   private String validate(String target) {
+    // This check comes first, because toASCIIString normalizes, which can take quadratic time.
+    if (target.length() > MAX_TARGET_LENGTH) {
+      throw new InvalidTargetException(
+          "the target has "
+              + target.length()
+              + " characters, and the limit is "
+              + MAX_TARGET_LENGTH);
+    }
     URI uri;
     try {
       uri = new URI(escape(target));

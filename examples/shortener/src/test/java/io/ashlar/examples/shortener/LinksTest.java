@@ -181,6 +181,15 @@ class LinksTest {
         .hasMessageContaining("2048");
   }
 
+  /** Encoding a target normalizes it, which takes quadratic time for a run of accents. */
+  @Test
+  void overlongTargetIsRejectedBeforeItIsParsed() {
+    String accents = "\u0301".repeat(20_000) + "\u0316".repeat(20_000);
+
+    assertThatThrownBy(() -> links.create("https://example.org/" + accents))
+        .hasMessage("the target has 40020 characters, and the limit is 2048");
+  }
+
   @Test
   @Timeout(120)
   void clicksNeverWaitForTheStoreAndRetriedWritesCountOnce() {

@@ -16,15 +16,13 @@ final class Exif {
   private static final String HEADER = "Exif\0\0";
   private static final short START_OF_IMAGE = (short) 0xffd8;
   private static final short START_OF_SCAN = (short) 0xffda;
-  private static final int PNG_SIGNATURE_BYTES = 8;
 
   private Exif() {}
 
   /** Turns a picture as its file demands. Missing or malformed metadata leaves it as it is. */
   static BufferedImage upright(BufferedImage picture, byte[] file) {
     try {
-      ByteBuffer in = ByteBuffer.wrap(file);
-      byte[] exif = in.getShort() == START_OF_IMAGE ? inJpeg(in) : inPng(in);
+      byte[] exif = Png.isPng(file) ? inPng(file) : inJpeg(ByteBuffer.wrap(file));
       Orientation orientation = exif.length == 0 ? null : ExifUtils.getOrientationFromExif(exif);
       return orientation == null
           ? picture
@@ -36,6 +34,9 @@ final class Exif {
 
   /** A segment is a marker, a length that counts itself, and data. */
   private static byte[] inJpeg(ByteBuffer in) {
+    if (in.getShort() != START_OF_IMAGE) {
+      return new byte[0];
+    }
     while (in.getShort() != START_OF_SCAN) {
       byte[] data = take(in, Short.toUnsignedInt(in.getShort()) - Short.BYTES);
       if (new String(data, ISO_8859_1).startsWith(HEADER)) {
@@ -45,19 +46,9 @@ final class Exif {
     return new byte[0];
   }
 
-  /** A chunk is a length, a type, data and a checksum. */
-  private static byte[] inPng(ByteBuffer in) {
-    in.position(PNG_SIGNATURE_BYTES);
-    while (in.hasRemaining()) {
-      int length = in.getInt();
-      String type = new String(take(in, 4), ISO_8859_1);
-      byte[] data = take(in, length);
-      if (type.equals("eXIf")) {
-        return (HEADER + new String(data, ISO_8859_1)).getBytes(ISO_8859_1);
-      }
-      in.position(in.position() + Integer.BYTES);
-    }
-    return new byte[0];
+  private static byte[] inPng(byte[] file) {
+    byte[] data = Png.dataOf(file, "eXIf");
+    return data.length == 0 ? data : (HEADER + new String(data, ISO_8859_1)).getBytes(ISO_8859_1);
   }
 
   /** Bounds the untrusted length before it allocates. */

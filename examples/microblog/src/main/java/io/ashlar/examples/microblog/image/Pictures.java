@@ -5,36 +5,43 @@ import static java.util.Objects.requireNonNullElse;
 import io.ashlar.examples.microblog.platform.RequestException;
 import java.awt.Color;
 import java.awt.Graphics2D;
-import java.awt.color.ColorSpace;
-import java.awt.color.ICC_Profile;
 import java.awt.image.BufferedImage;
-import java.awt.image.ColorConvertOp;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.zip.InflaterInputStream;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
-import javax.imageio.metadata.IIOMetadataNode;
 import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 import net.coobird.thumbnailator.Thumbnails;
 import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
 
-/** Decodes untrusted images, and encodes them again. The result has none of their metadata. */
+/**
+ * Decodes untrusted images, and encodes them again. The result has none of their metadata.
+ *
+ * <p>The size of a file says little about the work that it causes, so this class also bounds what
+ * the decoder makes of it: the number of pixels, the passes over them, and the metadata.
+ */
 final class Pictures {
   /** A small file can declare billions of pixels, so the header is checked first. */
   static final long MAX_PIXELS = 50_000_000;
 
   private static final int MAX_EDGE = 20_000;
+
+  /**
+   * Each scan of a progressive JPEG takes a few bytes, and makes the reader decode the whole
+   * picture again. A photo has about ten of them. Later scans only refine it, so the excess is
+   * skipped.
+   */
+  private static final int MAX_PASSES = 20;
+
   private static final Set<String> FORMATS = Set.of("jpeg", "png", "gif");
 
   /** The JPEG reader completes a damaged file with grey pixels, and only warns. */
@@ -45,15 +52,17 @@ final class Pictures {
 
   /** Returns the upright picture on white, or throws a {@link RequestException} with the reason. */
   static BufferedImage decode(byte[] file) {
-    try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(file))) {
+    byte[] pixels = Png.isPng(file) ? Png.withoutMetadata(file) : file;
+    try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(pixels))) {
       Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
       ImageReader reader = readers.hasNext() ? readers.next() : null;
       if (reader == null || !FORMATS.contains(reader.getFormatName().toLowerCase(Locale.ROOT))) {
         throw new RequestException(415, "The file is no JPEG, PNG or GIF image.");
       }
       try {
-        reader.setInput(in);
-        return Exif.upright(inStandardColors(onWhite(read(reader)), reader), file);
+        // The GIF reader would take quadratic time to assemble a long comment.
+        reader.setInput(in, /* seekForwardOnly= */ false, /* ignoreMetadata= */ true);
+        return Exif.upright(onWhite(read(reader)), file);
       } finally {
         reader.dispose();
       }
@@ -79,6 +88,7 @@ final class Pictures {
     int step = Math.max(1, Math.max(width, height) / ImageSize.LARGE.maxEdge);
     ImageReadParam options = reader.getDefaultReadParam();
     options.setSourceSubsampling(step, step, 0, 0);
+    options.setSourceProgressivePasses(0, MAX_PASSES);
     BufferedImage picture = reader.read(0, options);
     for (String warning : warnings) {
       if (DAMAGE.matcher(warning).find()) {
@@ -118,25 +128,6 @@ final class Pictures {
       for (int x = 0; x < grey.getWidth(); x++) {
         int level = grey.getRaster().getSample(x, y, 0) >> shift;
         picture.setRGB(x, y, (grey.getRGB(x, y) & 0xff000000) | (level * 0x010101));
-      }
-    }
-    return picture;
-  }
-
-  /** Applies the color profile of a PNG, such as a screenshot. Only the JPEG reader does that. */
-  private static BufferedImage inStandardColors(BufferedImage picture, ImageReader reader)
-      throws IOException {
-    if (reader.getFormatName().equalsIgnoreCase("png")
-        && reader.getImageMetadata(0).getAsTree("javax_imageio_png_1.0")
-            instanceof IIOMetadataNode chunks
-        && chunks.getElementsByTagName("iCCP").item(0) instanceof IIOMetadataNode chunk) {
-      try (InputStream packed =
-          new InflaterInputStream(new ByteArrayInputStream((byte[]) chunk.getUserObject()))) {
-        ICC_Profile profile = ICC_Profile.getInstance(packed.readNBytes(Images.MAX_BYTES));
-        if (profile.getColorSpaceType() == ColorSpace.TYPE_RGB) {
-          ICC_Profile[] route = {profile, ICC_Profile.getInstance(ColorSpace.CS_sRGB)};
-          new ColorConvertOp(route, null).filter(picture.getRaster(), picture.getRaster());
-        }
       }
     }
     return picture;

@@ -10,6 +10,7 @@ import io.ashlar.resilience.bulkhead.Bulkhead;
 import java.sql.SQLException;
 import java.text.Normalizer;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Names and passwords. A name never changes, so it serves as the shard key. Thread-safe. */
@@ -23,6 +24,12 @@ public final class Accounts {
   private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{3,20}");
   private static final int BCRYPT_COST = 10;
   private static final int BCRYPT_MAX_BYTES = 71;
+
+  /**
+   * No valid name or password is longer, however it was typed. Normalizing a string and converting
+   * it to lower case can both take quadratic time, so its length is checked first.
+   */
+  private static final int MAX_RAW_LENGTH = 4 * BCRYPT_MAX_BYTES;
 
   private final Shards shards;
 
@@ -38,6 +45,11 @@ public final class Accounts {
   /** {@return whether an account could have this name} */
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** {@return a name as accounts store it, or an empty string if it is far too long for one} */
+  public static String canonicalName(String typed) {
+    return typed.length() > MAX_RAW_LENGTH ? "" : typed.toLowerCase(Locale.ROOT);
   }
 
   /** {@return a salted bcrypt hash} */
@@ -79,7 +91,8 @@ public final class Accounts {
   }
 
   private static boolean isTooLong(String password) {
-    return normalize(password).getBytes(UTF_8).length > BCRYPT_MAX_BYTES;
+    return password.length() > MAX_RAW_LENGTH
+        || normalize(password).getBytes(UTF_8).length > BCRYPT_MAX_BYTES;
   }
 
   /** Keyboards differ in whether they send an accent as a separate character (RFC 8265). */

@@ -11,12 +11,21 @@ import java.util.regex.Pattern;
  */
 public record Draft(String text, String request) {
   private static final int MAX_LENGTH = 280;
+
+  /** Normalization composes up to four {@code char}s into one character. */
+  private static final int MAX_RAW_LENGTH = 4 * MAX_LENGTH;
+
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
   private static final Pattern INVISIBLE = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*");
   private static final Pattern REQUEST = Pattern.compile("[\\w-]{1,64}");
 
   /** Normalizes the text, or throws a {@link RequestException} with the reason. */
   public Draft {
+    // This check comes first, because normalizing a run of accents takes quadratic time.
+    if (text.length() > MAX_RAW_LENGTH) {
+      throw new RequestException(
+          400, "The text is too long. The limit is " + MAX_LENGTH + " characters.");
+    }
     text =
         INVISIBLE.matcher(text).matches()
             ? ""

@@ -11,7 +11,6 @@ import io.ashlar.resilience.limiter.Rate;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 
 /** Sign-up, login and logout: with a cookie for browsers, and with a token for other clients. */
@@ -53,7 +52,7 @@ final class Logins {
   }
 
   private static String nameOf(Visit visit) {
-    return visit.field("name").strip().toLowerCase(Locale.ROOT);
+    return Accounts.canonicalName(visit.field("name").strip());
   }
 
   /** Returns a token. It sets no cookie, so a forged request achieves nothing. */

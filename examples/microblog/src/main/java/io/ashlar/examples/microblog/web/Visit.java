@@ -17,7 +17,6 @@ import io.javalin.http.SameSite;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -167,7 +166,7 @@ final class Visit {
   }
 
   String nameInPath() {
-    String name = http.pathParam("name").toLowerCase(Locale.ROOT);
+    String name = Accounts.canonicalName(http.pathParam("name"));
     if (!Accounts.isName(name)) {
       throw RequestException.notFound("user");
     }

@@ -1,25 +1,30 @@
 package io.ashlar.examples.microblog.image;
 
+import static io.ashlar.examples.microblog.HostileInputs.insert;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.examples.microblog.HostileInputs;
 import java.awt.Color;
-import java.awt.color.ColorSpace;
-import java.awt.color.ICC_Profile;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;
+import java.awt.image.IndexColorModel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.DeflaterOutputStream;
+import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageTypeSpecifier;
+import javax.imageio.ImageWriteParam;
+import javax.imageio.ImageWriter;
+import javax.imageio.stream.ImageOutputStream;
+import javax.imageio.stream.MemoryCacheImageOutputStream;
 import org.junit.jupiter.api.Test;
 
 class PicturesTest {
@@ -74,14 +79,6 @@ class PicturesTest {
     }
   }
 
-  private static byte[] insert(byte[] file, int at, byte[] part) {
-    return ByteBuffer.allocate(file.length + part.length)
-        .put(file, 0, at)
-        .put(part)
-        .put(file, at, file.length - at)
-        .array();
-  }
-
   @Test
   void greyWithTransparencyKeepsItsBrightness() throws IOException {
     BufferedImage grey =
@@ -94,26 +91,60 @@ class PicturesTest {
     assertThat(Pictures.decode(png.toByteArray()).getRGB(0, 0)).isEqualTo(0xff808080);
   }
 
+  /** Three uploads of 408 KB, each with a compressed comment, once ended all three instances. */
   @Test
-  void colorProfileOfAPngIsApplied() throws IOException {
-    BufferedImage grey = new BufferedImage(1, 1, BufferedImage.TYPE_INT_RGB);
-    grey.setRGB(0, 0, 0x808080);
-    ByteArrayOutputStream plain = new ByteArrayOutputStream();
-    ImageIO.write(grey, "png", plain);
-    ByteArrayOutputStream profile = new ByteArrayOutputStream();
-    profile.write("iCCPlinear\0\0".getBytes(UTF_8));
-    try (OutputStream packed = new DeflaterOutputStream(profile)) {
-      packed.write(ICC_Profile.getInstance(ColorSpace.CS_LINEAR_RGB).getData());
-    }
-    int header = 33;
-    ByteBuffer png =
-        ByteBuffer.allocate(plain.size() + profile.size() + 8).put(plain.toByteArray(), 0, header);
-    png.putInt(profile.size() - 4)
-        .put(profile.toByteArray())
-        .putInt(0); // The JDK ignores checksums.
-    png.put(plain.toByteArray(), header, plain.size() - header);
+  void metadataIsSkippedHoweverLargeItWouldBecome() throws IOException {
+    HostileInputs.images()
+        .forEach((description, file) ->
+            assertThat(HostileInputs.allocatedBy(() -> Pictures.decode(file)))
+                .as(description)
+                .isLessThan(30_000_000));
+  }
 
-    assertThat(new Color(Pictures.decode(png.array()).getRGB(0, 0)).getRed()).isBetween(186, 190);
+  @Test
+  void paletteAndTransparencyOfAPngSurviveTheRemovalOfItsMetadata() throws IOException {
+    int[] colors = {Color.RED.getRGB(), Color.BLUE.getRGB()};
+    IndexColorModel palette =
+        new IndexColorModel(8, 2, colors, 0, false, /* trans= */ 1, DataBuffer.TYPE_BYTE);
+    BufferedImage indexed = new BufferedImage(2, 1, BufferedImage.TYPE_BYTE_INDEXED, palette);
+    indexed.getRaster().setSample(1, 0, 0, 1);
+    ByteArrayOutputStream png = new ByteArrayOutputStream();
+    ImageIO.write(indexed, "png", png);
+
+    BufferedImage picture = Pictures.decode(png.toByteArray());
+
+    assertThat(picture.getRGB(0, 0)).isEqualTo(Color.RED.getRGB());
+    assertThat(picture.getRGB(1, 0)).isEqualTo(Color.WHITE.getRGB());
+  }
+
+  /** The damaged scan at the end shows whether the reader has come that far. */
+  @Test
+  void excessScansOfAProgressiveJpegAreNotDecoded() throws IOException {
+    byte[] photo = progressiveJpeg();
+    int end = photo.length - 2;
+    String text = new String(photo, 0, end, ISO_8859_1);
+    String lastScan = text.substring(text.lastIndexOf("\u00ff\u00da"));
+    // The sixth byte of a scan names its color component.
+    String damagedScan = lastScan.substring(0, 5) + "?" + lastScan.substring(6);
+    byte[] few = insert(photo, end, damagedScan.getBytes(ISO_8859_1));
+    byte[] many = insert(photo, end, (lastScan.repeat(1_000) + damagedScan).getBytes(ISO_8859_1));
+
+    assertThat(Pictures.decode(photo).getWidth()).isEqualTo(64);
+    assertThatThrownBy(() -> Pictures.decode(few)).hasMessageContaining("damaged or incomplete");
+    assertThat(Pictures.decode(many).getWidth()).isEqualTo(64);
+  }
+
+  private static byte[] progressiveJpeg() throws IOException {
+    ImageWriter writer = ImageIO.getImageWritersByFormatName("jpeg").next();
+    ImageWriteParam options = writer.getDefaultWriteParam();
+    options.setProgressiveMode(ImageWriteParam.MODE_DEFAULT);
+    BufferedImage black = new BufferedImage(64, 64, BufferedImage.TYPE_INT_RGB);
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (ImageOutputStream out = new MemoryCacheImageOutputStream(file)) {
+      writer.setOutput(out);
+      writer.write(null, new IIOImage(black, null, null), options);
+    }
+    return file.toByteArray();
   }
 
   @Test

@@ -27,9 +27,21 @@ class AccountPages {
 
   /** The fields that a visitor may set. A role is not among them. */
   record Registration(
-      @NotBlank @Email @Size(max = 200) String email,
+      @NotBlank @Email @Size(max = Registration.MAX_EMAIL_LENGTH) String email,
       @NotBlank @Size(max = 100) String name,
-      @NotNull @Size(min = 8, message = "must have at least 8 characters") String password) {}
+      @NotNull @Size(min = 8, message = "must have at least 8 characters") String password) {
+    static final int MAX_EMAIL_LENGTH = 200;
+
+    /**
+     * Truncates an address that is far too long, so that {@code @Size} still rejects it. The
+     * validator checks {@code @Email} too, whose normalization can take quadratic time.
+     */
+    Registration {
+      if (email != null && email.length() > MAX_EMAIL_LENGTH) {
+        email = email.substring(0, MAX_EMAIL_LENGTH + 1);
+      }
+    }
+  }
 
   private final Accounts accounts;
 

@@ -88,7 +88,7 @@ public class AccountsPart {
     return new BCryptPasswordEncoder(settings.passwordCost()) {
       @Override
       protected boolean matchesNonNull(String password, String hash) {
-        return super.matchesNonNull(password, hash) && fitsBcrypt(password);
+        return fitsBcrypt(password) && super.matchesNonNull(password, hash);
       }
     };
   }

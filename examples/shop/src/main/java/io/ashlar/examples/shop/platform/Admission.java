@@ -31,6 +31,9 @@ class Admission extends OncePerRequestFilter {
 
   private static final int EXPENSIVE_PERMITS = 10;
 
+  /** No account has a longer email address. */
+  private static final int MAX_NAME_LENGTH = 200;
+
   private final KeyedLimiter addresses;
   private final KeyedLimiter logins;
   private final Bulkhead shedder;
@@ -82,9 +85,14 @@ class Admission extends OncePerRequestFilter {
     }
     if (post.equals("/login")) {
       // With the address in the key, an attacker cannot lock the real user out.
-      String user = String.valueOf(request.getParameter("username"));
-      logins.acquire(address + " " + user.trim().toLowerCase(Locale.ROOT));
+      logins.acquire(address + " " + keyOf(String.valueOf(request.getParameter("username"))));
     }
+  }
+
+  /** Truncates a name first, because converting it to lower case can take quadratic time. */
+  private static String keyOf(String username) {
+    String name = username.trim();
+    return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).toLowerCase(Locale.ROOT);
   }
 
   private static boolean isCached(HttpServletRequest request) {
