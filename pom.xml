@@ -109,7 +109,7 @@
     <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.5.7-29</zstd.version>
     <picocli.version>4.7.7</picocli.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
     <kafka.version>4.1.2</kafka.version>
     <!-- The state stores use internal types of Kafka Streams, and support only this minor version. -->

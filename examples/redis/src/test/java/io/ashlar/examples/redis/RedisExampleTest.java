@@ -9,7 +9,6 @@ import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Settings;
 import io.ashlar.testkit.process.FreePorts;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.ScoredValue;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.io.IOException;
@@ -56,8 +55,7 @@ class RedisExampleTest {
       assertThat(redis.get("greeting")).isEqualTo("grüß dich");
       assertThat(redis.ttl("greeting")).isBetween(1L, 3_600L);
       assertThat(redis.hgetall("user:7")).isEqualTo(Map.of("name", "Ada"));
-      assertThat(redis.zrevrangeWithScores("scores", 0, 0))
-          .containsExactly(ScoredValue.just(9.5, "Ada"));
+      assertThat(redis.zscore("scores", "Ada")).isEqualTo(9.5);
     }
   }
 

@@ -1,0 +1,17 @@
+package io.ashlar.cache.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.module.ModuleDescriptor.Version;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+class ReactorVersionTest {
+  /** Lettuce 7.7 brought Reactor 3.6.6, so the scanners of our users reported CVE-2026-47857. */
+  @Test
+  void lettuceBringsAReactorWithoutKnownAdvisories() {
+    Version reactor = Version.parse(Mono.class.getPackage().getImplementationVersion());
+
+    assertThat(reactor).isGreaterThanOrEqualTo(Version.parse("3.8.7"));
+  }
+}
