@@ -10,6 +10,10 @@ import org.springframework.stereotype.Component;
 /**
  * Marks a component whose interfaces are served by the application's rpc server. It can also mark a
  * {@code Bean} method. The server is configured by {@code ashlar.rpc.server}.
+ *
+ * <p>By default, the server listens on all interfaces and admits every caller. Neither {@code
+ * server.address} nor Spring Security's filter chain applies to it. Require client certificates, or
+ * set an authenticator in an {@code RpcCustomizer}.
  */
 @Component
 @Documented

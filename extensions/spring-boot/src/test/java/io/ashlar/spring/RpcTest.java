@@ -1,10 +1,12 @@
 package io.ashlar.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.rpc.RpcClientBuilder;
+import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.spring.rpc.RpcClients;
 import io.ashlar.spring.rpc.RpcCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +18,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.io.Serializable;
 import java.net.ServerSocket;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +109,47 @@ class RpcTest {
                   assertThat(slow.join()).isEqualTo(42);
                   shutdown.join();
                 }));
+  }
+
+  // snippet: rpc-token
+  static class TokenAuthentication implements RpcCustomizer {
+    private final String token;
+
+    TokenAuthentication(String token) {
+      this.token = token;
+    }
+
+    @Override
+    public void customize(RpcServerBuilder server) {
+      server.authenticator(call -> isValid(call.metadata().get("token")) ? () -> "checkout" : null);
+    }
+
+    @Override
+    public void customize(String name, RpcClientBuilder client) {
+      client.interceptor(call -> call.setMetadata(call.metadata().with("token", token)));
+    }
+
+    private boolean isValid(String given) {
+      return given != null && MessageDigest.isEqual(token.getBytes(UTF_8), given.getBytes(UTF_8));
+    }
+  }
+
+  // end
+
+  @Test
+  void authenticatorAdmitsOnlyTheClientsWithTheToken() {
+    server(Free.class)
+        .withBean(RpcCustomizer.class, () -> new TokenAuthentication("secret"))
+        .run(server -> {
+          clientOf(server)
+              .withBean(RpcCustomizer.class, () -> new TokenAuthentication("secret"))
+              .run(
+                  client -> assertThat(client.getBean(Checkout.class).prices().of("tea")).isZero());
+          clientOf(server)
+              .run(stranger ->
+                  assertThatThrownBy(() -> stranger.getBean(Checkout.class).prices().of("tea"))
+                      .hasMessageContaining("UNAUTHENTICATED"));
+        });
   }
 
   @Test
