@@ -275,7 +275,6 @@
     <Or>
       <Class name="~io\.ashlar\.capacity\.planner\.output\.WorkbookWriter\b.*"/>
       <Class name="~io\.ashlar\.loadbalancer\.WeightAdjuster\b.*"/>
-      <Class name="~io\.ashlar\.network\.codec\.JsonTreeReader\b.*"/>
     </Or>
   </Match>
   <Match>

@@ -31,23 +31,26 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
 
   /** Returns the format of plain trees of maps, lists, strings, booleans and exact numbers. */
   static Format<Object> ofTrees() {
-    // Whatever was written must be readable. Jackson would keep long names in a table that all
-    // parsers share.
-    JsonFactory factory =
-        JsonFactory.builder()
-            .streamReadConstraints(
-                StreamReadConstraints.builder()
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .build())
-            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-            .build();
-    return of(JsonMapper.builder(factory)
+    return of(JsonMapper.builder(newFactory())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build())
         .apply(Object.class);
+  }
+
+  /** Returns a new factory of parsers that may be given hostile text. */
+  static JsonFactory newFactory() {
+    // Whatever was written must be readable. Jackson would keep long names in a table that all
+    // parsers share.
+    return JsonFactory.builder()
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .build())
+        .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+        .build();
   }
 
   static Function<Type, Format<Object>> of(Object mapper) {
@@ -60,7 +63,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
     return new ValueFormat(mapper.writerFor(known), mapper.readerFor(known));
   }
 
-  private static CodecException failed(Exception cause) {
+  static CodecException failed(Exception cause) {
     return new CodecException("JSON: " + cause.getMessage(), cause);
   }
 

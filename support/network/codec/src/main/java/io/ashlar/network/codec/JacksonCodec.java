@@ -1,5 +1,6 @@
 package io.ashlar.network.codec;
 
+import io.ashlar.network.bytes.ByteInput;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +37,11 @@ public final class JacksonCodec implements Codec {
    */
   public static Format<Object> untyped() {
     return usesJackson3() ? Jackson3Formats.ofTrees() : Jackson2Formats.ofTrees();
+  }
+
+  /** Returns the parser of the same version that {@link #untyped} uses. */
+  static Function<ByteInput, JsonTokens> parser() {
+    return usesJackson3() ? Jackson3Tokens::new : Jackson2Tokens::new;
   }
 
   private static boolean usesJackson3() {

@@ -11,6 +11,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +28,12 @@ public final class JsonCodec implements Codec {
 
   private final CompactCodec types;
   private final Format<Object> trees;
+  private final Function<ByteInput, JsonTokens> parser;
 
-  JsonCodec(CompactCodec types, Format<Object> trees) {
+  JsonCodec(CompactCodec types, Format<Object> trees, Function<ByteInput, JsonTokens> parser) {
     this.types = types;
     this.trees = trees;
+    this.parser = parser;
   }
 
   /**
@@ -49,7 +52,8 @@ public final class JsonCodec implements Codec {
    * @throws IllegalStateException if Jackson is missing
    */
   public static JsonCodec of(CompactCodec types) {
-    return new JsonCodec(Objects.requireNonNull(types, "types"), JacksonCodec.untyped());
+    return new JsonCodec(
+        Objects.requireNonNull(types, "types"), JacksonCodec.untyped(), JacksonCodec.parser());
   }
 
   /** {@return the codec whose types and converters this one uses} */
@@ -64,14 +68,14 @@ public final class JsonCodec implements Codec {
 
   @Override
   public Format<Object> format(Type type) {
-    return new JsonFormat(types.shape(type), trees, null);
+    return new JsonFormat(types.shape(type), null);
   }
 
   @Override
   @SuppressWarnings("unchecked") // The values of this shape are arrays.
   public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
     return (Format<@Nullable Object[]>)
-        (Format<?>) new JsonFormat(types.parametersShape(parameters), trees, null);
+        (Format<?>) new JsonFormat(types.parametersShape(parameters), null);
   }
 
   @Override
@@ -79,13 +83,34 @@ public final class JsonCodec implements Codec {
     return "JsonCodec";
   }
 
-  /**
-   * The format of one type.
-   *
-   * @param writer the writer's version of the type, or null if it is unknown
-   */
-  private record JsonFormat(Shape shape, Format<Object> trees, @Nullable Description writer)
-      implements Format<Object> {
+  private static void requireUtf8(ByteInput in) {
+    byte[] bytes = in.array();
+    int end = in.position() + in.remaining();
+    int at = in.position();
+    while (at < end && bytes[at] >= 0) { // ASCII needs no decoder.
+      at++;
+    }
+    if (at < end) {
+      try {
+        UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, at, end - at));
+      } catch (CharacterCodingException e) {
+        throw new CodecException("JSON: the text is not valid UTF-8", e);
+      }
+    }
+  }
+
+  /** The format of one type. */
+  private final class JsonFormat implements Format<Object> {
+    private final Shape shape;
+
+    /** The writer's version of the type, or null if it is unknown. */
+    private final @Nullable Description writer;
+
+    JsonFormat(Shape shape, @Nullable Description writer) {
+      this.shape = shape;
+      this.writer = writer;
+    }
+
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
       trees.write(JsonTreeWriter.write(shape, value, 0), out);
@@ -93,13 +118,12 @@ public final class JsonCodec implements Codec {
 
     @Override
     public @Nullable Object read(ByteInput in) {
-      try {
-        // Jackson would replace invalid bytes without an error.
-        UTF_8.newDecoder().decode(ByteBuffer.wrap(in.array(), in.position(), in.remaining()));
-      } catch (CharacterCodingException e) {
-        throw new CodecException("JSON: the text is not valid UTF-8", e);
+      requireUtf8(in); // Jackson would replace invalid bytes without an error.
+      try (JsonTokens tokens = parser.apply(in)) {
+        Object value = JsonReader.read(tokens, shape, writer);
+        in.skip(in.remaining());
+        return value;
       }
-      return new JsonTreeReader("the value", writer, 0).read(shape, trees.read(in));
     }
 
     @Override
@@ -111,7 +135,7 @@ public final class JsonCodec implements Codec {
     public Decoder<Object> decoderOf(byte[] description) {
       return description.length == 0 || Arrays.equals(description, description())
           ? this
-          : new JsonFormat(shape, trees, Description.decode(description));
+          : new JsonFormat(shape, Description.decode(description));
     }
   }
 }

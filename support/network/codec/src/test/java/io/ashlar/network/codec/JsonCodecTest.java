@@ -33,9 +33,7 @@ class JsonCodecTest {
 
   JsonCodecTest(int version) {
     codec =
-        version == 2
-            ? new JsonCodec(CompactCodec.ofDefaults(), Jackson2Formats.ofTrees())
-            : JsonCodec.ofDefaults();
+        version == 2 ? Internals.jsonOnJackson2(CompactCodec.ofDefaults()) : JsonCodec.ofDefaults();
   }
 
   private static Object convert(Codec codec, Object value, Type target) {
@@ -91,6 +89,52 @@ class JsonCodecTest {
   }
 
   @Test
+  void membersAreReadInAnyOrderAndUnknownOnesAreSkipped() {
+    String text = "{'count':2,'new':[{'price':[1,{}]},1e9999999999,'x'],'price':5,'newer':null}";
+
+    assertThat(decode(Line.class, text)).isEqualTo(new Line(5, 2));
+  }
+
+  @Test
+  void duplicateMemberIsRejectedWhereverItIs() {
+    record Files(Map<byte[], Integer> sizes) {}
+
+    Map.of(
+            "{'price':1,'count':1,'pric\\u0065':1}", Line.class,
+            "{'price':1,'new':1,'new':1}", Line.class,
+            "{'price':1,'new':[{'a':{'b':1,'b':1}}]}", Line.class,
+            "{'sizes':{'QQ==':1,'QQ==':1}}", Files.class)
+        .forEach((text, type) ->
+            assertThatThrownBy(() -> decode(type, text), text).hasMessageContaining("two members"));
+  }
+
+  @Test
+  void skippedMemberMustStillBeValidJsonOfLimitedDepth() {
+    String deep = "[".repeat(100_000) + "]".repeat(100_000);
+
+    for (String member : List.of("[1,]", "{'a'}", "'\\q'", "01", "[", deep)) {
+      assertThatThrownBy(() -> decode(Line.class, "{'price':1,'new':" + member + "}"))
+          .isInstanceOf(CodecException.class)
+          .hasMessageStartingWith("JSON: ");
+    }
+  }
+
+  @Test
+  void errorNamesTheFieldOrTheFaultOfTheText() {
+    assertThatThrownBy(() -> decode(Line.class, "{'price':'1'}"))
+        .hasMessage("Line.price must be a number");
+    assertThatThrownBy(() -> decode(Line.class, "{'price':2147483648}"))
+        .hasMessage("Line.price: \"2147483648\" is not a valid int");
+    assertThatThrownBy(() -> decode(Line.class, "{'price':1} {}"))
+        .hasMessage("JSON: the text continues after the end of the value");
+  }
+
+  /** Decodes JSON that has single quotes in place of double ones. */
+  private Object decode(Type type, String text) {
+    return codec.format(type).decode(text.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  @Test
   void valueThatWouldChangeIsRejected() {
     Map.<Class<?>, List<String>>of(
             byte.class,
@@ -104,7 +148,7 @@ class JsonCodecTest {
             Line.class,
             List.of("[]", "{\"price\":1,\"price\":2}"),
             Counts.class,
-            List.of("{\"counts\":[1]}", "{\"counts\":[[1]]}"),
+            List.of("{\"counts\":[1]}", "{\"counts\":[[1]]}", "{\"counts\":[[\"RED\"]]}"),
             Samples.Figure.class,
             List.of("{}", "{\"Thread\":{}}"),
             Link.class,

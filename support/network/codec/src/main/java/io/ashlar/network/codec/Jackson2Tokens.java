@@ -1,0 +1,78 @@
+package io.ashlar.network.codec;
+
+import static io.ashlar.network.codec.Jackson2Formats.failed;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.ashlar.network.bytes.ByteInput;
+import java.io.IOException;
+
+/** The tokens of Jackson 2's streaming parser. This class is loaded only if that is present. */
+final class Jackson2Tokens implements JsonTokens {
+  private static final JsonFactory FACTORY = Jackson2Formats.newFactory();
+
+  private final JsonParser parser;
+
+  /** Parses the remaining bytes of an input, without moving its position. */
+  Jackson2Tokens(ByteInput in) {
+    try {
+      parser = FACTORY.createParser(in.array(), in.position(), in.remaining());
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public Token next() {
+    JsonToken token;
+    try {
+      token = parser.nextToken();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+    if (token == null) {
+      return Token.END_OF_INPUT;
+    }
+    return switch (token) {
+      case START_OBJECT -> Token.START_OBJECT;
+      case START_ARRAY -> Token.START_ARRAY;
+      case END_OBJECT, END_ARRAY -> Token.END;
+      case FIELD_NAME, VALUE_STRING -> Token.STRING;
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Token.NUMBER;
+      case VALUE_TRUE -> Token.TRUE;
+      case VALUE_FALSE -> Token.FALSE;
+      case VALUE_NULL -> Token.NULL;
+      default -> throw new IllegalStateException(token + " is not a token of JSON text");
+    };
+  }
+
+  @Override
+  public String string() {
+    try {
+      return parser.getText();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public Number number() {
+    try {
+      return parser.hasToken(JsonToken.VALUE_NUMBER_INT)
+          ? parser.getNumberValue()
+          : parser.getDecimalValue();
+    } catch (IOException | NumberFormatException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      parser.close();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+}
