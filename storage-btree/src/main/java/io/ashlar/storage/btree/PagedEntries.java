@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * snapshot of its own, which is closed before the first of them is returned.
  */
 final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
-  /** Enough entries to amortize the snapshot and the seek, and few for a loop that ends early. */
+  /** The first page is small, because many loops end after a few entries. */
+  private static final int FIRST_PAGE_ENTRIES = 16;
+
+  /** Enough entries to amortize the snapshot and the seek. */
   private static final int PAGE_ENTRIES = 64;
 
   private static final int PAGE_BYTES = 256 << 10;
@@ -26,6 +29,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   private final KeySpace<K, V> space;
   private final ScanOrder order;
   private Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>(0);
+  private int nextPageEntries = FIRST_PAGE_ENTRIES;
 
   /** The part of the range beyond the current page, or null after the last page. */
   private @Nullable KeyRange unread;
@@ -59,13 +63,14 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
       Queue<Map.Entry<byte[], byte[]>> entries = copyPage(cursor);
       unread = cursor.isValid() ? remainder(range, cursor.key(/* skipped= */ 0)) : null;
       page = entries;
+      nextPageEntries = PAGE_ENTRIES;
     }
   }
 
   private Queue<Map.Entry<byte[], byte[]>> copyPage(EntryCursor cursor) {
-    Queue<Map.Entry<byte[], byte[]>> entries = new ArrayDeque<>(PAGE_ENTRIES);
+    Queue<Map.Entry<byte[], byte[]>> entries = new ArrayDeque<>(nextPageEntries);
     long bytes = 0;
-    while (cursor.isValid() && entries.size() < PAGE_ENTRIES && bytes < PAGE_BYTES) {
+    while (cursor.isValid() && entries.size() < nextPageEntries && bytes < PAGE_BYTES) {
       byte[] value = cursor.value();
       entries.add(Map.entry(cursor.key(space.prefix.length), value));
       bytes += value.length;

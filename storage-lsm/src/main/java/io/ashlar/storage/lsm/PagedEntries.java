@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * at a time. The pages are consistent with each other only if the source is a snapshot.
  */
 final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
-  /** Enough entries to amortize the seek, and few enough for a loop that ends early. */
+  /** The first page is small, because many loops end after a few entries. */
+  private static final int FIRST_PAGE_ENTRIES = 16;
+
+  /** Enough entries to amortize the seek. */
   private static final int PAGE_ENTRIES = 64;
 
   private static final int PAGE_BYTES = 256 << 10;
@@ -24,6 +27,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   private final ReadOptions bounds;
   private final ScanOrder order;
   private final Queue<Map.Entry<byte[], byte[]>> page = new ArrayDeque<>();
+  private int nextPageEntries = FIRST_PAGE_ENTRIES;
 
   /** Where the next page begins, or null after the last page. */
   private byte @Nullable [] nextKey;
@@ -55,7 +59,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
       } else {
         iterator.seekForPrev(from);
       }
-      while (iterator.isValid() && page.size() < PAGE_ENTRIES && bytes < PAGE_BYTES) {
+      while (iterator.isValid() && page.size() < nextPageEntries && bytes < PAGE_BYTES) {
         byte[] value = iterator.value();
         page.add(Map.entry(iterator.key(), value));
         bytes += value.length;
@@ -66,6 +70,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
         }
       }
       nextKey = iterator.isValid() ? iterator.key() : null;
+      nextPageEntries = PAGE_ENTRIES;
     } catch (RuntimeException | Error e) {
       page.clear(); // The next call reads the same page again.
       throw e;
