@@ -104,7 +104,9 @@ public final class TreeEditor {
   }
 
   private List<Cell> write(Page page, KeyRange bounds, List<Cell> edits) {
-    Object content = pager.content(page);
+    // The page is about to be replaced, so caching it would only displace pages that are still
+    // read.
+    Object content = pager.peek(page);
     if (!(content instanceof Branch branch)) {
       return writeLeaf(page, (byte[]) content, bounds, edits);
     }
@@ -140,7 +142,8 @@ public final class TreeEditor {
     if (spliced != null) {
       return List.of(Cell.ofChild(bounds.from(), builder.replaceLeaf(page, spliced)));
     }
-    return repackLeaf(builder.take(page, bounds.from()), bounds, edits);
+    builder.retire(page);
+    return repackLeaf(PageBuilder.cells(leaf, bounds.from()), bounds, edits);
   }
 
   private List<Cell> repackLeaf(List<Cell> old, KeyRange bounds, List<Cell> edits) {

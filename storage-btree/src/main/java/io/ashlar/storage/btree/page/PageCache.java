@@ -89,6 +89,10 @@ public final class PageCache {
     }
   }
 
+  long maxBytes() {
+    return maxBytes;
+  }
+
   /** Returns the memory of the pages that are also in the file. */
   public long cleanBytes() {
     return cleanBytes.get();

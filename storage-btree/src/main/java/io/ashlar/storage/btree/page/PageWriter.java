@@ -15,6 +15,9 @@ import java.util.function.IntConsumer;
 public final class PageWriter {
   private static final int BUFFER_BYTES = 128 << 10;
 
+  /** After this many unread leaves in a row, a store of twice the cache's size caches no more. */
+  private static final int MAX_UNREAD_LEAVES = 256;
+
   private final Pager pager;
   private final int pageBytes;
   private final IntConsumer onWrite;
@@ -22,6 +25,9 @@ public final class PageWriter {
 
   /** The pages in the buffer. They have addresses, but must not be evicted yet. */
   private final List<Page> buffered = new ArrayList<>();
+
+  /** The number of leaves written since the last one that had been read while it was dirty. */
+  private long unreadLeaves;
 
   /** Creates a writer with an empty buffer. */
   public PageWriter(Pager pager) {
@@ -104,8 +110,23 @@ public final class PageWriter {
     for (Page page : written) {
       Object content = requireNonNull(page.content);
       pager.cache().removeDirty(content);
-      pager.cache().addClean(page, content);
+      if (content instanceof Branch || isLikelyToBeRead(page)) {
+        pager.cache().addClean(page, content);
+      } else {
+        page.unload();
+      }
     }
     onWrite.accept(written.size() * pageBytes);
+  }
+
+  /**
+   * Predicts whether caching a written leaf pays off. Under random writes to a large store, it only
+   * displaces other leaves, and the garbage collector copies it several times before its eviction.
+   * If the application reads what it has just written, some leaves were read while they were dirty.
+   */
+  private boolean isLikelyToBeRead(Page leaf) {
+    unreadLeaves = leaf.referenced ? 0 : unreadLeaves + 1;
+    long storeBytes = (long) pager.space().usedPages() * pageBytes;
+    return unreadLeaves <= MAX_UNREAD_LEAVES || storeBytes / 2 <= pager.cache().maxBytes();
   }
 }

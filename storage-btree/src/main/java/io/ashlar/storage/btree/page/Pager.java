@@ -42,7 +42,7 @@ public final class Pager {
     return content;
   }
 
-  /** Returns the content without caching it, for a pass over the whole store. */
+  /** Returns the content without caching it, for a page that will not be read again soon. */
   public Object peek(Page page) {
     Object content = page.content;
     return content != null ? content : read(page);
