@@ -40,6 +40,8 @@
     <je.version>18.3.12</je.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <xodus.version>2.0.1</xodus.version>
+    <mvstore.version>2.4.240</mvstore.version>
 
     <!-- Peers of rpc, raft and distributed-kv -->
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -172,6 +174,16 @@
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
       <version>${lmdbjava.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.xodus</groupId>
+      <artifactId>xodus-environment</artifactId>
+      <version>${xodus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2-mvstore</artifactId>
+      <version>${mvstore.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>

@@ -13,18 +13,37 @@ import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.Map;
 
 /** Ashlar's B+tree store, with serializable transactions. */
-final class AshlarBTreeStore implements TransactionalStore {
+final class AshlarBTreeStore implements TransactionalStore, MapLikeStore {
   private final BTreeStore store;
   private final Tree<byte[], byte[]> entries;
 
   AshlarBTreeStore(Path folder, boolean sync, long memoryBytes) {
-    Durability durability = sync ? Durability.SYNC : Durability.OS_BUFFERED;
-    store =
-        BTreeStore.open(
-            folder, BTreeOptions.builder().memoryBytes(memoryBytes).durability(durability).build());
+    store = open(folder, sync, memoryBytes);
     entries = store.tree("entries", StorageCodec.bytes(), StorageCodec.bytes());
+  }
+
+  static BTreeStore open(Path folder, boolean sync, long memoryBytes) {
+    Durability durability = sync ? Durability.SYNC : Durability.OS_BUFFERED;
+    return BTreeStore.open(
+        folder, BTreeOptions.builder().memoryBytes(memoryBytes).durability(durability).build());
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    entries.put(key, value);
+  }
+
+  @Override
+  public byte[] iterate(byte[] from, int count) {
+    Iterator<Map.Entry<byte[], byte[]>> range = entries.entries(from, null).iterator();
+    for (int i = 1; i < count; i++) {
+      range.next();
+    }
+    return range.next().getValue();
   }
 
   @Override

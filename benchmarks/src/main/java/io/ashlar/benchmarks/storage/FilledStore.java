@@ -68,6 +68,10 @@ final class FilledStore implements AutoCloseable {
     return key(ThreadLocalRandom.current().nextInt(entries - count));
   }
 
+  MeasuredStore store() {
+    return store;
+  }
+
   MeasuredStore.Reader reader() throws Exception {
     return store.reader();
   }

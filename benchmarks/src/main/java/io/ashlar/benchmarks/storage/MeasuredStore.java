@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.storage;
 
+import io.ashlar.benchmarks.storage.SqliteStore.Synchronous;
+import io.ashlar.benchmarks.storage.SqliteStore.Table;
 import java.nio.file.Path;
 
 /**
@@ -24,19 +26,27 @@ interface MeasuredStore extends AutoCloseable {
   /**
    * Opens a store in an empty folder.
    *
-   * @param sync whether a commit waits for an fsync, or only for the operating system
+   * @param sync whether a commit waits for an fsync, or only for the operating system. MVStore
+   *     waits for neither
    * @param memoryBytes the limit of its caches and write buffers
    */
   static MeasuredStore open(String library, Path folder, boolean sync, long memoryBytes)
       throws Exception {
+    Synchronous fullOrOff = sync ? Synchronous.FULL : Synchronous.OFF;
+    Synchronous fullOrNormal = sync ? Synchronous.FULL : Synchronous.NORMAL;
     return switch (library) {
       case "btree" -> new AshlarBTreeStore(folder, sync, memoryBytes);
+      case "two-trees" -> new TwoTreeStore(folder, sync, memoryBytes);
       case "locked" -> new LockedStore(new AshlarBTreeStore(folder, sync, memoryBytes));
       case "lsm" -> new AshlarLsmStore(folder, sync, memoryBytes);
       case "je" -> new BerkeleyDbStore(folder, sync, memoryBytes);
       case "lmdb" -> new LmdbStore(folder, sync);
-      case "sqlite" -> new SqliteStore(folder, sync, memoryBytes, SqliteStore.Table.CLUSTERED);
-      case "sqlite-rowid" -> new SqliteStore(folder, sync, memoryBytes, SqliteStore.Table.ROWID);
+      case "sqlite" -> new SqliteStore(folder, fullOrOff, memoryBytes, Table.CLUSTERED);
+      case "sqlite-rowid" -> new SqliteStore(folder, fullOrOff, memoryBytes, Table.ROWID);
+      case "sqlite-normal" -> new SqliteStore(folder, fullOrNormal, memoryBytes, Table.ROWID);
+      case "xodus" -> new XodusStore(folder, sync, memoryBytes);
+      case "mvstore" -> new MvMapStore(folder, memoryBytes);
+      case "mvstore-tx" -> new MvTransactionStore(folder, memoryBytes);
       case "rocksdb" -> new RocksDbStore(folder, sync, memoryBytes);
       case "fsync" -> new PlainFile(folder);
       default -> throw new IllegalArgumentException("unknown library: " + library);

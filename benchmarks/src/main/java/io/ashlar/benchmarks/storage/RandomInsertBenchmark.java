@@ -25,6 +25,11 @@ import org.openjdk.jmh.annotations.Warmup;
  *
  * <p>Every library inserts the same number of entries, so that a faster one does not end up with a
  * larger store. SQLite uses an ordinary table with an index, as its manual advises for such rows.
+ * It therefore appends the values, and inserts only the keys at random. {@code two-trees} is the
+ * same layout in Ashlar.
+ *
+ * <p>After a power loss, Ashlar and {@code sqlite-normal} have lost only their latest commits.
+ * {@code sqlite-rowid} and LMDB never fsync here, so a power loss can corrupt them.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -46,7 +51,7 @@ public class RandomInsertBenchmark {
   private static final int ENTRIES_PER_COMMIT = 100;
   private static final int FILLING_PASSES = 4;
 
-  @Param({"btree", "sqlite-rowid", "lmdb"})
+  @Param({"btree", "two-trees", "sqlite-normal", "sqlite-rowid", "lmdb"})
   public String library;
 
   @Param("1000000")

@@ -18,10 +18,10 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Small transactions of one thread, on 200,000 entries of 16 + 8 bytes that fit into memory. In
- * every library, a commit reaches the operating system and so survives a kill, but it does not wait
- * for an fsync. The B+tree takes a checkpoint about every 400,000 transfers, so the measurement is
- * long enough to include one.
+ * Small transactions of one thread, on 200,000 entries of 16 + 8 bytes that fit into memory. No
+ * commit waits for an fsync. It reaches the operating system and so survives a kill, except in
+ * MVStore, which writes in the background. The B+tree takes a checkpoint about every 400,000
+ * transfers, so the measurement is long enough to include one.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -42,7 +42,7 @@ public class SmallTransactionBenchmark {
   private static final int ENTRIES = 200_000;
   private static final int BATCH = 1_000;
 
-  @Param({"btree", "je", "lmdb", "sqlite"})
+  @Param({"btree", "je", "lmdb", "sqlite", "xodus", "mvstore-tx"})
   public String library;
 
   private final SplittableRandom random = new SplittableRandom(1);

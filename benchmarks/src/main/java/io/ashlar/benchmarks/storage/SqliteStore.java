@@ -26,6 +26,18 @@ final class SqliteStore implements TransactionalStore {
     }
   }
 
+  /** The values of {@code PRAGMA synchronous}. With all of them, a commit survives a kill. */
+  enum Synchronous {
+    /** Never fsyncs, so a power loss can corrupt the database. */
+    OFF,
+
+    /** Fsyncs in checkpoints, so a power loss only undoes the latest commits, as in Ashlar. */
+    NORMAL,
+
+    /** Fsyncs each commit. */
+    FULL
+  }
+
   private final Connection connection;
   private final PreparedStatement insert;
   private final PreparedStatement update;
@@ -33,12 +45,13 @@ final class SqliteStore implements TransactionalStore {
   private final PreparedStatement selectOne;
   private final PreparedStatement selectRange;
 
-  SqliteStore(Path folder, boolean sync, long memoryBytes, Table table) throws SQLException {
+  SqliteStore(Path folder, Synchronous synchronous, long memoryBytes, Table table)
+      throws SQLException {
     // A negative cache size is in KiB instead of pages.
     connection =
         DriverManager.getConnection(
             "jdbc:sqlite:%s?journal_mode=WAL&synchronous=%s&cache_size=%s"
-                .formatted(folder.resolve("data"), sync ? "FULL" : "OFF", -memoryBytes / 1024));
+                .formatted(folder.resolve("data"), synchronous, -memoryBytes / 1024));
     try (Statement statement = connection.createStatement()) {
       statement.execute("CREATE TABLE entries (k BLOB PRIMARY KEY, v BLOB)" + table.option);
     }

@@ -36,7 +36,7 @@ import org.openjdk.jmh.annotations.Warmup;
     })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class StoreReadBenchmark {
-  @Param({"btree", "lsm", "je", "lmdb", "rocksdb", "sqlite"})
+  @Param({"btree", "lsm", "je", "lmdb", "rocksdb", "sqlite", "xodus", "mvstore"})
   public String library;
 
   @Param("100000")

@@ -22,4 +22,14 @@ class MeasuredCodecTest {
       assertThat(decoded.toString()).contains(field.name(), field.typeUrl(), field.jsonName());
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar-json", "json"})
+  void everyLibraryDecodesTheWholeRecord(String library) throws Exception {
+    JsonDecodingBenchmark benchmark = new JsonDecodingBenchmark();
+    benchmark.library = library;
+    benchmark.create();
+
+    assertThat(benchmark.decode()).isEqualTo(Customer.of(54_321));
+  }
 }

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.benchmarks.codec.Customer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +25,21 @@ class MeasuredStoreTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"btree", "locked", "lsm", "je", "lmdb", "rocksdb", "sqlite", "sqlite-rowid"})
+      strings = {
+        "btree",
+        "locked",
+        "lsm",
+        "je",
+        "lmdb",
+        "rocksdb",
+        "sqlite",
+        "sqlite-rowid",
+        "sqlite-normal",
+        "two-trees",
+        "xodus",
+        "mvstore",
+        "mvstore-tx"
+      })
   void readsTheLatestValuesInTheOrderOfTheirKeys(String library) throws Exception {
     try (MeasuredStore store = MeasuredStore.open(library, folder, true, 16 << 20)) {
       store.commit(keys, values);
@@ -60,7 +75,7 @@ class MeasuredStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"btree", "je", "lmdb", "sqlite"})
+  @ValueSource(strings = {"btree", "je", "lmdb", "sqlite", "xodus", "mvstore-tx"})
   void transferChangesBothBalancesAndTakeDeletesItsEntry(String library) throws Exception {
     try (var store = (TransactionalStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
       store.commit(keys, values);
@@ -74,6 +89,31 @@ class MeasuredStoreTest {
       try (MeasuredStore.Reader reader = store.reader()) {
         assertThat(reader.scan(keys[0], 1)).isEqualTo(values[2]);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "xodus", "mvstore"})
+  void loopSeesASinglePut(String library) throws Exception {
+    try (var store = (MapLikeStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
+      store.commit(keys, values);
+
+      store.put(keys[19], values[0]);
+
+      assertThat(store.iterate(keys[10], 10)).isEqualTo(values[0]);
+      assertThat(store.iterate(keys[11], 10)).isEqualTo(values[20]);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"btree-records", "mvstore"})
+  void recordsSurviveAReopening(String library) {
+    try (RecordStore store = RecordStore.open(library, folder, 16 << 20)) {
+      store.put(Customer.of(7));
+    }
+
+    try (RecordStore store = RecordStore.open(library, folder, 16 << 20)) {
+      assertThat(store.get(7)).isEqualTo(Customer.of(7));
     }
   }
 
