@@ -55,6 +55,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Draws the learner's B+tree. -->
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-storage-btree</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Contains the contract of a log, which a learner's log implements. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-testkit</artifactId>

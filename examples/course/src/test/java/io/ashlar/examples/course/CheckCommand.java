@@ -6,9 +6,16 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The program behind {@code examples/course/check}. */
 final class CheckCommand {
+  private static final Map<String, Exercise> DRAWINGS =
+      Map.of(
+          "draw 2", Exercise.BTREE_DRAWING,
+          "draw 8", Exercise.RAFT_DRAWING,
+          "draw", Exercise.RAFT_DRAWING);
+
   private CheckCommand() {}
 
   public static void main(String[] arguments) throws IOException, ClassNotFoundException {
@@ -19,8 +26,9 @@ final class CheckCommand {
    * Checks the selected exercises, or lists all if the selection is empty. Returns the exit code.
    */
   static int run(String selection, PrintStream out) throws IOException, ClassNotFoundException {
-    if (selection.equals("draw")) {
-      Grade grade = Grader.grade(Exercise.RAFT_DRAWING, Exercise.RAFT_DRAWING.skeleton());
+    Exercise drawing = DRAWINGS.get(selection);
+    if (drawing != null) {
+      Grade grade = Grader.grade(drawing, drawing.skeleton());
       out.println(grade.details().strip());
       return grade.status() == Status.PASSED ? 0 : 1;
     }

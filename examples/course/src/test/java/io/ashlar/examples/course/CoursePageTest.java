@@ -26,10 +26,10 @@ class CoursePageTest {
   private static final Pattern SCRIPT = Pattern.compile("[`\n]\\./([\\w/-]+)");
 
   @Test
-  void countsTheExercisesThatItLinks() throws IOException {
+  void countsTheTasksThatItLinks() throws IOException {
     String page = Files.readString(PAGE);
     List<String> rows =
-        page.substring(page.indexOf("## All exercises"))
+        page.substring(page.indexOf("## All tasks"))
             .lines()
             .filter(line -> line.matches("\\| \\d.*"))
             .toList();
@@ -38,7 +38,7 @@ class CoursePageTest {
     assertThat(rows).allMatch(row -> row.contains("]("));
     assertThat(page)
         .contains(
-            "Of the %s exercises, %s have an answer here, and %s a part of one."
+            "Of the %s tasks, %s have an answer here, and %s a part of one."
                 .formatted(rows.size(), rows.size() - partial, partial));
   }
 
@@ -68,6 +68,11 @@ class CoursePageTest {
     return PAGE.resolveSibling(String.format(Locale.ROOT, "week-%02d.md", number));
   }
 
+  /** Returns the page of one of week 2's labs. */
+  static Path lab(String name) {
+    return PAGE.resolveSibling("lab-" + name + ".md");
+  }
+
   private static boolean exists(String file) {
     return Files.exists(ROOT.resolve(file));
   }
@@ -76,6 +81,9 @@ class CoursePageTest {
     StringBuilder pages = new StringBuilder(Files.readString(PAGE));
     for (int week = 1; week <= WEEKS; week++) {
       pages.append(Files.readString(week(week)));
+    }
+    for (String name : List.of("btree", "lsm", "quorum")) {
+      pages.append(Files.readString(lab(name)));
     }
     Matcher matcher = pattern.matcher(pages);
     Set<String> found = new TreeSet<>();

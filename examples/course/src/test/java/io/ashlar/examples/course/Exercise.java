@@ -18,6 +18,15 @@ import java.util.stream.Stream;
  */
 record Exercise(
     int week, String subpackage, String name, List<String> tests, List<String> prerequisites) {
+  static final Exercise BTREE_LAB =
+      new Exercise(
+          2,
+          "btree",
+          "BPlusTree",
+          List.of(
+              "BTreeInsertionTest", "BTreeScanTest", "BTreeDeletionTest", "BTreeMillionKeysTest"),
+          List.of());
+
   static final Exercise LSM_LAB =
       new Exercise(
           2,
@@ -25,6 +34,19 @@ record Exercise(
           "LsmStore",
           List.of("LsmLogTest", "LsmTablesTest", "LsmCompactionTest", "LsmFilterTest"),
           List.of("SimpleLog"));
+
+  static final Exercise QUORUM_LAB =
+      new Exercise(
+          2,
+          "quorum",
+          "QuorumNode",
+          List.of(
+              "QuorumReplicasTest",
+              "QuorumOverlapTest",
+              "QuorumSiblingsTest",
+              "QuorumRepairTest",
+              "QuorumStaleReadTest"),
+          List.of("SimpleRing"));
 
   static final Exercise RAFT_LAB =
       new Exercise(
@@ -39,6 +61,7 @@ record Exercise(
               "RaftChaosTest"),
           List.of("Voter", "Replica"));
 
+  static final Exercise BTREE_DRAWING = BTREE_LAB.checkedBy("BTreeDrawingTest");
   static final Exercise RAFT_DRAWING = RAFT_LAB.checkedBy("RaftDrawingTest");
 
   static final List<Exercise> ALL =
@@ -46,9 +69,10 @@ record Exercise(
           new Exercise(1, "SimpleRing", "HashRingTest"),
           new Exercise(1, "LeastBusy", "BalancingPolicyTest"),
           new Exercise(1, "PhotoService", "PhotoServiceTest"),
-          new Exercise(2, "TreeNode", "TreeNodeTest"),
+          BTREE_LAB,
           new Exercise(2, "SimpleLog", "WriteAheadLogTest"),
           LSM_LAB,
+          QUORUM_LAB,
           new Exercise(3, "FrameDecoder", "FrameDecoderTest"),
           new Exercise(4, "SimpleLru", "EvictionPolicyTest"),
           new Exercise(5, "SnowflakeIds", "SnowflakeIdsTest"),
@@ -89,9 +113,9 @@ record Exercise(
     return Path.of("solutions", subpackage, name + ".java");
   }
 
-  /** Returns whether the learner builds a whole system from earlier exercises. */
+  /** Returns whether the learner builds a whole system in several phases. */
   boolean isLab() {
-    return !prerequisites.isEmpty();
+    return !subpackage.isEmpty() || !prerequisites.isEmpty();
   }
 
   /** Returns all files of an answer and of its prerequisites, given the file of its main class. */

@@ -1,6 +1,7 @@
 package io.ashlar.examples.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.ashlar.examples.course.Grader.Grade;
 import io.ashlar.examples.course.Grader.Status;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the homework itself. It runs only in CI, because learners change the skeletons. */
@@ -73,9 +75,10 @@ class HomeworkTest {
       case "SimpleRing" -> new Mistake("ring.values()", "new int[0]", "beyond the last point");
       case "LeastBusy" -> new Mistake("fewestCalls = calls;", "", "Your P99");
       case "PhotoService" -> new Mistake("Fleet.withSpareZone(needed, 3)", "needed", "two zones");
-      case "TreeNode" -> new Mistake("isLeaf ? middle : ", "", "stay in the right leaf");
+      case "BPlusTree" -> new Mistake("next = right;", "", "old leaf links to the new one");
       case "SimpleLog" -> new Mistake("file.force(true);", "", "PowerLoss");
       case "LsmStore" -> new Mistake("log.sync();", "", "Sync the log before");
+      case "QuorumNode" -> new Mistake(">= settings.w()", ">= 1", "have this write, and W is");
       case "FrameDecoder" -> new Mistake("length < 0 || ", "", "The length -1");
       case "SimpleLru" -> new Mistake("if (entries.remove(id))", "", "evicted a different key");
       case "SnowflakeIds" -> new Mistake("> lastMillis", "!= lastMillis", "clock went back");
@@ -125,6 +128,79 @@ class HomeworkTest {
     assertThat(grade.details()).contains(mistake.message());
   }
 
+  /** Each of these breaks a rule that its exercise's Javadoc states. */
+  static List<Arguments> brokenRules() {
+    return List.of(
+        arguments("LeastBusy", new Mistake("snapshot.available(i);", "i;", "not healthy")),
+        arguments("LeastBusy", new Mistake("!rejected.test(index) && ", "", "idle but rejected")),
+        arguments(
+            "LeastBusy", new Mistake("rejected.test(index)", "rejected.test(i)", "and not i")),
+        arguments("LeastBusy", new Mistake("best = Picker.NONE", "best = 0", "Picker.NONE")),
+        arguments(
+            "SimpleBreaker",
+            new Mistake(
+                "if (state == State.OPEN) {",
+                "if (state == State.OPEN) { if (!isSuccess) openedAtMillis = nowMillis;",
+                "must not restart it")),
+        arguments(
+            "SimpleRing",
+            new Mistake("tailMap(keyHash)", "tailMap(keyHash, false)", "equals the point")),
+        arguments(
+            "SimpleRing",
+            new Mistake(
+                "ring.tailMap(keyHash).values()",
+                "ring.headMap(keyHash, true).descendingMap().values()",
+                "next point on the ring")),
+        arguments("SnowflakeIds", new Mistake("== 1 << 12", "== (1 << 12) - 1", "sequence")),
+        arguments(
+            "LatencyHistogram",
+            new Mistake(
+                "seen * 100 < total * percent", "seen < total * percent / 100", "P1 of three")),
+        arguments(
+            "LatencyHistogram",
+            new Mistake(
+                "counts[bucket] + other.counts[bucket]",
+                "Math.max(counts[bucket], other.counts[bucket])",
+                "60 of 100")),
+        arguments(
+            "TimelineMerge",
+            new Mistake(
+                "Comparator.comparingLong(Head::id)",
+                "Comparator.comparingDouble(Head::id)",
+                "fit neither")),
+        arguments(
+            "Voter",
+            new Mistake(
+                "!votedFor.equals(candidate)", "votedFor != candidate", "compare it with equals")),
+        arguments(
+            "Voter",
+            new Mistake(
+                "      votedFor = null;",
+                "if (candidateLog.term() >= ownLog.term()) votedFor = null;",
+                "vote of the new term")),
+        arguments(
+            "ReplayGuard",
+            new Mistake(
+                "nonces.values().removeIf(timestamp -> timestamp < oldest);",
+                "if (nonces.size() > 500) nonces.clear();",
+                "Among other requests")),
+        arguments(
+            "PhotoService",
+            new Mistake(
+                "uploads, retention, 3", "uploads, Duration.ofDays(365), 3", "kept for ten days")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("brokenRules")
+  void brokenRuleIsExplained(String name, Mistake mistake) throws Exception {
+    Grade grade =
+        ChangedSolution.grade(
+            Exercise.select(name).get(0), Map.of(mistake.right(), mistake.wrong()), folder);
+
+    assertThat(grade.status()).as(grade.details()).isEqualTo(Status.FAILED);
+    assertThat(grade.details()).contains(mistake.message());
+  }
+
   @ParameterizedTest
   @MethodSource("emptyAnswers")
   void solutionFailsIfOneMethodIsEmpty(EmptyAnswer answer) throws Exception {
@@ -150,8 +226,12 @@ class HomeworkTest {
   void pagesShowWhatTheSolutionsPrint() throws Exception {
     for (String name : List.of("SimpleRing", "SimpleLru", "LsmFilterTest")) {
       Exercise exercise = Exercise.select(name).get(0);
+      Path page =
+          exercise.isLab()
+              ? CoursePageTest.lab(exercise.subpackage())
+              : CoursePageTest.week(exercise.week());
 
-      assertThat(Files.readString(CoursePageTest.week(exercise.week())))
+      assertThat(Files.readString(page))
           .contains(Grader.grade(exercise, exercise.solution()).details().lines().toList());
     }
   }
@@ -166,7 +246,7 @@ class HomeworkTest {
 
   @Test
   void showsProgressWithoutArguments() throws Exception {
-    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 19 passed");
+    assertThat(check("", 0)).contains("week 12  TimelineMerge", "0 of 20 passed");
   }
 
   @Test

@@ -11,8 +11,8 @@ public final class SimpleRing implements Placement<String> {
   private final List<KeyOwner<String>> nodes;
 
   /**
-   * Places each node at the given number of points. To turn a string into a position, use {@link
-   * Murmur3#hash64}.
+   * Places each node at the given number of points. Their positions are the {@link Murmur3#hash64}
+   * of {@code name#0}, {@code name#1} and so on.
    */
   public SimpleRing(List<String> names, int pointsPerNode) {
     nodes = names.stream().map(name -> new KeyOwner<>(name, 1, name)).toList();

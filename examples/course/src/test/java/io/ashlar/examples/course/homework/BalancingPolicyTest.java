@@ -6,10 +6,12 @@ import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.Lease;
 import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.policy.Picker;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.Outcome;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +41,62 @@ class BalancingPolicyTest {
         .isLessThan(roundRobin / 10);
   }
 
+  @Test
+  void choosesTheLeastBusyServer() {
+    for (int idlest = 0; idlest < 3; idlest++) {
+      int[] calls = {5, 5, 5};
+      calls[idlest] = 4;
+      try (LoadBalancer balancer = withCallsInFlight(calls)) {
+        assertThat(LeastBusy.choose(balancer.snapshot(), index -> false))
+            .as("The index of the choice among servers with %s calls", Arrays.toString(calls))
+            .isEqualTo(idlest);
+      }
+    }
+  }
+
+  @Test
+  void choosesOnlyHealthyServers() {
+    try (LoadBalancer balancer = withCallsInFlight(0, 3, 0, 2, 1)) {
+      balancer.drain("server-0");
+      balancer.drain("server-2");
+
+      assertThat(LeastBusy.choose(balancer.snapshot(), index -> false))
+          .as("Servers 0 and 2 are idle, but not healthy. Use and return snapshot.available(i)")
+          .isEqualTo(4);
+      assertThat(LeastBusy.choose(balancer.snapshot(), index -> index == 4))
+          .as("Server 4 is rejected too. The predicate takes snapshot.available(i), and not i")
+          .isEqualTo(3);
+    }
+  }
+
+  @Test
+  void neverChoosesARejectedServer() {
+    try (LoadBalancer balancer = withCallsInFlight(0, 2, 1)) {
+      assertThat(LeastBusy.choose(balancer.snapshot(), index -> index == 0))
+          .as("Server 0 is idle but rejected, and server 2 is the least busy of the others")
+          .isEqualTo(2);
+      assertThat(LeastBusy.choose(balancer.snapshot(), index -> true))
+          .as("If all servers are rejected, the result is Picker.NONE")
+          .isEqualTo(Picker.NONE);
+    }
+  }
+
+  /** Returns a balancer whose servers have these numbers of calls in flight. */
+  private static LoadBalancer withCallsInFlight(int... calls) {
+    List<Endpoint> endpoints = endpoints(calls.length);
+    LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(endpoints)).build();
+    for (int server = 0; server < calls.length; server++) {
+      for (int call = 0; call < calls[server]; call++) {
+        balancer.leaseEndpoint(endpoints.get(server).id()).orElseThrow();
+      }
+    }
+    return balancer;
+  }
+
+  private static List<Endpoint> endpoints(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Endpoint.of("server-" + i, "test", i)).toList();
+  }
+
   /**
    * Simulates 20 servers with one call at a time. A call takes 10 ms on average, and ten times as
    * long on two of the servers. Calls arrive at 90% of the total capacity.
@@ -50,11 +108,9 @@ class BalancingPolicyTest {
     double meanGap = 10 / (0.9 * (SERVERS - 2 + 0.2));
     PriorityQueue<Call> running = new PriorityQueue<>(Comparator.comparingDouble(Call::end));
     List<Double> latencies = new ArrayList<>();
-    List<Endpoint> endpoints =
-        IntStream.range(0, SERVERS).mapToObj(i -> Endpoint.of("server-" + i, "test", i)).toList();
     try (LoadBalancer balancer =
         LoadBalancer.builder()
-            .source(EndpointSource.fixed(endpoints))
+            .source(EndpointSource.fixed(endpoints(SERVERS)))
             .policy(policy)
             .ticker(() -> (long) (now[0] * 1e6))
             .build()) {

@@ -2,12 +2,17 @@ package io.ashlar.examples.course.homework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.policy.PolicyFactory;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class EvictionPolicyTest {
   private static final PolicyFactory YOURS = SimpleLru::new;
@@ -69,6 +74,37 @@ class EvictionPolicyTest {
     assertThat(cache.size())
         .withFailMessage("A cache for 100 entries holds %d with your policy.", cache.size())
         .isBetween(1L, 100L);
+  }
+
+  @Test
+  void forgetsTheEntryThatItEvicts() {
+    SimpleLru policy = new SimpleLru(10);
+    add(policy, 1, 2, 3);
+    policy.evict();
+    add(policy, 1);
+
+    assertThat(List.of(policy.evict(), policy.evict(), policy.evict()))
+        .as("Entry 1 was evicted, and its id was then used for a new entry")
+        .containsExactly(2, 3, 1);
+  }
+
+  /** This takes a fraction of a second. With a search of all entries, it takes many minutes. */
+  @Test
+  void needsConstantTimeForEachOperation() {
+    int entries = 1_000_000;
+    SimpleLru policy = new SimpleLru(entries);
+    Executable workload =
+        () -> {
+          IntStream.rangeClosed(1, entries).forEach(id -> add(policy, id));
+          IntStream.range(0, entries / 2).forEach(i -> policy.use(entries / 2 - i));
+          IntStream.range(0, entries / 4).forEach(i -> policy.remove(entries - i));
+          IntStream.range(0, entries / 4).forEach(i -> policy.evict());
+        };
+
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(30),
+        workload,
+        "An operation must not search all entries. Combine a hash table with a linked list");
   }
 
   private static void add(SimpleLru policy, int... ids) {

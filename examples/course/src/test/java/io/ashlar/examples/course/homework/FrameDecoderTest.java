@@ -44,4 +44,27 @@ class FrameDecoderTest {
           .isInstanceOf(ProtocolException.class);
     }
   }
+
+  @Test
+  void rejectsABadLengthThatFollowsAFrameOrArrivesInPieces() throws ProtocolException {
+    FrameDecoder decoder = new FrameDecoder();
+    decoder.receive(new byte[] {0, 0, 0, 1, 7, 0, 0});
+
+    assertThat(catchThrowable(() -> decoder.receive(new byte[] {4, 0})))
+        .withFailMessage(
+            "The second frame has the length 1,024, which must cause a ProtocolException.")
+        .isInstanceOf(ProtocolException.class);
+  }
+
+  @Test
+  void returnsAllFramesOfALargeRead() throws ProtocolException {
+    ByteBuffer stream = ByteBuffer.allocate(500 * 204);
+    while (stream.hasRemaining()) {
+      stream.putInt(200).put(new byte[200]);
+    }
+    FrameDecoder decoder = new FrameDecoder();
+
+    assertThat(decoder.receive(stream.array()).size()).as("One read has 500 frames").isEqualTo(500);
+    assertThat(decoder.receive(new byte[0])).as("An empty read completes no frame").isEmpty();
+  }
 }

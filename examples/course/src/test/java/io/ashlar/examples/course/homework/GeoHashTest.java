@@ -19,4 +19,10 @@ class GeoHashTest {
     assertThat(GeoHash.encode(0, 0, 3)).as("The middle belongs to the upper half").isEqualTo("s00");
     assertThat(GeoHash.encode(-0.00001, -0.00001, 3)).isEqualTo("7zz");
   }
+
+  @Test
+  void reachesTheCornersOfTheGlobe() {
+    assertThat(GeoHash.encode(90, 180, 14)).as("All 70 bits are ones").isEqualTo("z".repeat(14));
+    assertThat(GeoHash.encode(-90, -180, 14)).as("All 70 bits are zeros").isEqualTo("0".repeat(14));
+  }
 }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.examples.simulators.balancing.KeyDistribution;
 import io.ashlar.examples.simulators.balancing.KeyMovement;
 import io.ashlar.examples.simulators.balancing.RingAnalyzer;
+import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.loadbalancer.hash.Placement;
 import io.ashlar.loadbalancer.hash.RingSvg;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -77,5 +79,33 @@ class HashRingTest {
     assertThat(ring.ownerIndex(42, node -> false))
         .withFailMessage("ownerIndex must return -1 if all nodes are down.")
         .isEqualTo(-1);
+  }
+
+  @Test
+  void keyGoesToTheNextAvailableNodeOnTheRing() {
+    Placement<String> ring = new SimpleRing(NODES.subList(0, 8), 1);
+    List<Integer> byPosition =
+        IntStream.range(0, 8).boxed().sorted(Comparator.comparing(HashRingTest::pointOf)).toList();
+
+    for (int i = 0; i < 8; i++) {
+      int node = byPosition.get(i);
+      int next = byPosition.get((i + 1) % 8);
+      assertThat(ring.ownerIndex(pointOf(node)))
+          .as("A hash that equals the point of '%s#0' belongs to that node", NODES.get(node))
+          .isEqualTo(node);
+      assertThat(ring.ownerIndex(pointOf(node) + 1))
+          .as("A hash just beyond a point belongs to the next point on the ring")
+          .isEqualTo(next);
+      assertThat(ring.ownerIndex(pointOf(node), index -> index != node))
+          .as("A key whose owner is down goes to the next node on the ring")
+          .isEqualTo(next);
+      assertThat(ring.ownerIndex(pointOf(next), index -> index == node))
+          .as("The search goes around the whole ring")
+          .isEqualTo(node);
+    }
+  }
+
+  private static long pointOf(int node) {
+    return Murmur3.hash64(NODES.get(node) + "#0");
   }
 }

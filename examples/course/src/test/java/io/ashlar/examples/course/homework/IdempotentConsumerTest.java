@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,6 +27,13 @@ class IdempotentConsumerTest {
             "Two payments of 30 cents, one of them sent twice, with a crash before call %d",
             fatalCall)
         .isEqualTo(60);
+  }
+
+  @Test
+  void creditsTheAmountOfTheMessage() {
+    new IdempotentConsumer().handle("payment-1", 1_999, new Delivery(Integer.MAX_VALUE), () -> {});
+
+    assertThat(committedCents).as("One payment of 1,999 cents").isEqualTo(1_999);
   }
 
   private static final class Crash extends Error {

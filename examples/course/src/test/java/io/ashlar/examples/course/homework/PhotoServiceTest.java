@@ -38,4 +38,14 @@ class PhotoServiceTest {
         .as("The users upload 1 TB a day. Storage follows the average and not the peak")
         .hasToString("1.095 PB");
   }
+
+  @Test
+  void bandwidthAndStorageFollowTheirInputs() {
+    assertThat(new PhotoService(1_728_000).peakBandwidth())
+        .as("Twice the users need twice the bandwidth")
+        .hasToString("12 Gbps");
+    assertThat(new PhotoService(1_000_000).storage(Duration.ofDays(10)))
+        .as("A million users upload 100 GB a day, which is kept for ten days")
+        .hasToString("3 TB");
+  }
 }

@@ -38,4 +38,25 @@ class ReplayGuardTest {
 
     assertThat(guard.nonces.size()).as("The memory must not grow forever").isBetween(1, 1_000);
   }
+
+  @Test
+  void remembersEachOfManyRequestsWhileItsTimestampIsAcceptable() {
+    for (long now = 1_000; now < 2_000; now++) {
+      assertThat(guard.accept("ahead-" + now, now + 300, now)).as("The request is new").isTrue();
+      assertThat(guard.accept("behind-" + now, now - 300, now)).as("The request is new").isTrue();
+      for (long first = Math.max(1_000, now - 600); first <= now; first += 50) {
+        assertThat(guard.accept("ahead-" + first, first + 300, now))
+            .withFailMessage(
+                "Among other requests, one was accepted at %d and again at %d.", first, now)
+            .isFalse();
+      }
+    }
+  }
+
+  @Test
+  void acceptsDifferentRequestsWithTheSameTimestamp() {
+    guard.accept("a", 1_000, 1_000);
+
+    assertThat(guard.accept("b", 1_000, 1_000)).as("Only the nonce identifies a request").isTrue();
+  }
 }

@@ -39,4 +39,32 @@ class SnowflakeIdsTest {
         .isEqualTo("millisecond 5001, worker 6, sequence 0");
     assertThat(fields(ids.next(5_001))).isEqualTo("millisecond 5001, worker 6, sequence 1");
   }
+
+  @Test
+  void usesAllBitsOfEachField() {
+    SnowflakeIds last = new SnowflakeIds(1_023);
+    long millis = (1L << 41) - 1;
+
+    for (int sequence = 0; sequence < 4_096; sequence++) {
+      assertThat(fields(last.next(millis)))
+          .isEqualTo("millisecond " + millis + ", worker 1023, sequence " + sequence);
+    }
+  }
+
+  @Test
+  void keepsIncreasingWhileTheClockStaysBehind() {
+    long previous = ids.next(5_000);
+
+    for (int i = 0; i < 10_000; i++) {
+      long id = ids.next(4_000 + i / 10);
+      assertThat(id)
+          .withFailMessage(
+              "With a clock that is behind, %s followed %s.", fields(id), fields(previous))
+          .isGreaterThan(previous);
+      previous = id;
+    }
+    assertThat(fields(previous))
+        .as("10,001 ids need three milliseconds")
+        .isEqualTo("millisecond 5002, worker 6, sequence 1808");
+  }
 }

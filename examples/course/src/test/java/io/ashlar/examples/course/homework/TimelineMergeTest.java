@@ -39,4 +39,33 @@ class TimelineMergeTest {
     assertThat(TimelineMerge.page(List.of(celebrity, source(999)), Long.MAX_VALUE, 3))
         .containsExactly(1_000L, 999L, 998L);
   }
+
+  @Test
+  void cursorNeedNotBeInASourceAndAPostCanBeInAll() {
+    List<Iterator<Long>> sources =
+        List.of(source(900, 800, 700, 300), source(900, 800, 700), source(800, 700, 400));
+
+    assertThat(TimelineMerge.page(sources, 850, 3))
+        .as("The cursor's post was deleted, and duplicates do not count toward the size")
+        .containsExactly(800L, 700L, 400L);
+  }
+
+  @Test
+  void comparesAllBitsOfAnId() {
+    long large = 1L << 60;
+
+    assertThat(
+            TimelineMerge.page(
+                List.of(source(5), source(large + 1), source(large + 2)), Long.MAX_VALUE, 9))
+        .as("Snowflake ids fit neither an int nor a double")
+        .containsExactly(large + 2, large + 1, 5L);
+  }
+
+  @Test
+  void pageWithoutSourcesOrSizeIsEmpty() {
+    assertThat(TimelineMerge.page(List.of(), Long.MAX_VALUE, 3)).as("There is no source").isEmpty();
+    assertThat(TimelineMerge.page(List.of(source(1)), Long.MAX_VALUE, 0))
+        .as("The size is 0")
+        .isEmpty();
+  }
 }

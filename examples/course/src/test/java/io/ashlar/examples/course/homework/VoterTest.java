@@ -47,4 +47,28 @@ class VoterTest {
         .as("The field votedFor says that a has the vote of term 4")
         .isFalse();
   }
+
+  @Test
+  void rejectsAnOlderTermEvenForItsOwnCandidate() {
+    vote("a", 4, SAME_LOG);
+
+    assertThat(vote("a", 3, SAME_LOG)).as("The request is from a term that is over").isFalse();
+    assertThat(voter.currentTerm).as("The current term never decreases").isEqualTo(4);
+    assertThat(voter.votedFor).as("A rejected request leaves the vote as it is").isEqualTo("a");
+  }
+
+  @Test
+  void keepsItsTermAndItsVoteInItsFields() {
+    vote("a", 5, new Voter.LogEnd(11, 3));
+    assertThat(voter.votedFor)
+        .as("With equal last terms, a longer log gets the vote")
+        .isEqualTo("a");
+    assertThat(vote(new StringBuilder("a").toString(), 5, new Voter.LogEnd(11, 3)))
+        .as("A name arrives as a new string each time, so compare it with equals")
+        .isTrue();
+
+    vote("b", 6, new Voter.LogEnd(1, 1));
+    assertThat(voter.currentTerm).as("A rejected candidate still brings its term").isEqualTo(6);
+    assertThat(voter.votedFor).as("No candidate has the vote of the new term yet").isNull();
+  }
 }
