@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class BPlusTreeMapExampleTest {
 
   @Test
-  void countsAndFindsByRankInOneDescent() {
+  void countsARangeAndFindsAnEntryByItsRank() {
     // snippet: count
     BPlusTreeMap<Integer, String> finishers = new BPlusTreeMap<>();
     finishers.put(310, "Ann"); // seconds
@@ -32,18 +32,25 @@ class BPlusTreeMapExampleTest {
   }
 
   @Test
-  void loadsAndRemovesWholeNodes() {
+  void bulkLoadLeavesSpaceForLaterInserts() {
+    BPlusTreeMap<Integer, String> map = BPlusTreeMap.builder().leafCapacity(10).build();
+
+    map.bulkLoad(ascending(90), 0.9); // A tenth of each leaf stays free.
+
+    assertThat(map.shape().root().children()).hasSize(10).allMatch(leaf -> leaf.fill() == 0.9);
+  }
+
+  @Test
+  void deletesRanges() {
     SortedMap<Integer, Integer> sorted = new TreeMap<>();
     for (int key = 0; key < 10_000; key++) {
       sorted.put(key, -key);
     }
-
-    // snippet: bulk
     BPlusTreeMap<Integer, Integer> map = BPlusTreeMap.builder().compact().build();
-    map.bulkLoad(sorted.entrySet(), 0.9); // a tenth of each leaf stays free for what comes later
+    map.bulkLoad(sorted.entrySet(), 0.9);
+
     map.deleteRange(1_000, 9_000);
     map.headMap(500).clear();
-    // end
 
     sorted.subMap(1_000, 9_000).clear();
     sorted.headMap(500).clear();

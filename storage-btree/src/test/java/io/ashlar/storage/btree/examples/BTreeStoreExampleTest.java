@@ -10,12 +10,15 @@ import io.ashlar.storage.btree.Snapshot;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The five most common uses of the store. */
+/** The most common uses of the store. */
 class BTreeStoreExampleTest {
   @TempDir Path directory;
 
@@ -72,12 +75,35 @@ class BTreeStoreExampleTest {
       // end
 
       assertThat(before400).isEqualTo(2);
+      assertThat(finishers.entries(300, 500))
+          .containsExactly(Map.entry(310, "Ann"), Map.entry(450, "Cem"));
       assertThat(slowest).contains(Map.entry(450, "Cem"));
     }
   }
 
   @Test
-  void concurrentIncrementsAreRetriedAndNeverLost() {
+  void transactionRunsAgainAfterAConflict() {
+    try (BTreeStore store = BTreeStore.open(directory)) {
+      Tree<String, Integer> counters = store.tree("counters", strings(), ints());
+      counters.put("visits", 0);
+      List<Integer> reads = new ArrayList<>();
+
+      store.useTransaction(tx -> {
+        int visits = counters.in(tx).get("visits");
+        reads.add(visits);
+        if (reads.size() == 1) { // Another thread commits before this attempt does.
+          CompletableFuture.runAsync(() -> counters.put("visits", 10)).join();
+        }
+        counters.in(tx).put("visits", visits + 1);
+      });
+
+      assertThat(reads).containsExactly(0, 10);
+      assertThat(counters.get("visits")).isEqualTo(11);
+    }
+  }
+
+  @Test
+  void concurrentUpdatesAreNeverLost() {
     try (BTreeStore store = BTreeStore.open(directory)) {
       Tree<String, Integer> counters = store.tree("counters", strings(), ints());
       counters.put("visits", 0);

@@ -54,8 +54,8 @@ class MigrationExampleTest {
 
     try (BTreeStore store = BTreeStore.open(afterKill.getPath("/shop"))) {
       int steps = 0;
-      while (migrateSome(
-          store)) { // Run this at each start, before the application uses the orders.
+      // Run this at each start, before the application uses the orders.
+      while (migrateSome(store)) {
         steps++;
       }
 

@@ -226,9 +226,8 @@ class UndoLogExampleTest {
   @Test
   void recoveryUndoesTheTransactionsThatHadNotCommitted() {
     commit("Ann", 100);
-    table
-        .begin(Level.REPEATABLE_READ)
-        .write("Ann", 70); // Its page can reach the disk before a crash.
+    // The page of an uncommitted write can reach the disk before a crash.
+    table.begin(Level.REPEATABLE_READ).write("Ann", 70);
 
     table.recover();
 

@@ -1,5 +1,7 @@
 package io.ashlar.storage.lsm.examples;
 
+import static io.ashlar.testkit.files.CrashPolicy.LOSE_UNSYNCED;
+import static io.ashlar.testkit.files.CrashPolicy.PROCESS_KILL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +17,7 @@ import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
+import io.ashlar.testkit.files.CrashFileSystem;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,8 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,13 +56,14 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void storesAndReadsValues() {
+  void prefixScanFindsTheKeysThatWereNotDeleted() {
     List<String> birds = new ArrayList<>();
     try (LsmStore store = LsmStore.open(directory)) {
       store.put(bytes("bird:owl"), bytes("night"));
       store.put(bytes("bird:lark"), bytes("morning"));
+      store.put(bytes("bird:dodo"), bytes("past"));
       store.put(bytes("cat:tom"), bytes("always"));
-      store.delete(bytes("cat:tom"));
+      store.delete(bytes("bird:dodo"));
     }
     try (LsmStore store = LsmStore.open(directory)) {
       // snippet: scan
@@ -93,9 +99,12 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void appliesABatchAtomically() {
-    try (LsmStore store = LsmStore.open(directory)) {
+  void syncedBatchSurvivesACrashCompletelyOrNotAtAll() {
+    CrashFileSystem disk = CrashFileSystem.create(); // A disk in memory, which can be crashed.
+    List<CrashFileSystem> kills = new CopyOnWriteArrayList<>();
+    try (LsmStore store = LsmStore.open(disk.getPath("/bank"))) {
       store.put(bytes("ann"), bytes("70"));
+      disk.onOperation(operation -> kills.add(disk.crash(PROCESS_KILL, new Random(1))));
       // snippet: batch
       WriteBatch transfer = new WriteBatch();
       transfer.put(bytes("ann"), bytes("50"));
@@ -105,6 +114,17 @@ class LsmStoreExampleTest {
 
       assertThat(text(store.get(bytes("ann")))).isEqualTo("50");
       assertThat(text(store.get(bytes("bob")))).isEqualTo("20");
+      assertThat(balances(disk.crash(LOSE_UNSYNCED, new Random(1)))).isEqualTo("50 and 20");
+    }
+    assertThat(kills)
+        .map(LsmStoreExampleTest::balances)
+        .isNotEmpty()
+        .isSubsetOf("70 and nothing", "50 and 20");
+  }
+
+  private static String balances(CrashFileSystem afterCrash) {
+    try (LsmStore store = LsmStore.open(afterCrash.getPath("/bank"))) {
+      return text(store.get(bytes("ann"))) + " and " + text(store.get(bytes("bob")));
     }
   }
 
@@ -141,15 +161,17 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void scansTheKeysOfOnePrefixWithTheHelpOfFilters() {
+  void prefixScanSkipsATableWhoseFilterLacksThePrefix() {
     // snippet: prefix-filter
     PrefixExtractor withoutDate = PrefixExtractor.withoutSuffix("2027-01-01".length());
     LsmOptions options = LsmOptions.builder().prefixExtractor(withoutDate).build();
     ReadOptions visitsOfAnn = ReadOptions.ofDefaults().exactPrefix(bytes("ann/"));
     // end
     try (LsmStore store = LsmStore.open(directory, options)) {
-      store.put(bytes("ann/2027-01-01"), bytes("Hyde Park"));
+      store.put(bytes("abe/2027-01-01"), bytes("Richmond"));
       store.put(bytes("bob/2027-01-01"), bytes("Kew"));
+      store.flush(); // The keys of this table surround those of Ann.
+      store.put(bytes("ann/2027-01-01"), bytes("Hyde Park"));
 
       try (LsmIterator visits = store.iterator(visitsOfAnn)) {
         visits.seekToFirst();
@@ -157,6 +179,7 @@ class LsmStoreExampleTest {
         visits.next();
         assertThat(visits.isValid()).isFalse();
       }
+      assertThat(store.stats().filterNegatives()).as("skipped tables").isOne();
     }
   }
 

@@ -53,8 +53,8 @@ class MigrationExampleTest {
 
     try (LsmStore store = LsmStore.open(afterKill.getPath("/shop"))) {
       int steps = 0;
-      while (migrateSome(
-          store)) { // Run this at each start, before the application uses the orders.
+      // Run this at each start, before the application uses the orders.
+      while (migrateSome(store)) {
         steps++;
       }
 
