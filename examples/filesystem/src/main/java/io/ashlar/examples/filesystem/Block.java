@@ -21,7 +21,7 @@ record Block(byte[] bytes, int checksum) {
 
   /** Covers the position, too, so that intact bytes of another chunk or block are rejected. */
   private static int checksum(ChunkId chunk, int number, byte[] bytes) {
-    ByteBuffer position = ByteBuffer.allocate(24);
+    ByteBuffer position = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
     position
         .putLong(chunk.namespace())
         .putLong(chunk.upload())

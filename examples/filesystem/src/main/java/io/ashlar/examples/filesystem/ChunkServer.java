@@ -38,7 +38,7 @@ final class ChunkServer implements Node, Chunks {
 
   private final ChunkStore store;
   private final FencedResource<ChunkStore> fence;
-  private final ChunkServers others;
+  private final ChunkServers peers;
   private final RateLimiter repairLimit;
   private final RateLimiter scrubLimit;
   private final RpcServer server;
@@ -47,7 +47,7 @@ final class ChunkServer implements Node, Chunks {
   ChunkServer(Settings settings) throws IOException {
     store = new ChunkStore(settings.directory());
     fence = FencedResource.of(store);
-    others = new ChunkServers(settings.timeout());
+    peers = new ChunkServers(settings.timeout());
     repairLimit = blocksPerSecond(settings.number("REPAIR_MIB_PER_SECOND", 32, 10_000));
     scrubLimit = blocksPerSecond(settings.number("SCRUB_MIB_PER_SECOND", 2, 10_000));
     server =
@@ -111,12 +111,13 @@ final class ChunkServer implements Node, Chunks {
         };
     List<String> rest = chunk.servers();
     try {
-      others.at(rest.get(0)).write(chunk.on(rest.subList(1, rest.size())), stored);
+      peers.at(rest.get(0)).write(chunk.on(rest.subList(1, rest.size())), stored);
     } catch (RpcException e) {
       IOException own = ownFailure.get();
       if (own != null) {
         throw own;
       }
+      // The detail names the server that has failed, so that the client can avoid it.
       throw new RpcException(
           StatusCode.ABORTED, e.reason(), e.detail(String.class).orElse(rest.get(0)));
     }
@@ -133,15 +134,15 @@ final class ChunkServer implements Node, Chunks {
 
   @Override
   public CompletableFuture<Inventory> inventory(long token) {
-    fence.use(token, unused -> {});
+    rejectFormerLeader(token);
     return CompletableFuture.completedFuture(onDisk(store::inventory));
   }
 
   @Override
   public void copy(long token, Chunk chunk) {
-    fence.use(token, unused -> {});
+    rejectFormerLeader(token);
     try (ChunkStore.Draft draft = store.new Draft(chunk)) {
-      others.read(
+      peers.read(
           chunk,
           0,
           block -> {
@@ -165,7 +166,12 @@ final class ChunkServer implements Node, Chunks {
     }
   }
 
-  /** Reads all replicas slowly, to find the corruption of those that no client reads. */
+  /** Throws if a master with a newer fencing token has called, and remembers this token. */
+  private void rejectFormerLeader(long token) {
+    fence.use(token, unused -> {});
+  }
+
+  /** Reads all replicas slowly, to find corruption even in those that no client reads. */
   private void scrub() {
     for (ChunkId id : healthyReplicas()) {
       try {
@@ -203,7 +209,7 @@ final class ChunkServer implements Node, Chunks {
   public void close() {
     scrubber.shutdownNow();
     server.close();
-    others.close();
+    peers.close();
     try {
       store.close();
     } catch (IOException e) {

@@ -84,8 +84,9 @@ final class ChunkServers implements AutoCloseable {
           }
           sink.accept(block);
           next++;
-          failures.clear();
+          failures.clear(); // A replica that lacked an earlier block may have the next one.
         }
+        // This entry matters only if blocks are still missing.
         failures.put(server, "the replica is corrupt");
       } catch (RpcException e) {
         failures.put(server, e.reason());

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas on one disk, a file for each. A file is a series of blocks, each after its checksum,
- * and ends with the length of the chunk. It gets its name only when it is complete and synced.
- * Thread-safe.
+ * The replicas on one disk, each in a file of its own. A file is a series of blocks, each preceded
+ * by its checksum, and ends with the length of the chunk. It gets its name only when it is complete
+ * and synced. Thread-safe.
  */
 final class ChunkStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
@@ -33,7 +33,10 @@ final class ChunkStore implements AutoCloseable {
   private final Path directory;
   private final FileChannel lock;
 
-  /** Kept until they are replaced, because their other blocks may be the last intact ones. */
+  /**
+   * The replicas with a corrupt block. Their files stay until they are replaced, because their
+   * other blocks may be the last intact copies.
+   */
   private final Set<ChunkId> corrupt = ConcurrentHashMap.newKeySet();
 
   ChunkStore(Path directory) throws IOException {
@@ -60,11 +63,11 @@ final class ChunkStore implements AutoCloseable {
 
   Chunks.Inventory inventory() throws IOException {
     Set<ChunkId> healthy = new HashSet<>();
-    Set<ChunkId> rest = new HashSet<>();
+    Set<ChunkId> damaged = new HashSet<>();
     for (String name : fileNames()) {
-      ChunkId.parse(name).ifPresent(id -> (corrupt.contains(id) ? rest : healthy).add(id));
+      ChunkId.parse(name).ifPresent(id -> (corrupt.contains(id) ? damaged : healthy).add(id));
     }
-    return new Chunks.Inventory(healthy, rest);
+    return new Chunks.Inventory(healthy, damaged);
   }
 
   /** Returns a verified block, or null after the last one. */
@@ -143,9 +146,9 @@ final class ChunkStore implements AutoCloseable {
       length += block.bytes().length;
     }
 
-    private void write(int number, byte[] bytes) throws IOException {
+    private void write(int prefix, byte[] bytes) throws IOException {
       ByteBuffer[] parts = {
-        ByteBuffer.allocate(Integer.BYTES).putInt(0, number), ByteBuffer.wrap(bytes)
+        ByteBuffer.allocate(Integer.BYTES).putInt(0, prefix), ByteBuffer.wrap(bytes)
       };
       while (parts[0].hasRemaining() || parts[1].hasRemaining()) {
         file.write(parts);

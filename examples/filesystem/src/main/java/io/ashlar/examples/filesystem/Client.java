@@ -77,7 +77,7 @@ final class Client implements AutoCloseable {
         writes.add(CompletableFuture.supplyAsync(() -> write(id, blocks), writers));
       }
       List<Chunk> chunks = writes.stream().map(CompletableFuture::join).toList();
-      if (!isFound(new Namespace.Commit(upload, path, chunks))) {
+      if (!submit(new Namespace.Commit(upload, path, chunks))) {
         throw new IOException("the upload of " + path + " took so long that the master aborted it");
       }
     } catch (IOException | RuntimeException e) {
@@ -204,7 +204,7 @@ final class Client implements AutoCloseable {
 
   /** Removes a file. Its chunks are collected in the background. */
   void remove(String path) throws NoSuchFileException {
-    if (!isFound(new Namespace.Remove(path))) {
+    if (!submit(new Namespace.Remove(path))) {
       throw absent(path);
     }
   }
@@ -213,7 +213,8 @@ final class Client implements AutoCloseable {
     return new NoSuchFileException(path, null, "the distributed file system has no such file");
   }
 
-  private boolean isFound(Namespace.Command command) {
+  /** Runs a command, and returns whether the upload or the file that it names existed. */
+  private boolean submit(Namespace.Command command) {
     return ((Namespace.Found) master.call(Namespace.COMMANDS, command)).isFound();
   }
 

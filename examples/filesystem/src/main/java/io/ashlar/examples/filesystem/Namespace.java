@@ -51,7 +51,10 @@ final class Namespace
   /** Records the servers that can take new chunks. */
   record Alive(List<String> servers) implements Command {}
 
-  /** Sets a new id, after which no unreferenced chunk with the old one is deleted. */
+  /**
+   * Gives the file system a new id after a restore. Garbage collection deletes only chunks with the
+   * current id, so those that were written after the backup are kept.
+   */
   record Fork(long id) implements Command {}
 
   /** A read of the state. */
@@ -91,7 +94,7 @@ final class Namespace
       Set<Long> uploads,
       Map<String, List<Chunk>> files) {}
 
-  /** Chosen by the first upload; 0 before. */
+  /** Identifies this file system in the names of its chunks. It is 0 until the first upload. */
   private long id;
 
   private long lastUpload;
@@ -108,7 +111,8 @@ final class Namespace
   protected Response execute(long index, Command command) {
     if (command instanceof Begin begin) {
       id = id == 0 ? begin.random : id;
-      // Increases, and ends in random bits, so that a master from a backup repeats no number.
+      // Upload numbers increase. Their low bits are random, so that a master that was restored from
+      // a backup does not repeat a number.
       lastUpload = (lastUpload | RANDOM_BITS) + 1 + (begin.random & RANDOM_BITS);
       uploads.add(lastUpload);
       return new Upload(id, lastUpload);

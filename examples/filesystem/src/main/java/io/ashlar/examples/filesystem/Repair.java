@@ -39,8 +39,8 @@ final class Repair {
   private final ChunkServers servers;
   private final List<String> addresses;
   private final Duration inventoryTimeout;
-  private final long deadNanos;
-  private final long uploadNanos;
+  private final long deadAfterNanos;
+  private final long maxUploadNanos;
   private final long token;
   private final Map<String, Long> lastResponses = new HashMap<>();
   private final Map<Long, Long> uploadStarts = new HashMap<>();
@@ -55,8 +55,8 @@ final class Repair {
     this.token = token;
     addresses = List.of(settings.text("SERVERS").split(" *, *"));
     inventoryTimeout = settings.timeout().dividedBy(3);
-    deadNanos = settings.seconds("DEAD_SECONDS", 3).toNanos();
-    uploadNanos = settings.seconds("UPLOAD_SECONDS", 3_600).toNanos();
+    deadAfterNanos = settings.seconds("DEAD_SECONDS", 3).toNanos();
+    maxUploadNanos = settings.seconds("UPLOAD_SECONDS", 3_600).toNanos();
     addresses.forEach(address -> lastResponses.put(address, System.nanoTime()));
   }
 
@@ -73,8 +73,9 @@ final class Repair {
   }
 
   private void pass() throws InterruptedException {
-    // A chunk of an earlier image was on disk before the inventories, so its absence is a loss.
-    // A replica that a later image does not know can never become part of a file.
+    // The inventories take time, so the namespace is read before and after them. A chunk of the
+    // earlier image was already on disk, so it is lost if an inventory lacks it. A replica that the
+    // later image does not know can never become part of a file, so it is garbage.
     Namespace.Image earlier = image();
     takeInventories();
     Namespace.Image later = image();
@@ -138,29 +139,32 @@ final class Repair {
     uploadStarts.keySet().retainAll(open);
     for (long upload : open) {
       if (System.nanoTime() - uploadStarts.computeIfAbsent(upload, key -> System.nanoTime())
-          > uploadNanos) {
+          > maxUploadNanos) {
         submit(new Namespace.Abort(upload));
       }
     }
   }
 
-  /** Returns a chunk with the servers that have it, but no more than it needs. */
+  /** Returns a chunk with the servers that now have it, up to the replication factor. */
   private Chunk locate(Chunk chunk) {
     // A server that has been silent only briefly may be restarting, and keeps its replicas.
     Stream<String> known =
-        chunk.servers().stream().filter(server -> has(server, chunk) || isRestarting(server));
-    Stream<String> others = addresses.stream().filter(server -> has(server, chunk));
+        chunk.servers().stream()
+            .filter(server -> hasReplica(server, chunk) || isRestarting(server));
+    Stream<String> others = addresses.stream().filter(server -> hasReplica(server, chunk));
     return chunk.on(Stream.concat(known, others).distinct().limit(Chunk.REPLICAS).toList());
   }
 
-  private boolean has(String server, Chunk chunk) {
+  private boolean hasReplica(String server, Chunk chunk) {
     Chunks.Inventory inventory = inventories.get(server);
     return inventory != null && inventory.healthy().contains(chunk.id());
   }
 
   private boolean isRestarting(String server) {
     Long last = lastResponses.get(server);
-    return !inventories.containsKey(server) && last != null && System.nanoTime() - last < deadNanos;
+    return !inventories.containsKey(server)
+        && last != null
+        && System.nanoTime() - last < deadAfterNanos;
   }
 
   private void relocate(List<Chunk> chunks) {
@@ -173,7 +177,8 @@ final class Repair {
   private void deleteUnneeded(Namespace.Image image, Set<ChunkId> referenced, List<Chunk> found) {
     Map<ChunkId, List<String>> complete = new HashMap<>();
     for (Chunk chunk : found) {
-      if (chunk.servers().stream().filter(server -> has(server, chunk)).count() == Chunk.REPLICAS) {
+      if (chunk.servers().stream().filter(server -> hasReplica(server, chunk)).count()
+          == Chunk.REPLICAS) {
         complete.put(chunk.id(), chunk.servers());
       }
     }
@@ -204,7 +209,7 @@ final class Repair {
         chunk.servers().size() == Chunk.REPLICAS
             || sources(chunk).isEmpty()
             || targets(chunk).isEmpty());
-    // Shuffled, so that chunks whose copies keep failing do not block their equals.
+    // Shuffled, so that chunks whose copies keep failing do not block others with as few replicas.
     Collections.shuffle(endangered);
     endangered.sort(Comparator.comparingInt(chunk -> Math.max(1, chunk.servers().size())));
     for (Chunk chunk : endangered.subList(0, Math.min(endangered.size(), MAX_COPIES_PER_PASS))) {
@@ -223,13 +228,14 @@ final class Repair {
   /** Corrupt replicas are sources, too: the target takes only their intact blocks. */
   private List<String> sources(Chunk chunk) {
     return inventories.entrySet().stream()
-        .filter(each -> has(each.getKey(), chunk) || each.getValue().corrupt().contains(chunk.id()))
+        .filter(each ->
+            hasReplica(each.getKey(), chunk) || each.getValue().corrupt().contains(chunk.id()))
         .map(Map.Entry::getKey)
         .toList();
   }
 
   private List<String> targets(Chunk chunk) {
-    return inventories.keySet().stream().filter(server -> !has(server, chunk)).toList();
+    return inventories.keySet().stream().filter(server -> !hasReplica(server, chunk)).toList();
   }
 
   private void submit(Namespace.Command command) {

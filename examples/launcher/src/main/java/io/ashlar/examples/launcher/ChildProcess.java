@@ -61,6 +61,7 @@ final class ChildProcess implements Incarnation {
     String pid = Long.toString(jvm.pid());
     try {
       if (Files.exists(Path.of("/proc/self"))) {
+        // The state follows the name of the program in parentheses, and T means stopped.
         return Files.readString(Path.of("/proc", pid, "stat")).contains(") T ");
       }
       try (InputStream state =

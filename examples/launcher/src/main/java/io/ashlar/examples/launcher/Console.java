@@ -34,6 +34,7 @@ public final class Console {
   }
 
   private record Command(String usage, String help, Action action) {
+    /** The usage is the name, followed by arguments. Brackets mark optional ones. */
     boolean accepts(int count) {
       List<String> words = List.of(usage.split(" "));
       long required = words.stream().skip(1).filter(word -> !word.startsWith("[")).count();
@@ -49,8 +50,8 @@ public final class Console {
   }
 
   /**
-   * Runs an example, and ends the process. Arguments are one command, after which the example ends.
-   * Otherwise it runs until {@code quit} or a signal.
+   * Runs an example, and ends the process. If there are arguments, it performs them as one command,
+   * and then ends. Otherwise it runs until {@code quit} or a signal.
    */
   public static void launch(Example example, String... arguments) {
     launch(example, Settings.ofEnvironment(), arguments);

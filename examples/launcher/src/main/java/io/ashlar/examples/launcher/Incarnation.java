@@ -13,7 +13,10 @@ interface Incarnation {
 
   boolean isAlive();
 
-  /** Asks the system, so that a signal from a shell is noticed, too. */
+  /**
+   * Returns the node's state. It asks the operating system, so it also notices a signal from a
+   * shell.
+   */
   State probe();
 
   /** Begins to end the node, as abruptly as possible. */

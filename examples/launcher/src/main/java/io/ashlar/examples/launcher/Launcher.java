@@ -17,20 +17,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The nodes of one example on this machine. No child process outlives the launcher's.
+ * Starts, kills and restarts the nodes of one example on this machine. Its child processes end with
+ * this JVM.
  *
  * <p>Each node gets its name in {@code NODE}, and a folder of its own in {@code DIRECTORY}. Its log
  * lies next to that folder. If the launcher's own {@code DIRECTORY} is not set, all of them are in
  * a temporary folder, which {@link #close} deletes. Thread-safe.
  */
 public final class Launcher implements AutoCloseable {
-  /** Many JVMs share few cores here, where the optimizing compiler costs more than it returns. */
+  /** Many JVMs share a few cores, so the optimizing compiler would cost more time than it saves. */
   private static final String JAVA_OPTIONS =
       "-Xms256m -Xmx512m -Xmn100m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
           + " -XX:+ExitOnOutOfMemoryError -XX:+IgnoreUnrecognizedVMOptions"
           + " -XX:+UseTransparentHugePages";
 
-  private static final Duration GRACE = Duration.ofSeconds(15);
+  /** How long {@link #close} waits for the nodes after each signal. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
 
   /** Where the nodes run. */
   public enum Mode {
@@ -40,6 +42,7 @@ public final class Launcher implements AutoCloseable {
     THREADS
   }
 
+  /** The latest run of a node, and the action that starts its next one. */
   private record Entry(Incarnation incarnation, Runnable restart) {}
 
   private final Mode mode;
@@ -49,7 +52,10 @@ public final class Launcher implements AutoCloseable {
 
   // Guarded by this.
   private final Map<String, Entry> entries = new LinkedHashMap<>();
+
+  /** The runs that were ended on purpose, so that {@link #awaitReady} does not wait for them. */
   private final Set<Incarnation> killed = new HashSet<>();
+
   private boolean isClosed;
 
   /** Creates a launcher without nodes. It reads {@code MODE} and {@code DIRECTORY}. */
@@ -78,7 +84,8 @@ public final class Launcher implements AutoCloseable {
   }
 
   /**
-   * Begins to start a node. {@code JAVA_OPTIONS} in its settings replaces the options of its JVM.
+   * Starts a node without waiting until it is ready. {@code JAVA_OPTIONS} in its settings replaces
+   * the options of its JVM.
    *
    * @throws IllegalStateException if a node of this name runs, or this launcher is closed
    */
@@ -86,10 +93,12 @@ public final class Launcher implements AutoCloseable {
     if (isClosed || isAlive(name)) {
       throw new IllegalStateException(isClosed ? "the launcher is closed" : name + " is running");
     }
-    Settings own = settings.with("NODE", name).with("DIRECTORY", directory.resolve(name));
-    String[] options = own.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +", -1);
+    Settings nodeSettings = settings.with("NODE", name).with("DIRECTORY", directory.resolve(name));
+    String[] options = nodeSettings.text("JAVA_OPTIONS", JAVA_OPTIONS).split(" +", -1);
     Incarnation incarnation =
-        mode == Mode.THREADS ? new InProcess(type, own) : new ChildProcess(type, own, options);
+        mode == Mode.THREADS
+            ? new InProcess(type, nodeSettings)
+            : new ChildProcess(type, nodeSettings, options);
     entries.put(name, new Entry(incarnation, () -> start(name, type, settings)));
   }
 
@@ -103,7 +112,7 @@ public final class Launcher implements AutoCloseable {
           if (isAlive(name)) {
             throw new IllegalStateException(name + " is running");
           }
-          kill.run(); // If it was killed from a shell, this cleans up.
+          kill.run(); // If the server was killed from a shell, its owner still thinks that it runs.
           restart.run();
         };
     entries.put(name, new Entry(new AdoptedServer(port, kill), start));
@@ -127,13 +136,14 @@ public final class Launcher implements AutoCloseable {
    */
   public void awaitReady(List<String> names) {
     Waits.until(
-        () -> starting(names) + " are ready (see the logs in " + directory + ")",
+        () -> unreadyNodes(names) + " are ready (see the logs in " + directory + ")",
         maxWait,
-        () -> starting(names).isEmpty());
+        () -> unreadyNodes(names).isEmpty());
   }
 
-  private synchronized List<String> starting(List<String> names) {
-    // Asks every node: one that has failed may be the reason why the others wait.
+  private synchronized List<String> unreadyNodes(List<String> names) {
+    // Asks every node, because isReady throws for a failed one, which the others may be waiting
+    // for.
     return names.stream()
         .filter(name -> !killed.contains(entry(name).incarnation))
         .filter(name -> !entry(name).incarnation.isReady())
@@ -257,7 +267,7 @@ public final class Launcher implements AutoCloseable {
   }
 
   private static void awaitEnd(List<Incarnation> nodes) {
-    long end = System.nanoTime() + GRACE.toNanos();
+    long end = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
     Waits.until(
         "the nodes have ended",
         () -> System.nanoTime() - end > 0 || nodes.stream().noneMatch(Incarnation::isAlive));

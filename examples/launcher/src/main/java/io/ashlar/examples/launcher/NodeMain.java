@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs one node as a process, which is configured by its environment variables. */
 public final class NodeMain {
   private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
-  private static final Duration MAX_CLOSE = Duration.ofSeconds(30);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
   private NodeMain() {}
 
@@ -50,7 +50,7 @@ public final class NodeMain {
 
   private static void close(Node node) {
     CompletableFuture.runAsync(node::close, task -> new Thread(task).start())
-        .orTimeout(MAX_CLOSE.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 

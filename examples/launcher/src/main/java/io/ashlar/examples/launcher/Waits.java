@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits of the scripts that drive an example. An interrupt ends them with an exception. */
+/**
+ * Blocking waits for the scripts that drive an example. An interrupt ends a wait with an exception.
+ */
 public final class Waits {
 
   private static final Duration POLL = Duration.ofMillis(20);

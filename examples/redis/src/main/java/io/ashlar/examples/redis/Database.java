@@ -34,8 +34,8 @@ final class Database implements AutoCloseable {
   Database(Settings settings, Path directory, InstantSource clock) {
     this.clock = clock;
     persistence = settings.choice("PERSISTENCE", Persistence.EVERYSEC);
-    int halfTheHeap = (int) (Runtime.getRuntime().maxMemory() >> 21);
-    maxBytes = (long) settings.number("MAXMEMORY_MB", halfTheHeap, halfTheHeap) << 20;
+    int halfTheHeapMiB = (int) ((Runtime.getRuntime().maxMemory() / 2) >> 20);
+    maxBytes = (long) settings.number("MAXMEMORY_MB", halfTheHeapMiB, halfTheHeapMiB) << 20;
     snapshotMillis = settings.seconds("SNAPSHOT_SECONDS", 60).toMillis();
     journal = persistence == Persistence.NONE ? null : new Journal(directory, persistence);
     keys = journal == null ? new Keyspace() : journal.recovered();
@@ -63,7 +63,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Time never runs backwards here, so a key that has expired is also gone in a replay. */
+  /** The keyspace's time never goes back, so a key that has expired is also gone in a replay. */
   private void readClock() {
     keys.now = Math.max(keys.now, clock.millis());
   }
@@ -82,7 +82,7 @@ final class Database implements AutoCloseable {
     return persistence == Persistence.ALWAYS && writesAtRisk() > 0;
   }
 
-  /** Makes the logged writes durable. For any thread. */
+  /** Makes the logged writes durable. Any thread may call this. */
   void sync() {
     long logged = writes.get();
     if (journal != null && persistence != Persistence.SNAPSHOT && writesAtRisk() > 0) {

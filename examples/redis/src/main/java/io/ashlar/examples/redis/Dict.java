@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dict<V> {
   private static final int MIN_BUCKETS = 4;
+
+  /** Bounds the empty buckets that one operation skips while it looks for a bucket to move. */
   private static final int MAX_EMPTY_VISITS = 10;
 
   /** Differs between runs, so that a client cannot prepare keys that collide. */
@@ -125,10 +127,12 @@ final class Dict<V> {
     return entry;
   }
 
+  /** Returns the table that a hash belongs to now. */
   private @Nullable Entry<V>[] tableOf(int hash) {
     return (hash & (old.length - 1)) >= movedBuckets ? old : table;
   }
 
+  /** Begins a resize, unless one is in progress. */
   private void resize(int buckets) {
     if (!isRehashing()) {
       table = newTable(buckets);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * <p>Confined to the event loop, except for {@link #sync}.
  */
 final class Journal implements AutoCloseable {
-  private static final long MIN_COMPACTED_BYTES = 64 << 20;
+  private static final long MIN_BYTES_TO_COMPACT = 64 << 20;
   private static final int BATCH_BYTES = 64 << 10;
 
   // A record is its kind, the time in milliseconds, and any number of commands.
@@ -35,7 +35,10 @@ final class Journal implements AutoCloseable {
   private final ByteOutput record = new ByteOutput(BATCH_BYTES);
   private final WriteAheadLog log;
   private Keyspace recovered = new Keyspace();
+
+  /** The snapshot that is being replayed. It replaces {@link #recovered} at its end marker. */
   private Keyspace loading = new Keyspace();
+
   private long snapshotBytes;
   private long bytesSinceSnapshot;
 
@@ -78,7 +81,7 @@ final class Journal implements AutoCloseable {
       try {
         handler.run(keys, args, discarded);
       } catch (RedisError e) {
-        // A command is logged before it runs, and has failed in the same way then.
+        // A command is logged before it runs, so the log also has those that failed the first time.
       }
       discarded.clear();
     }
@@ -91,14 +94,14 @@ final class Journal implements AutoCloseable {
     bytesSinceSnapshot += end();
   }
 
-  /** Makes all logged writes durable. For any thread. */
+  /** Makes all logged writes durable. Any thread may call this. */
   void sync() {
     log.sync(log.written());
   }
 
   /** Returns whether the log has outgrown the last snapshot. */
   boolean needsCompaction() {
-    return bytesSinceSnapshot > Math.max(MIN_COMPACTED_BYTES, snapshotBytes);
+    return bytesSinceSnapshot > Math.max(MIN_BYTES_TO_COMPACT, snapshotBytes);
   }
 
   /** Writes a snapshot. Clients wait meanwhile, because a JVM cannot fork. */

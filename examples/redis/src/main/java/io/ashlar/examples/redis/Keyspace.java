@@ -65,6 +65,7 @@ final class Keyspace {
     expiries.remove(key);
   }
 
+  /** Subtracts the memory of a value that was replaced or removed. */
   private void uncount(@Nullable Value value) {
     usedBytes -= value == null ? 0 : value.countedBytes;
   }
@@ -79,7 +80,7 @@ final class Keyspace {
     return expiries.get(key);
   }
 
-  /** Sets the expiry of a key that exists. A time that has come deletes the key. */
+  /** Sets the expiry of a key that exists. If that time has been reached, deletes the key. */
   void expireAt(byte[] key, long millis) {
     if (millis <= now) {
       remove(key);
@@ -103,7 +104,10 @@ final class Keyspace {
     });
   }
 
-  /** Samples keys with an expiry until a sample has few expired ones, or the budget is used up. */
+  /**
+   * Samples keys with an expiry until less than a tenth of a sample has expired, or the budget is
+   * used up.
+   */
   void expireSome() {
     for (int sample = 0; sample < MAX_SAMPLES && expiries.size() > 0; sample++) {
       List<byte[]> sampled = new ArrayList<>();
@@ -112,7 +116,7 @@ final class Keyspace {
         expiries.visitBucket(nextSampled, (key, expiry) -> sampled.add(key));
       }
       int before = size();
-      sampled.forEach(this::get);
+      sampled.forEach(this::get); // Looking up a key removes it if it has expired.
       if (10 * (before - size()) < sampled.size()) {
         return;
       }

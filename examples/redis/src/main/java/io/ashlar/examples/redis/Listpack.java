@@ -80,6 +80,7 @@ final class Listpack {
     return at;
   }
 
+  /** Returns the offset of the string after the one at an offset. A pair takes two such steps. */
   private int next(int at) {
     return at + 1 + array[at];
   }

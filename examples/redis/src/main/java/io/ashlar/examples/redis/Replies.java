@@ -9,7 +9,8 @@ final class Replies {
   /** The limit for the replies that a client has not read, beyond which it is disconnected. */
   static final int MAX_BYTES = (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-  private static final int KEPT_BYTES = 64 << 10;
+  /** A larger buffer is dropped after it has been sent, so an idle client holds little memory. */
+  private static final int MAX_KEPT_BYTES = 64 << 10;
 
   private ByteOutput out = new ByteOutput(256);
 
@@ -84,7 +85,7 @@ final class Replies {
   }
 
   void clear() {
-    if (out.array().length > KEPT_BYTES) {
+    if (out.array().length > MAX_KEPT_BYTES) {
       out = new ByteOutput(256);
     }
     out.clear();

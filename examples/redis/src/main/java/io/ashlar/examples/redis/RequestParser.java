@@ -16,10 +16,21 @@ final class RequestParser {
   private static final int MAX_REQUEST_BYTES = 32 << 20;
   private static final int MAX_ARGUMENTS = 1 << 20;
   private static final int MAX_LINE_BYTES = 64 << 10;
+
+  /** The approximate heap of an array and its reference, without its content. */
+  private static final long ARGUMENT_OVERHEAD_BYTES = 24;
+
+  /** Any number of this many digits fits into a {@code long}. */
+  private static final int MAX_DIGITS = 18;
+
+  // The special results of readNumber. INVALID fails the range check of each caller.
   private static final long INCOMPLETE = Long.MIN_VALUE;
   private static final long INVALID = Long.MAX_VALUE;
+
+  /** A word in double quotes (group 1), in single quotes (group 2), or without quotes (group 3). */
   private static final Pattern WORD =
       Pattern.compile("\\s*+(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'|([^\\s\"']++))(?:\\s++|$)");
+
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|(.))");
 
   private final List<byte[]> arguments = new ArrayList<>();
@@ -56,7 +67,7 @@ final class RequestParser {
 
   /** Returns the size of the arguments that are waiting for the rest of their command. */
   long heldBytes() {
-    return requestBytes - Math.max(0, nextLength) + 24L * arguments.size();
+    return requestBytes - Math.max(0, nextLength) + ARGUMENT_OVERHEAD_BYTES * arguments.size();
   }
 
   private void readCount(ByteBuffer in) {
@@ -101,7 +112,7 @@ final class RequestParser {
     boolean isNegative = in.get(in.position() + 1) == '-';
     int first = in.position() + (isNegative ? 2 : 1);
     in.position(end + 2);
-    if (end == first || end - first > 18 || (in.get(first) == '0' && end - first > 1)) {
+    if (end == first || end - first > MAX_DIGITS || (in.get(first) == '0' && end - first > 1)) {
       return INVALID;
     }
     long number = 0;
@@ -140,6 +151,7 @@ final class RequestParser {
           String code = escape.group(1);
           char c = code != null ? (char) Integer.parseInt(code, 16) : escape.group(2).charAt(0);
           int control = code != null ? -1 : "nrtba".indexOf(c);
+          // The backslash makes replaceAll take the character literally.
           return "\\" + (control < 0 ? c : "\n\r\t\b\007".charAt(control));
         });
   }

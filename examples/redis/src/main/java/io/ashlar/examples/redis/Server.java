@@ -31,6 +31,9 @@ final class Server implements Node {
 
   private static final long MAX_INCOMPLETE_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
+  /** A request up to this size is served even while larger ones exhaust that limit. */
+  private static final int SMALL_REQUEST_BYTES = 64 << 10;
+
   private final TcpTransport transport =
       TcpTransport.builder().name("redis").maxUnsentBytes(Replies.MAX_BYTES).build();
   private final ScheduledExecutorService syncer = Executors.newSingleThreadScheduledExecutor();
@@ -102,7 +105,9 @@ final class Server implements Node {
           run(args);
         }
         setIncomplete(parser.heldBytes() + bytes.remaining());
-        if (allIncompleteBytes > MAX_INCOMPLETE_BYTES && incompleteBytes > 65_536 && !isEnding) {
+        if (allIncompleteBytes > MAX_INCOMPLETE_BYTES
+            && incompleteBytes > SMALL_REQUEST_BYTES
+            && !isEnding) {
           throw new RedisError("OOM too many large requests at once; try again");
         }
       } catch (RedisError fatal) {
@@ -117,6 +122,7 @@ final class Server implements Node {
     }
 
     private void run(byte[][] args) {
+      // The names below have four or five letters, so no other name needs to be converted.
       switch (args[0].length == 4 || args[0].length == 5 ? Text.lowerCase(args[0]) : "") {
         case "quit" -> {
           replies.status("OK");
@@ -133,6 +139,7 @@ final class Server implements Node {
       if (!database.mustSync()) {
         reply();
       } else if (waiting.add(this) && waiting.size() == 1) {
+        // The first waiting session schedules the fsync for all.
         connection.executor().execute(Server.this::syncAndReply);
       }
     }

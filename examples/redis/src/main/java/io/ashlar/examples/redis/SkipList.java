@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SkipList {
   private static final int MAX_LEVEL = 16;
 
-  /** A test that holds for a prefix of the list. */
+  /** The beginning of the list up to some point, given as a test that only its members pass. */
   interface Prefix {
     boolean includes(byte[] member, double score);
   }
@@ -53,7 +53,7 @@ final class SkipList {
         otherScore < score || (otherScore == score && Arrays.compareUnsigned(other, member) < 0);
   }
 
-  /** Returns the length of a prefix. */
+  /** Returns the length of a prefix, and leaves the path to its end in {@link #path}. */
   int count(Prefix prefix) {
     Node node = head;
     int rank = 0;
@@ -72,6 +72,7 @@ final class SkipList {
   /** Adds a member that is absent. */
   void insert(byte[] member, double score) {
     int rank = count(before(member, score));
+    // Two more zero bits have a probability of a quarter.
     int levels = 1 + Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2;
     Node node = new Node(member, score, Math.min(levels, MAX_LEVEL));
     for (int level = 0; level < MAX_LEVEL; level++) {
@@ -90,7 +91,7 @@ final class SkipList {
 
   /** Removes a member that is present with this score. */
   void remove(byte[] member, double score) {
-    count(before(member, score));
+    count(before(member, score)); // Finds the path to the member.
     Node node = requireNonNull(path[0].next[0]);
     for (int level = 0; level < MAX_LEVEL; level++) {
       if (level < node.next.length) {

@@ -20,7 +20,8 @@ final class StringCommands {
     table.add("append", 3, GROWS, StringCommands::append);
     table.add("incr", 2, GROWS, (keys, args, out) -> out.integer(add(keys, args[1], 1)));
     table.add("decr", 2, GROWS, (keys, args, out) -> out.integer(add(keys, args[1], -1)));
-    table.add("incrby", 3, GROWS, (keys, args, out) -> out.integer(add(keys, args[1], by(args))));
+    table.add(
+        "incrby", 3, GROWS, (keys, args, out) -> out.integer(add(keys, args[1], amountOf(args))));
     table.add("decrby", 3, GROWS, StringCommands::decrement);
   }
 
@@ -56,10 +57,10 @@ final class StringCommands {
       String option = Text.lowerCase(args[i]);
       switch (option) {
         case "get" -> returnsOld = true;
-        case "nx", "xx" -> condition = exclusive(condition, option);
-        case "keepttl" -> lifetime = exclusive(lifetime, option);
+        case "nx", "xx" -> condition = requireNoOther(condition, option);
+        case "keepttl" -> lifetime = requireNoOther(lifetime, option);
         case "ex", "px", "exat", "pxat" -> {
-          lifetime = exclusive(lifetime, option);
+          lifetime = requireNoOther(lifetime, option);
           if (++i == args.length) {
             throw RedisError.syntax();
           }
@@ -70,6 +71,7 @@ final class StringCommands {
     }
     long expiry = time == null ? 0 : expiry(keys, args, lifetime, time);
     byte[] old = returnsOld ? content(keys, args[1]) : null;
+    // XX forbids a write if the key is absent, and NX if it exists.
     boolean isAllowed = !condition.equals(keys.get(args[1]) == null ? "xx" : "nx");
     if (isAllowed && lifetime.equals("keepttl")) {
       keys.put(args[1], new DynamicString(args[2]));
@@ -86,7 +88,7 @@ final class StringCommands {
     }
   }
 
-  private static String exclusive(String earlier, String option) {
+  private static String requireNoOther(String earlier, String option) {
     if (!earlier.isEmpty() && !earlier.equals(option)) {
       throw RedisError.syntax();
     }
@@ -98,8 +100,8 @@ final class StringCommands {
     if (time <= 0) {
       throw KeyCommands.invalidExpiry(args);
     }
-    int unit = option.startsWith("ex") ? 1_000 : 1;
-    return KeyCommands.toMillis(args, time, unit, option.endsWith("at") ? 0 : keys.now);
+    int millisPerUnit = option.startsWith("ex") ? 1_000 : 1;
+    return KeyCommands.toMillis(args, time, millisPerUnit, option.endsWith("at") ? 0 : keys.now);
   }
 
   private static void setWithExpiry(Keyspace keys, byte[][] args, Replies out) {
@@ -137,15 +139,15 @@ final class StringCommands {
     out.integer(string.length());
   }
 
-  private static long by(byte[][] args) {
+  private static long amountOf(byte[][] args) {
     return Text.toLong(args[2]);
   }
 
   private static void decrement(Keyspace keys, byte[][] args, Replies out) {
-    if (by(args) == Long.MIN_VALUE) {
+    if (amountOf(args) == Long.MIN_VALUE) {
       throw new RedisError("ERR decrement would overflow");
     }
-    out.integer(add(keys, args[1], -by(args)));
+    out.integer(add(keys, args[1], -amountOf(args)));
   }
 
   private static long add(Keyspace keys, byte[] key, long increment) {

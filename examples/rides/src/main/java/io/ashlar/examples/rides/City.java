@@ -26,13 +26,15 @@ import java.util.stream.Stream;
 final class City implements Node {
   static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  /** The map, two for each node, and the phones. */
+  /**
+   * One port for the web page, an RPC port and a Raft port for each node, and one for the phones.
+   */
   static final int PORTS = 8;
 
-  /** Each driver reports every four seconds. */
+  /** The interval at which each driver reports its position. */
   private static final long REPORT_MILLIS = 4_000;
 
-  private static final int BATCH = 100;
+  private static final int REPORTS_PER_BATCH = 100;
   private static final int MAX_BATCHES_IN_FLIGHT = 250;
 
   final Fleet fleet;
@@ -41,7 +43,10 @@ final class City implements Node {
   final int port;
 
   private final List<RpcClient> clients = new ArrayList<>();
+
+  /** For each node, limits the batches of reports that it has not acknowledged yet. */
   private final List<Semaphore> windows = new ArrayList<>();
+
   private final RpcServer phones;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -76,20 +81,21 @@ final class City implements Node {
       windows.add(new Semaphore(MAX_BATCHES_IN_FLIGHT));
     }
     // A rider does not wait long for one node, because another one may be available.
-    Duration patience = settings.seconds("RETRY_SECONDS", 2);
+    Duration attemptTimeout = settings.seconds("RETRY_SECONDS", 2);
     riders =
         new Riders(
-            connect(RpcClient.builder(), endpoints, patience),
+            connect(RpcClient.builder(), endpoints, attemptTimeout),
             fleet,
             settings.seconds("TRIP_SECONDS", 30));
 
-    for (int sent = 0; sent < fleet.size(); sent += 25 * BATCH) {
-      reportToAll(25 * BATCH).join();
+    // The nodes learn all positions before the first request, in batches that are much larger.
+    for (int sent = 0; sent < fleet.size(); sent += 25 * REPORTS_PER_BATCH) {
+      reportToAll(25 * REPORTS_PER_BATCH).join();
     }
-    int batch = Math.min(BATCH, fleet.size());
-    long micros = 1_000 * REPORT_MILLIS * batch / fleet.size();
+    int batch = Math.min(REPORTS_PER_BATCH, fleet.size());
+    long periodMicros = 1_000 * REPORT_MILLIS * batch / fleet.size();
     Object unused =
-        timer.scheduleAtFixedRate(() -> report(batch), 0, micros, TimeUnit.MICROSECONDS);
+        timer.scheduleAtFixedRate(() -> report(batch), 0, periodMicros, TimeUnit.MICROSECONDS);
     unused = timer.scheduleWithFixedDelay(this::hail, 100, 100, TimeUnit.MILLISECONDS);
   }
 

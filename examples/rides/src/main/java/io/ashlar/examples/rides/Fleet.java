@@ -25,10 +25,18 @@ final class Fleet implements Phones {
   private static final double DECLINED_SHARE = 0.1;
 
   private final int size;
+
+  /** Half of the side of the city, which is a square. */
   private final double radiusMetres;
-  private final Duration thinking;
+
+  private final Duration thinkTime;
+
+  /** The screen of each phone, which rejects an offer with an outdated fencing token. */
   private final Map<Integer, FencedResource<Integer>> screens = new ConcurrentHashMap<>();
+
+  /** The number of riders in each car. */
   private final AtomicIntegerArray riders;
+
   private final AtomicInteger doubleBookings = new AtomicInteger();
 
   // Guarded by this. Positions are metres from the center.
@@ -37,12 +45,14 @@ final class Fleet implements Phones {
   private final double[] east;
   private final double[] heading;
   private final long[] movedMillis;
-  private int next;
+  private int nextReporter;
 
-  /** Creates a city with 64 drivers on each square kilometre. */
-  Fleet(int size, Duration thinking) {
+  /**
+   * Creates a city with one driver for each square of 125 m, which makes 64 per square kilometre.
+   */
+  Fleet(int size, Duration thinkTime) {
     this.size = size;
-    this.thinking = thinking;
+    this.thinkTime = thinkTime;
     radiusMetres = 125 * Math.sqrt(size) / 2;
     riders = new AtomicIntegerArray(size);
     north = random.doubles(size, -radiusMetres, radiusMetres).toArray();
@@ -65,17 +75,18 @@ final class Fleet implements Phones {
   synchronized List<Locations.Position> nextReports(int count) {
     long now = System.currentTimeMillis();
     List<Locations.Position> reports = new ArrayList<>(count);
-    for (int i = 0; i < count; i++, next = (next + 1) % size) {
-      double metres = METRES_PER_SECOND * (now - movedMillis[next]) / 1_000;
-      boolean isOutside = Math.max(Math.abs(north[next]), Math.abs(east[next])) > radiusMetres;
-      heading[next] =
+    for (int i = 0; i < count; i++, nextReporter = (nextReporter + 1) % size) {
+      double metres = METRES_PER_SECOND * (now - movedMillis[nextReporter]) / 1_000;
+      boolean isOutside =
+          Math.max(Math.abs(north[nextReporter]), Math.abs(east[nextReporter])) > radiusMetres;
+      heading[nextReporter] =
           isOutside
-              ? Math.atan2(-east[next], -north[next])
-              : heading[next] + random.nextDouble(-1, 1);
-      north[next] += Math.min(metres, 100) * Math.cos(heading[next]);
-      east[next] += Math.min(metres, 100) * Math.sin(heading[next]);
-      movedMillis[next] = now;
-      reports.add(positionOf(next));
+              ? Math.atan2(-east[nextReporter], -north[nextReporter])
+              : heading[nextReporter] + random.nextDouble(-1, 1);
+      north[nextReporter] += Math.min(metres, 100) * Math.cos(heading[nextReporter]);
+      east[nextReporter] += Math.min(metres, 100) * Math.sin(heading[nextReporter]);
+      movedMillis[nextReporter] = now;
+      reports.add(positionOf(nextReporter));
     }
     return reports;
   }
@@ -99,7 +110,7 @@ final class Fleet implements Phones {
     FencedResource<Integer> screen = screens.computeIfAbsent(driver, FencedResource::of);
     try {
       screen.use(token, shown -> {});
-      Waits.sleep(thinking);
+      Waits.sleep(thinkTime);
       screen.use(token, stillShown -> {});
       return ThreadLocalRandom.current().nextDouble() < DECLINED_SHARE
           ? Reply.DECLINED

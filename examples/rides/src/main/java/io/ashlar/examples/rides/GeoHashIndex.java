@@ -18,8 +18,11 @@ import java.util.Map;
  * must not stay in one cell. It computes all rows and columns that its circle touches.
  */
 final class GeoHashIndex implements GeoIndex {
+  /** Six characters have 30 bits: 15 for the row, and 15 for the column. */
   private static final int BITS = 15;
-  private static final int STEPS = 1 << BITS;
+
+  /** The number of rows, and also of columns. */
+  private static final int GRID_SIZE = 1 << BITS;
 
   private static final class Tile extends Cell {
     final int row;
@@ -37,15 +40,15 @@ final class GeoHashIndex implements GeoIndex {
 
     @Override
     List<Place> outline() {
-      double south = 180.0 * row / STEPS - 90;
-      double west = 360.0 * column / STEPS - 180;
-      return new Box(south, west, south + 180.0 / STEPS, west + 360.0 / STEPS).corners();
+      double south = 180.0 * row / GRID_SIZE - 90;
+      double west = 360.0 * column / GRID_SIZE - 180;
+      return new Box(south, west, south + 180.0 / GRID_SIZE, west + 360.0 / GRID_SIZE).corners();
     }
   }
 
   private final Map<Integer, Tile> tiles = new HashMap<>();
 
-  /** Returns the six characters of the cell with a place. */
+  /** Returns the six characters of the cell that contains a place. */
   static String name(Place place) {
     int hash = hash(rowOf(place.latitude()), columnOf(place.longitude()));
     StringBuilder name = new StringBuilder();
@@ -95,11 +98,11 @@ final class GeoHashIndex implements GeoIndex {
   }
 
   private static int rowOf(double latitude) {
-    return Math.min(STEPS - 1, (int) ((latitude + 90) / 180 * STEPS));
+    return Math.min(GRID_SIZE - 1, (int) ((latitude + 90) / 180 * GRID_SIZE));
   }
 
   private static int columnOf(double longitude) {
-    return Math.min(STEPS - 1, (int) ((longitude + 180) / 360 * STEPS));
+    return Math.min(GRID_SIZE - 1, (int) ((longitude + 180) / 360 * GRID_SIZE));
   }
 
   private static int hash(int row, int column) {

@@ -23,6 +23,8 @@ final class Locations {
   static final long MAX_AGE_MILLIS = 30_000;
 
   static final double MAX_METRES = 8_000;
+
+  /** The radius with which a search begins. It doubles until the circle has enough drivers. */
   private static final double FIRST_METRES = 125;
 
   /** Within this time, every driver who is online reports once. */
@@ -34,13 +36,18 @@ final class Locations {
   /** A result of a search. */
   record Nearby(int driver, Place place, double metres) {}
 
+  /**
+   * The chord is the straight line through a unit sphere. It orders distances without trigonometry.
+   */
   private record Candidate(Driver driver, double chordSquared) {}
 
   private final GeoIndex index;
   private final InstantSource clock;
   private final Map<Integer, Driver> drivers = new HashMap<>();
 
+  /** The start of the current period without a pause in the reports. */
   private long firstReportMillis;
+
   private long lastReportMillis;
 
   Locations(GeoIndex index, InstantSource clock) {

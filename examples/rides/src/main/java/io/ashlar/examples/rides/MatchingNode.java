@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One of three equal nodes. Each has all positions, and a replica of the ledger of rides. */
+/** One of three identical nodes. Each has all positions, and a replica of the ledger of rides. */
 final class MatchingNode implements Node, Dispatch {
   private static final Logger LOG = LoggerFactory.getLogger(MatchingNode.class);
-  private static final int NEAREST = 5;
+  private static final int NEAREST_DRIVERS = 5;
   private static final double MIN_VIEW_METRES = 500;
 
   private final GeoIndex.Kind kind;
@@ -112,7 +112,7 @@ final class MatchingNode implements Node, Dispatch {
 
   @Override
   public CompletableFuture<List<Locations.Nearby>> nearest(Place place) {
-    return CompletableFuture.completedFuture(locations.nearest(place, NEAREST));
+    return CompletableFuture.completedFuture(locations.nearest(place, NEAREST_DRIVERS));
   }
 
   @Override
@@ -144,7 +144,7 @@ final class MatchingNode implements Node, Dispatch {
 
   @Override
   public CompletableFuture<View> view(Place place) {
-    List<Locations.Nearby> nearest = locations.nearest(place, NEAREST);
+    List<Locations.Nearby> nearest = locations.nearest(place, NEAREST_DRIVERS);
     double metres =
         nearest.stream().mapToDouble(Locations.Nearby::metres).reduce(MIN_VIEW_METRES, Math::max);
     return CompletableFuture.completedFuture(

@@ -45,6 +45,8 @@ final class Matchmaker {
   private final Phones phones;
   private final Duration lease;
   private final InstantSource clock;
+
+  /** The offers that the phone or the ledger has rejected because their lease had expired. */
   private final LongAdder fenced = new LongAdder();
 
   Matchmaker(

@@ -11,8 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * from 1 to 3. Thread-safe.
  */
 final class Prices {
+  /** The level of the S2 hierarchy whose cells have that size. */
   private static final int LEVEL = 13;
+
+  /** The radius of a circle with the area of such a cell. */
   private static final double SUPPLY_METRES = 640;
+
   private static final double MAX_FACTOR = 3;
   private static final double HALF_LIFE_MILLIS = 30_000;
 
@@ -41,7 +45,7 @@ final class Prices {
         cellOf(place), new Demand(1, now), (old, one) -> new Demand(old.at(now) + 1, now));
   }
 
-  /** Returns the factor by which the fare is multiplied, in tenths. */
+  /** Returns the factor by which the fare is multiplied, rounded to a tenth. */
   double factorAt(Place place) {
     return factorOf(cellOf(place));
   }
@@ -52,7 +56,7 @@ final class Prices {
     if (requests <= 1) {
       return 1;
     }
-    // A circle of the cell's area. The extra driver avoids a division by zero.
+    // The extra driver avoids a division by zero.
     int supply = 1 + locations.countFree(Place.of(cell.toPoint()), SUPPLY_METRES);
     return Math.round(10 * Math.max(1, Math.min(MAX_FACTOR, requests / supply))) / 10.0;
   }

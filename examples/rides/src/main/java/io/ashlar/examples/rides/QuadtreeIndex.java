@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * A tree whose leaves split into four when they fill up, and merge again when they empty. Cells are
- * small where drivers are dense, so a search examines few drivers also in a crowd.
+ * small where drivers are dense, so a search examines few drivers even in a crowd.
  */
 final class QuadtreeIndex implements GeoIndex {
   private static final int SPLIT_ABOVE = 32;

@@ -46,7 +46,7 @@ final class Riders implements AutoCloseable {
   }
 
   private Dispatch.Decision ride(Dispatch.Request request) {
-    Dispatch.Decision decision = insist(() -> anyNode.request(request));
+    Dispatch.Decision decision = retryUntilDone(() -> anyNode.request(request));
     if (decision.isRide()) {
       fleet.pickUp(decision.driver());
       Object unused =
@@ -57,10 +57,10 @@ final class Riders implements AutoCloseable {
 
   private void finish(Dispatch.Decision ride) {
     fleet.dropOff(ride.driver());
-    insist(() -> anyNode.finish(ride));
+    retryUntilDone(() -> anyNode.finish(ride));
   }
 
-  private <T> T insist(Supplier<CompletableFuture<T>> call) {
+  private <T> T retryUntilDone(Supplier<CompletableFuture<T>> call) {
     while (true) {
       try {
         return call.get().join();

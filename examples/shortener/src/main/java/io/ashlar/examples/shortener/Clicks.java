@@ -58,10 +58,10 @@ final class Clicks implements AutoCloseable {
     return store.getAll(keys).values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Returns whether the store has responded. */
+  /** Adds the new clicks to the stored totals, and returns whether the store has responded. */
   private synchronized boolean count() {
     try {
-      totals.flush(); // what an earlier round could not write
+      totals.flush(); // Retries the totals that an earlier round could not write.
       for (String code : uncounted.keySet()) {
         String key = code + "/" + instance;
         long total = requireNonNull(totals.get(key));

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of the equal processes of the service. It serves HTTP, holds replicas of the store, and is a
- * member of the Raft group for ids and the registry. Store and group share one port.
+ * One of the identical processes of the service. It serves HTTP, holds replicas of the store, and
+ * is a member of the Raft group for ids and the registry. Store and group share one port.
  */
 final class Instance implements Node {
   static final String SERVICE = "shortener";
@@ -76,10 +76,10 @@ final class Instance implements Node {
     IdGenerator ids =
         coordinator.ids("links", IdOptions.ofDefaults().withWorkers(0, Codes.MAX_WORKER));
     Bucket<String, String> targets =
-        store.bucket("links", String.class, String.class, on(BucketStorage.SYNC));
+        store.bucket("links", String.class, String.class, storedWith(BucketStorage.SYNC));
     Links links = new Links(targets, ids::next, new Codes(sharedKey()), publicUrl);
     Bucket<String, Long> totals =
-        store.bucket("clicks", String.class, Long.class, on(BucketStorage.OS_BUFFERED));
+        store.bucket("clicks", String.class, Long.class, storedWith(BucketStorage.OS_BUFFERED));
     Duration interval = settings.seconds("CLICK_SECONDS", 2);
     clicks = new Clicks(totals, name, interval, interval);
     map.put(INSTANCES + name, new byte[0]);
@@ -104,7 +104,7 @@ final class Instance implements Node {
     return URI.create(url);
   }
 
-  private static BucketOptions on(BucketStorage storage) {
+  private static BucketOptions storedWith(BucketStorage storage) {
     return BucketOptions.ofDefaults().withStorage(storage);
   }
 

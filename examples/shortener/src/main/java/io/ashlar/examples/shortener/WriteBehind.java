@@ -53,8 +53,8 @@ final class WriteBehind<K, V> {
       store.accept(batch);
     }
     batch.forEach((key, value) -> {
-      cache.put(key, value); // first, so that no reader finds an older value in between
-      dirty.remove(key, value); // unless it has been changed again
+      cache.put(key, value); // First, so that no reader finds an older value in between.
+      dirty.remove(key, value); // A key that has been changed again stays dirty.
     });
   }
 }

@@ -45,7 +45,10 @@ public final class TwoInstances implements AutoCloseable {
   private final KafkaProducer<String, String> visits;
   private final KafkaConsumer<String, Long> counts;
   private final Map<String, ChildJvm> instances = new TreeMap<>();
+
+  /** The counts that the application must arrive at. */
   private final Map<String, Long> model = new HashMap<>();
+
   private final Map<String, Long> committed = new HashMap<>();
   private long eventMillis = System.currentTimeMillis();
 
@@ -125,6 +128,7 @@ public final class TwoInstances implements AutoCloseable {
       var unused =
           visits.send(new ProducerRecord<>(VisitCounter.VISITS, null, eventMillis, user, "/home"));
       model.merge(user, 1L, Long::sum);
+      // The windowed count has a row for each user and minute.
       model.merge(user + " at " + eventMillis / 60_000 * 60_000, 1L, Long::sum);
     });
     visits.flush();

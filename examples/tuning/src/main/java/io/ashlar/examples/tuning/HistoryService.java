@@ -31,6 +31,7 @@ final class HistoryService implements AutoCloseable {
   private static final int THREADS = 32;
 
   static {
+    // Otherwise Nagle's algorithm delays each response, which would hide all other costs.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 

@@ -14,12 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers posts. Those of an author below the threshold are pushed to each follower's timeline.
- * The others are only noted in {@link PulledAuthors}. Idempotent and thread-safe.
+ * Delivers posts. If an author has fewer followers than the threshold, each post is pushed to their
+ * timelines. Otherwise it is only recorded in {@link PulledAuthors}, and the followers pull it when
+ * they read. Idempotent and thread-safe.
  */
 public final class FanOut {
-  /** The writes in flight. More would be faster, and would delay the reads behind them. */
-  private static final int BATCH = 250;
+  /**
+   * The number of concurrent writes. More would finish sooner, but would delay the reads of feeds.
+   */
+  private static final int FOLLOWERS_PER_BATCH = 250;
 
   private static final Logger LOG = LoggerFactory.getLogger(FanOut.class);
 
@@ -68,12 +71,12 @@ public final class FanOut {
     Timeline entry = Timeline.of(post);
     push(List.of(post.author()), entry);
     List<String> batch;
-    String last = "";
+    String lastFollower = "";
     do {
-      batch = graph.followers(post.author(), last, BATCH);
+      batch = graph.followers(post.author(), lastFollower, FOLLOWERS_PER_BATCH);
       push(batch, entry);
-      last = batch.isEmpty() ? "" : batch.get(batch.size() - 1);
-    } while (batch.size() == BATCH);
+      lastFollower = batch.isEmpty() ? "" : batch.get(batch.size() - 1);
+    } while (batch.size() == FOLLOWERS_PER_BATCH);
     notices.sendLater(Notice.of(Notice.Kind.DELIVERED, post));
   }
 

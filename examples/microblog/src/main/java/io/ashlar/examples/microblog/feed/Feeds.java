@@ -21,9 +21,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads feeds, newest first. Thread-safe.
  *
- * <p>A page merges three sources of ids: the viewer's timeline, the authors that are pulled, and,
- * below the timeline's floor, all authors. It then gets the posts from the cache. Unfollowed
- * authors and deleted posts are filtered here, so that neither needs a fan-out.
+ * <p>A page merges post ids from three sources: the viewer's timeline, the database for popular
+ * authors whose posts are pulled, and the database for all authors where the page reaches back
+ * further than the timeline. That limit is the timeline's <i>floor</i>. The page then gets the
+ * posts from the cache. Unfollowed authors and deleted posts are filtered here, so that neither
+ * needs a fan-out.
  */
 public final class Feeds {
   /**
@@ -83,6 +85,7 @@ public final class Feeds {
       long cursor = before;
       for (int round = 0; round < MAX_ROUNDS && found.size() < size; round++) {
         int wanted = round == 0 ? size : Timeline.CAPACITY;
+        // The additional id shows whether there is another page.
         List<PostId> ids = candidates(cursor, wanted + 1);
         for (PostId id : ids.subList(0, Math.min(wanted, ids.size()))) {
           if (found.size() == size) {
@@ -99,7 +102,10 @@ public final class Feeds {
       return new PostPage(found, Long.toString(cursor), isDegraded);
     }
 
-    /** Returns the newest ids below a bound: at least as many as requested, or all. */
+    /**
+     * Returns the newest ids below a bound. It returns fewer than requested only if there are no
+     * more.
+     */
     private List<PostId> candidates(long before, int count) {
       TreeSet<PostId> ids = new TreeSet<>(PostId.NEWEST_FIRST);
       for (PostId post : timeline.posts()) {
@@ -117,6 +123,7 @@ public final class Feeds {
                 () -> posts.newestOf(all, Math.min(before, timeline.floor() + 1), count),
                 List.of()));
       }
+      // If the page is full already, only an author with a newer post can change it.
       PulledAuthors.Selection authors =
           pulled.among(viewer.authors(), ids.size() < count ? 0 : ids.last().id());
       if (!authors.names().isEmpty()) {

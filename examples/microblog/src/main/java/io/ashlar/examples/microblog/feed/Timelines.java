@@ -31,7 +31,11 @@ public final class Timelines {
   private final CircuitBreaker breaker = Breakers.named("timelines");
   private final Timeouts timeouts;
 
-  /** The posts that are older than the store. It has lost them if it replaces an earlier store. */
+  /**
+   * An empty timeline whose floor is the newest post at the time when the store was created. Each
+   * read merges it in, so older posts are pulled from the database, even if an earlier store was
+   * lost.
+   */
   private final Timeline beforeStore;
 
   /**
@@ -53,7 +57,9 @@ public final class Timelines {
     Long floor = floors.get("timelines");
     if (floor == null) {
       floor = newestId.call();
-      floors.put("timelines", floor); // Founders may race. Each of their values is high enough.
+      floors.put(
+          "timelines",
+          floor); // Several instances may race here. Any of their values is high enough.
     }
     return floor;
   }

@@ -31,6 +31,9 @@ public final class Edge implements MeterBinder {
       Pattern.compile("/images/([0-9a-f]{64})/(small|medium|large)\\.jpg");
   private static final Logger LOG = LoggerFactory.getLogger(Edge.class);
 
+  /** The approximate heap of a cache entry without its file. */
+  private static final int ENTRY_OVERHEAD_BYTES = 300;
+
   private record Key(String hash, ImageSize size) {}
 
   private final Cache<Key, byte[]> cache;
@@ -41,7 +44,7 @@ public final class Edge implements MeterBinder {
         Cache.builder()
             .name("edge")
             .maximumWeight(64_000_000)
-            .weigher((Key key, byte[] file) -> 300 + file.length)
+            .weigher((Key key, byte[] file) -> ENTRY_OVERHEAD_BYTES + file.length)
             .timeToLive(
                 (Key key, byte[] file) -> file.length == 0 ? Duration.ofSeconds(1) : TIME_TO_LIVE)
             .build((Key key) -> origin.fetch(key.hash, key.size));

@@ -19,9 +19,9 @@ import java.util.function.UnaryOperator;
  * Posts once a second, and reads the feeds of followers, all through the proxy. It retries each
  * post with the same idempotency key until the site acknowledges it. Thread-safe.
  *
- * <p>Each walk covers the newest 100 posts, so a post is checked repeatedly for about 100 seconds.
- * That is also about the capacity of a timeline. Older posts are pulled from the database, and
- * {@link #audit} checks them.
+ * <p>A <i>walk</i> reads one follower's feed page by page. Each covers the newest 100 posts, so a
+ * post is checked repeatedly for about 100 seconds. That is also about the capacity of a timeline.
+ * Older posts are pulled from the database, and {@link #audit} checks them.
  */
 public final class Checker implements AutoCloseable {
   private static final int PAGE_SIZE = 50;
@@ -32,7 +32,10 @@ public final class Checker implements AutoCloseable {
   private final List<String> readers;
   private final UnaryOperator<String> tokens;
   private final Ledger ledger;
-  private final String run = Long.toString(System.currentTimeMillis(), 36);
+
+  /** Makes the idempotency keys differ from those of an earlier run on the same data. */
+  private final String runId = Long.toString(System.currentTimeMillis(), 36);
+
   private final AtomicInteger posts = new AtomicInteger();
   private final AtomicInteger walks = new AtomicInteger();
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
@@ -66,13 +69,13 @@ public final class Checker implements AutoCloseable {
   /** Posts and reads in the background from now on. */
   public void start() {
     Future<?> unusedPosts =
-        threads.scheduleWithFixedDelay(() -> untilNextTime(this::post), 0, 1, TimeUnit.SECONDS);
+        threads.scheduleWithFixedDelay(() -> ignoringOutage(this::post), 0, 1, TimeUnit.SECONDS);
     Future<?> unusedWalks =
         threads.scheduleWithFixedDelay(
-            () -> untilNextTime(this::readNextFeed), 0, 1, TimeUnit.SECONDS);
+            () -> ignoringOutage(this::readNextFeed), 0, 1, TimeUnit.SECONDS);
   }
 
-  private static void untilNextTime(Runnable step) {
+  private static void ignoringOutage(Runnable step) {
     try {
       step.run();
     } catch (CompletionException siteIsDown) {
@@ -85,7 +88,7 @@ public final class Checker implements AutoCloseable {
     posting.lock();
     try {
       int number = posts.incrementAndGet();
-      String key = run + "-" + number;
+      String key = runId + "-" + number;
       String token = tokens.apply(authors.get(number % authors.size()));
       JsonNode reply = Client.insist(() -> client.post(token, "/posts", "text", key, "key", key));
       ledger.acknowledge(new Ledger.Entry(reply.path("id").asLong(), key), System.nanoTime());
@@ -131,6 +134,10 @@ public final class Checker implements AutoCloseable {
     }
   }
 
+  /**
+   * Reads a whole feed once, and returns whether each of its posts has arrived or is known to be
+   * lost.
+   */
   private boolean isJudged(String reader) {
     try {
       if (walk(reader, Integer.MAX_VALUE).filter(walk -> ledger.judge(walk) == 0).isPresent()) {

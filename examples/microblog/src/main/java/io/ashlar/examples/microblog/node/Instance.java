@@ -60,8 +60,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the equal application processes. It serves HTTP, consumes events, holds replicas of the
- * store, and is a member of the Raft group. This class only puts the parts together.
+ * One of the identical application processes. It serves HTTP, consumes events, holds replicas of
+ * the store, and is a member of the Raft group. This class only puts the parts together.
  */
 public final class Instance implements Node {
   static final String WEB = "web";
@@ -174,7 +174,8 @@ public final class Instance implements Node {
             // A restarted broker can miss that a member has left while it was down. The group then
             // stands still until its rebalance times out, which takes five minutes by default.
             .property("max.poll.interval.ms", (int) timeouts.delivery().dividedBy(3).toMillis())
-            // A fetch returns as soon as there is a message, so this only spares idle requests.
+            // A fetch returns as soon as there is a message, so a long wait only saves requests
+            // while idle.
             .property("fetch.max.wait.ms", 2_000);
     Properties given = new Properties();
     given.load(new StringReader(settings.text("KAFKA_PROPERTIES", "")));

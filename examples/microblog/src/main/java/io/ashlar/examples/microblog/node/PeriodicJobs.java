@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 record PeriodicJobs(Services services, Shards shards, Events events) implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicJobs.class);
   private static final Duration PERIOD = Duration.ofSeconds(5);
-  private static final Duration COLLECTION = Duration.ofHours(1);
+  private static final Duration IMAGE_COLLECTION_PERIOD = Duration.ofHours(1);
 
   @Override
   public void run(long token) throws InterruptedException {
@@ -24,8 +24,10 @@ record PeriodicJobs(Services services, Shards shards, Events events) implements 
       for (String shard : shards.names()) {
         attempt("replay the lost events of " + shard, () -> events.replayLostEvents(shard));
       }
-      if (round % COLLECTION.dividedBy(PERIOD) == 0) {
-        attempt("collect images", () -> services.images().collect(Instant.now().minus(COLLECTION)));
+      if (round % IMAGE_COLLECTION_PERIOD.dividedBy(PERIOD) == 0) {
+        attempt(
+            "collect images",
+            () -> services.images().collect(Instant.now().minus(IMAGE_COLLECTION_PERIOD)));
       }
       Thread.sleep(PERIOD.toMillis());
     }

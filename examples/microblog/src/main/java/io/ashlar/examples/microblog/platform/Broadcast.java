@@ -48,13 +48,14 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
    * Follows the processes of a service.
    *
    * @param self the id of this process, whose listeners are called directly
-   * @param clients creates the client for a process; its time-out limits {@link #send}
+   * @param clients creates the client for a process; its timeout limits {@link #send}
    */
   public Broadcast(String self, EndpointSource service, Function<Endpoint, RpcClient> clients) {
     this.self = self;
     this.clients = clients;
-    AtomicBoolean isLater = new AtomicBoolean();
-    subscription = service.subscribe(endpoints -> update(endpoints, isLater.getAndSet(true)));
+    // A process that appears after the first list may have been running without our notices.
+    AtomicBoolean hasFirstList = new AtomicBoolean();
+    subscription = service.subscribe(endpoints -> update(endpoints, hasFirstList.getAndSet(true)));
     Future<?> unused = upkeep.scheduleWithFixedDelay(this::repair, 250, 250, TimeUnit.MILLISECONDS);
   }
 
@@ -75,6 +76,7 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
     }
   }
 
+  /** Tells each process that has missed a notice to drop all of its cached data. */
   private void repair() {
     for (Recipient recipient : recipients.values()) {
       if (recipient.hasMissed.getAndSet(false)) {

@@ -91,7 +91,7 @@ public final class Graph implements MeterBinder {
     if (edge.follower().equals(edge.followee())) {
       throw new RequestException(400, "Your own posts are always in your feed.");
     } else if (edge.active()) {
-      followerCount(edge.followee());
+      followerCount(edge.followee()); // Throws if there is no such user.
       if (viewer(edge.follower()).authors().size() > MAX_FOLLOWING) {
         throw new RequestException(400, "You can follow at most " + MAX_FOLLOWING + " accounts.");
       }

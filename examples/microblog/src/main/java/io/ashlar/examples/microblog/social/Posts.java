@@ -68,7 +68,7 @@ public final class Posts implements MeterBinder {
                   image,
                   Words.of(draft.text()),
                   isListed)) {
-            return earlier(transaction.sql(), author, draft, image);
+            return findRetried(transaction.sql(), author, draft, image);
           }
           if (!image.isEmpty()) {
             events.publish(transaction, new Event.Uploaded(image));
@@ -78,7 +78,8 @@ public final class Posts implements MeterBinder {
         });
   }
 
-  private static PostId earlier(Sql sql, String author, Draft draft, String image)
+  /** Returns the post that has this idempotency key already, unless its content differs. */
+  private static PostId findRetried(Sql sql, String author, Draft draft, String image)
       throws SQLException {
     Post post =
         sql.list(SELECT + "WHERE author = ? AND request = ?", Post::read, author, draft.request())
@@ -158,7 +159,8 @@ public final class Posts implements MeterBinder {
   }
 
   /**
-   * {@return the newest posts that contain all words, of which there may be none; asks all shards}
+   * {@return the newest posts that contain all given words} Without words, every post matches. This
+   * queries all shards.
    */
   public List<Post> search(String words, long before, int count) throws SQLException {
     String newest = " id < ? AND listed ORDER BY id DESC LIMIT ?";

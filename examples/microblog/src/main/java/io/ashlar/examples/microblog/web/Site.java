@@ -42,11 +42,11 @@ public final class Site implements AutoCloseable {
   static final int MAX_BODY_BYTES = Images.MAX_BYTES + 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Site.class);
-  private static final int MAX_BODIES_OF_AN_ADDRESS = 32;
-  private static final String POST = "/users/{name}/posts/{id}";
-  private static final String POLICY =
+  private static final int MAX_BODIES_PER_ADDRESS = 32;
+  private static final String POST_PATH = "/users/{name}/posts/{id}";
+  private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
-  private static final Duration[] BUCKETS =
+  private static final Duration[] LATENCY_BUCKETS =
       LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000)
           .mapToObj(Duration::ofMillis)
           .toArray(Duration[]::new);
@@ -110,7 +110,7 @@ public final class Site implements AutoCloseable {
     get(config, "/", pages::home);
     get(config, "/search", pages::search);
     get(config, "/users/{name}", pages::profile);
-    get(config, POST, pages::post);
+    get(config, POST_PATH, pages::post);
     get(config, "/live", live::open);
     get(config, "/signup", visit -> logins.showForm(visit, Map.of()));
     get(config, "/login", visit -> logins.showForm(visit, Map.of()));
@@ -120,10 +120,10 @@ public final class Site implements AutoCloseable {
     post(config, "/tokens", visit -> logins.withToken(visit, logins::logIn));
     post(config, "/logout", logins::logOut);
     post(config, "/posts", asUser(actions::post));
-    post(config, POST + "/delete", asUser(actions::delete));
-    post(config, POST + "/comments", asUser(actions::comment));
-    post(config, POST + "/like", asUser(actions::like));
-    post(config, POST + "/unlike", asUser(actions::unlike));
+    post(config, POST_PATH + "/delete", asUser(actions::delete));
+    post(config, POST_PATH + "/comments", asUser(actions::comment));
+    post(config, POST_PATH + "/like", asUser(actions::like));
+    post(config, POST_PATH + "/unlike", asUser(actions::unlike));
     post(config, "/users/{name}/follow", asUser(actions::follow));
     post(config, "/users/{name}/unfollow", asUser(actions::unfollow));
     get(
@@ -154,7 +154,7 @@ public final class Site implements AutoCloseable {
 
   private void serve(Context http, String name, Route route) throws Exception {
     long start = System.nanoTime();
-    http.header("Content-Security-Policy", POLICY)
+    http.header("Content-Security-Policy", CONTENT_SECURITY_POLICY)
         .header("X-Content-Type-Options", "nosniff")
         .header("Cache-Control", "no-store");
     telemetry.inSpan(name, http, () -> respond(new Visit(http), name, route));
@@ -166,7 +166,7 @@ public final class Site implements AutoCloseable {
   private Timer timer(String route, int status) {
     return Timer.builder("microblog.requests")
         .tags("route", route, "status", Integer.toString(status))
-        .serviceLevelObjectives(BUCKETS)
+        .serviceLevelObjectives(LATENCY_BUCKETS)
         .register(telemetry.meters());
   }
 
@@ -206,7 +206,7 @@ public final class Site implements AutoCloseable {
   private void receiveForm(Visit visit) throws IOException {
     String address = visit.address();
     try {
-      if (bodiesByAddress.merge(address, 1, Integer::sum) > MAX_BODIES_OF_AN_ADDRESS) {
+      if (bodiesByAddress.merge(address, 1, Integer::sum) > MAX_BODIES_PER_ADDRESS) {
         throw new RequestException(429, "Too many forms from your address are still being sent.");
       }
       bodies.run(visit::receiveForm);

@@ -23,8 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>A projection cannot simply remember the last value of a serial column. Transactions take their
  * numbers before they commit, so number 7 can become visible after number 8, and would be skipped.
- * Each event therefore has a flag. Within one stream the numbers do increase, because a writer has
- * seen the previous event.
+ * Each event therefore has a flag that says whether it has been projected. Within one stream the
+ * numbers do increase, because a writer has seen the previous event.
  */
 @Repository
 class EventStore {

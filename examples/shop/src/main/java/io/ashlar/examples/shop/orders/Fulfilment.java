@@ -28,8 +28,8 @@ import org.springframework.transaction.annotation.Transactional;
  * The saga of an order: reserve, pay, confirm. No transaction spans the three parts, so each step
  * is idempotent and has a compensation.
  *
- * <p>Only a cancellation in the order's history turns the saga back. Any other failure is an outage
- * and is retried, by whichever instance is alive.
+ * <p>Only a cancellation in the order's history starts the compensations. Any other failure is an
+ * outage and is retried, by whichever instance is alive.
  */
 @Component
 class Fulfilment implements AutoCloseable {
@@ -92,8 +92,8 @@ class Fulfilment implements AutoCloseable {
   }
 
   /**
-   * Runs the saga now; otherwise the recovery does. The bulkhead keeps a slow payment provider from
-   * occupying all threads that serve requests.
+   * Runs the saga in this thread if possible. Otherwise the background recovery runs it later. The
+   * bulkhead keeps a slow payment provider from occupying all threads that serve requests.
    */
   void run(String id) {
     try {
@@ -158,7 +158,7 @@ class Fulfilment implements AutoCloseable {
     proceed(id, new OrderEvent.Paid(), new OrderEvent.Confirmed());
   }
 
-  /** Records events, and turns the saga back if the order is cancelled now. */
+  /** Records events, and starts the compensations if the order is cancelled now. */
   private Order proceed(String id, OrderEvent... events) {
     Order order = history.record(id, events);
     if (order.status() == Order.Status.CANCELLED) {

@@ -111,8 +111,9 @@ class Orders {
   }
 
   /**
-   * Reads by an update, whose commit waits for the replica. A primary that has restarted shows
-   * commits that the replica lacks, and a promotion could still lose those.
+   * Returns the result of an earlier request with this key. It reads with an update that changes
+   * nothing, because the commit of an update waits for the replica. A plain query on a restarted
+   * primary could return an order that the replica lacks, and that a failover would lose.
    */
   private Optional<Placement> replay(String customer, String key, Input input) {
     Optional<Request> request =
@@ -135,7 +136,9 @@ class Orders {
         .orElseThrow(() -> Problems.invalid("productId", "is no product"));
   }
 
-  /** Returns an order of this customer. That of another is a 404, so ids cannot be probed. */
+  /**
+   * Returns an order of this customer. Another customer's order is a 404, so ids cannot be probed.
+   */
   public Order get(String customer, UUID id) {
     Order order = history.load(id.toString());
     if (!order.customer().equals(customer)) {

@@ -18,10 +18,14 @@ import org.springframework.stereotype.Component;
  */
 @Component
 class SaleGate {
-  /** By default a resource keeps the thread's class loader, which stops with its Tomcat. */
+  /**
+   * Names its class, because a resource otherwise keeps the thread's class loader, which is closed
+   * when its Tomcat stops.
+   */
   private static final RedisScript<Long> SCRIPT =
       RedisScript.of(new ClassPathResource("/sale.lua", SaleGate.class), Long.class);
 
+  /** The script's result if it must be run again with the buyers that the database has. */
   private static final long STALE = -1;
 
   private final StringRedisTemplate redis;
@@ -63,6 +67,7 @@ class SaleGate {
     return run(sale, "");
   }
 
+  /** Runs the script. With an empty buyer, it reserves nothing, and only counts the free units. */
   private long run(Sale sale, String buyer) {
     List<String> keys = List.of(holdersKey(sale.id()), "sale:{" + sale.id() + "}:fresh");
     List<String> arguments =

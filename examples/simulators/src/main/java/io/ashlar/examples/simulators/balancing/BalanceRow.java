@@ -10,13 +10,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The balance of a kind of placement, for equal nodes and several sets of their names. Its text is
- * a line of a table.
+ * One row of the table: how evenly a kind of placement distributes keys among equal nodes. Each
+ * statistic has one value for each trial, and the trials differ in the names of the nodes.
  *
- * @param name of the placement
+ * @param name the name of the placement
  * @param deviation standard deviation of the shares over their mean
  * @param peak largest share over the mean
- * @param least least share over the mean
+ * @param least smallest share over the mean
  * @param moved share of keys that get another owner when a node leaves
  * @param needlessly share of keys that move although neither owner has left
  */

@@ -150,7 +150,7 @@ public final class BalancingCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<Trial> trials = new ArrayList<>();
-    List<String> names = policies.isEmpty() ? all() : policies;
+    List<String> names = policies.isEmpty() ? allPolicies() : policies;
     TrialTable table = new TrialTable(names);
     try {
       for (int count : balancers) {
@@ -164,7 +164,7 @@ public final class BalancingCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    return svg.isEmpty() || isDrawn(svg.get(), trials) ? 0 : 1;
+    return svg.isEmpty() || tryDraw(svg.get(), trials) ? 0 : 1;
   }
 
   /** Prints each row as soon as it is known, which also shows the progress. */
@@ -173,13 +173,13 @@ public final class BalancingCommand implements Callable<Integer> {
     spec.commandLine().getOut().flush();
   }
 
-  private static List<String> all() {
+  private static List<String> allPolicies() {
     List<String> names = new ArrayList<>(Policies.names());
     names.add(ORACLE);
     return names;
   }
 
-  private Scenario scenario(int count) {
+  private Scenario scenario(int balancerCount) {
     if (troubled < 0 || troubled > servers) {
       throw new IllegalArgumentException(
           "--troubled=" + troubled + ", must be from 0 to --servers=" + servers);
@@ -192,7 +192,13 @@ public final class BalancingCommand implements Callable<Integer> {
       models.add(new ServerModel(time, serviceTimes, i < troubled ? List.of(trouble) : List.of()));
     }
     return new Scenario(
-        models, load, arrivals, count, Duration.ofSeconds(warmUp), Duration.ofSeconds(length), 1);
+        models,
+        load,
+        arrivals,
+        balancerCount,
+        Duration.ofSeconds(warmUp),
+        Duration.ofSeconds(length),
+        1);
   }
 
   private PolicyRun run(String policy, Scenario scenario) {
@@ -207,7 +213,7 @@ public final class BalancingCommand implements Callable<Integer> {
     };
   }
 
-  private boolean isDrawn(Path file, List<Trial> trials) {
+  private boolean tryDraw(Path file, List<Trial> trials) {
     String scenario =
         String.format(
             Locale.ROOT,

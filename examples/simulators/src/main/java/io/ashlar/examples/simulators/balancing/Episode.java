@@ -11,14 +11,16 @@ import java.time.Duration;
  *     rejects all new calls
  */
 record Episode(Duration from, Duration to, double slowdown) {
-  private static final double MOST = 1_000;
+  private static final double MAX_SLOWDOWN = 1_000;
 
   Episode {
     if (to.compareTo(from) < 0) {
-      throw new IllegalArgumentException("from=" + from + ", to=" + to + ", must not be before it");
+      throw new IllegalArgumentException(
+          "from=" + from + ", to=" + to + ", from must not be after to");
     }
-    if (!(slowdown >= 0 && slowdown <= MOST)) {
-      throw new IllegalArgumentException("slowdown=" + slowdown + ", must be from 0 to " + MOST);
+    if (!(slowdown >= 0 && slowdown <= MAX_SLOWDOWN)) {
+      throw new IllegalArgumentException(
+          "slowdown=" + slowdown + ", must be from 0 to " + MAX_SLOWDOWN);
     }
   }
 

@@ -11,15 +11,15 @@ public final class KeyDistribution {
   private final double[] relative;
 
   /**
-   * Creates a balance.
+   * Creates a distribution.
    *
    * @param shares the members' shares of all keys
-   * @param due the shares that correspond to their weights
+   * @param expected the shares that correspond to their weights
    */
-  KeyDistribution(double[] shares, double[] due) {
+  KeyDistribution(double[] shares, double[] expected) {
     this.shares = shares;
     this.relative = new double[shares.length];
-    Arrays.setAll(relative, index -> due[index] == 0 ? 1 : shares[index] / due[index]);
+    Arrays.setAll(relative, index -> expected[index] == 0 ? 1 : shares[index] / expected[index]);
   }
 
   /**

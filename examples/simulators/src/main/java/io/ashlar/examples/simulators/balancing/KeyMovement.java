@@ -58,16 +58,16 @@ public final class KeyMovement {
 
   /**
    * {@return the share of keys that moved between members that were there before and after the
-   * change, from 0 to 1} If weights have changed, this includes the keys that follow them.
+   * change, from 0 to 1} This includes the keys that moved because a weight has changed.
    */
   public double movedNeedlessly() {
     double moved = 0;
     for (int from = 0; from < before.size(); from++) {
       for (int to = 0; to < after.size(); to++) {
-        boolean stays = after.contains(before.get(from));
-        boolean wasThere = before.contains(after.get(to));
-        boolean other = !before.get(from).equals(after.get(to));
-        moved += other && stays && wasThere ? shares[from][to] : 0;
+        boolean oldOwnerStays = after.contains(before.get(from));
+        boolean newOwnerExisted = before.contains(after.get(to));
+        boolean hasMoved = !before.get(from).equals(after.get(to));
+        moved += hasMoved && oldOwnerStays && newOwnerExisted ? shares[from][to] : 0;
       }
     }
     return moved;

@@ -2,12 +2,15 @@ package io.ashlar.examples.simulators.balancing;
 
 /** Counts latencies, for percentiles with an error of one percent. Not thread-safe. */
 final class Latencies {
-  /** Keeps the exponent of a floating-point number and 7 of its 52 digits. */
+  /**
+   * A bucket's number consists of the exponent of a {@code double} and the first 7 of its 52
+   * fraction bits, so each power of two has 128 buckets. These are the remaining bits.
+   */
   private static final int DROPPED_BITS = 45;
 
-  private static final int LEAST = bucket(1);
+  private static final int FIRST_BUCKET = bucket(1);
 
-  private final long[] counts = new long[bucket(Long.MAX_VALUE) - LEAST + 1];
+  private final long[] counts = new long[bucket(Long.MAX_VALUE) - FIRST_BUCKET + 1];
   private long total;
 
   private static int bucket(double nanos) {
@@ -15,7 +18,7 @@ final class Latencies {
   }
 
   void add(long nanos) {
-    counts[bucket((double) Math.max(nanos, 1)) - LEAST]++;
+    counts[bucket((double) Math.max(nanos, 1)) - FIRST_BUCKET]++;
     total++;
   }
 
@@ -37,7 +40,8 @@ final class Latencies {
     for (int i = 0; i < counts.length; i++) {
       seen += counts[i];
       if (seen >= rank && seen > 0) {
-        return Double.longBitsToDouble((long) (i + LEAST + 1) << DROPPED_BITS);
+        // The upper bound of this bucket is the lowest value of the next one.
+        return Double.longBitsToDouble((long) (i + FIRST_BUCKET + 1) << DROPPED_BITS);
       }
     }
     return 0;

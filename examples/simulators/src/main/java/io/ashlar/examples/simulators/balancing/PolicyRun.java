@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The result of a scenario with one policy. Calls after the warm-up count. Calls without a response
- * at the end count with their time until then. Immutable after the simulation.
+ * The result of a scenario with one policy, summed over its seeds. The latencies include only the
+ * calls that began after the warm-up. A call that is still running at the end is recorded with the
+ * time that it has taken so far. Immutable after the simulation.
  */
 final class PolicyRun {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -19,8 +20,10 @@ final class PolicyRun {
   /** The time in which each server was busy after the warm-up. */
   private final long[] busyNanos;
 
-  private long failed;
-  private int runs;
+  private long failedCalls;
+
+  /** The number of simulations that this result sums up. */
+  private int seeds;
 
   PolicyRun(Scenario scenario) {
     int seconds = (int) Math.ceil(scenario.end().toNanos() / NANOS_PER_SECOND);
@@ -29,27 +32,28 @@ final class PolicyRun {
     this.busyNanos = new long[scenario.servers().size()];
   }
 
-  void sent(int server, long nowNanos) {
+  void recordSent(int server, long nowNanos) {
     calls[server][(int) (nowNanos / NANOS_PER_SECOND)]++;
   }
 
-  void done(long startNanos, long nowNanos, boolean success) {
+  void recordEnd(long startNanos, long nowNanos, boolean success) {
     if (startNanos >= scenario.warmUp().toNanos()) {
       latencies.add(nowNanos - startNanos);
-      failed += success ? 0 : 1;
+      failedCalls += success ? 0 : 1;
     }
   }
 
-  void finished(long[] busy) {
-    Arrays.setAll(busyNanos, server -> busyNanos[server] + busy[server]);
-    runs++;
+  /** Ends one simulation, given the time for which each server was busy after the warm-up. */
+  void finishSimulation(long[] serverBusyNanos) {
+    Arrays.setAll(busyNanos, server -> busyNanos[server] + serverBusyNanos[server]);
+    seeds++;
   }
 
   /** Adds the result of the same scenario with another seed. */
   void add(PolicyRun other) {
     latencies.addAll(other.latencies);
-    failed += other.failed;
-    runs += other.runs;
+    failedCalls += other.failedCalls;
+    seeds += other.seeds;
     for (int server = 0; server < calls.length; server++) {
       busyNanos[server] += other.busyNanos[server];
       for (int second = 0; second < calls[server].length; second++) {
@@ -74,16 +78,16 @@ final class PolicyRun {
 
   /** Returns the share of rejected calls. */
   public double failedShare() {
-    return latencies.total() == 0 ? 0 : (double) failed / latencies.total();
+    return latencies.total() == 0 ? 0 : (double) failedCalls / latencies.total();
   }
 
   /** Returns the share of the time in which a server was busy. */
-  public double utilisation(int server) {
-    return busyNanos[server] / ((double) scenario.length().toNanos() * runs);
+  public double utilization(int server) {
+    return busyNanos[server] / ((double) scenario.length().toNanos() * seeds);
   }
 
   /**
-   * Returns Jain's index of the servers' utilisation: 1 if all were equally busy, {@code 1/n} if
+   * Returns Jain's index of the servers' utilization: 1 if all were equally busy, {@code 1/n} if
    * one of {@code n} did all the work.
    */
   public double fairness() {
@@ -93,12 +97,12 @@ final class PolicyRun {
   }
 
   /**
-   * Returns the calls of a server as a multiple of the average of all servers.
+   * Returns a server's number of calls in a period, divided by the average of all servers.
    *
-   * @param from the first second, from the beginning of the warm-up
-   * @param to the second after the last
+   * @param from the first second of the period, counted from the start of the warm-up
+   * @param to the end of the period in seconds, exclusive
    */
-  public double shareOfCalls(int server, int from, int to) {
+  public double relativeCalls(int server, int from, int to) {
     double all = 0;
     for (int[] perSecond : calls) {
       all += Arrays.stream(perSecond, from, to).sum();

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Simulates a scenario. Calls arrive at a rate that does not depend on earlier ones, and each goes
- * to a random balancer. A balancer only knows its own calls, so many balancers have a harder task
- * than a single one.
+ * Simulates a scenario. The load is open-loop: calls arrive whether or not the earlier ones have
+ * ended, and each goes to a random balancer. A balancer only knows its own calls, so many balancers
+ * have a harder task than a single one.
  *
  * <p>It uses one thread, virtual time, and random numbers from the seed.
  */
@@ -34,8 +34,8 @@ final class PolicySimulation {
   private final List<Server> servers = new ArrayList<>();
   private final List<LoadBalancer> balancers = new ArrayList<>();
 
-  /** Running calls, in a fixed order. */
-  private final Set<Request> open = new LinkedHashSet<>();
+  /** The running calls. Their order is fixed, so that a seed always gives the same result. */
+  private final Set<Request> inFlight = new LinkedHashSet<>();
 
   /** A running call. */
   private final class Request implements Server.Call {
@@ -49,8 +49,8 @@ final class PolicySimulation {
     @Override
     public void done(boolean success) {
       lease.close(success ? Outcome.SUCCESS : Outcome.FAILURE);
-      open.remove(this);
-      run.done(startNanos, time.getAsLong(), success);
+      inFlight.remove(this);
+      run.recordEnd(startNanos, time.getAsLong(), success);
     }
   }
 
@@ -100,8 +100,8 @@ final class PolicySimulation {
   /** Uses the index of a server as its port. */
   private static List<Endpoint> endpoints(int count) {
     List<Endpoint> endpoints = new ArrayList<>();
-    for (int place = 0; place < count; place++) {
-      endpoints.add(Endpoint.of("server-" + place, "simulated", place));
+    for (int index = 0; index < count; index++) {
+      endpoints.add(Endpoint.of("server-" + index, "simulated", index));
     }
     return endpoints;
   }
@@ -114,7 +114,7 @@ final class PolicySimulation {
    * @return the sum of all simulations
    */
   public static PolicyRun run(Scenario scenario, int seeds, Setup setup) {
-    return play(
+    return simulate(
         scenario, seeds, (options, simulation) -> setup.options(options, simulation::probe));
   }
 
@@ -126,27 +126,27 @@ final class PolicySimulation {
    * @return the sum of all simulations
    */
   public static PolicyRun oracle(Scenario scenario, int seeds) {
-    return play(
+    return simulate(
         scenario,
         seeds,
         (options, simulation) ->
             options.policy(context -> new Oracle(simulation.servers, context)));
   }
 
-  private static PolicyRun play(Scenario scenario, int seeds, Contender contender) {
+  private static PolicyRun simulate(Scenario scenario, int seeds, Contender contender) {
     if (seeds < 1) {
       throw new IllegalArgumentException("seeds=" + seeds + ", must be >= 1");
     }
     PolicyRun all = new PolicyRun(scenario);
     LongStream.range(scenario.seed(), scenario.seed() + seeds)
         .parallel()
-        .mapToObj(seed -> new PolicySimulation(scenario.withSeed(seed), contender).play())
+        .mapToObj(seed -> new PolicySimulation(scenario.withSeed(seed), contender).simulate())
         .toList()
         .forEach(all::add);
     return all;
   }
 
-  private PolicyRun play() {
+  private PolicyRun simulate() {
     time.after(0, this::arrive);
     time.runUntil(scenario.warmUp().toNanos());
     long[] before = busyNanos();
@@ -155,8 +155,8 @@ final class PolicySimulation {
     for (int server = 0; server < busy.length; server++) {
       busy[server] -= before[server];
     }
-    run.finished(busy);
-    open.forEach(request -> run.done(request.startNanos, time.getAsLong(), true));
+    run.finishSimulation(busy);
+    inFlight.forEach(request -> run.recordEnd(request.startNanos, time.getAsLong(), true));
     return run;
   }
 
@@ -171,11 +171,11 @@ final class PolicySimulation {
     try {
       Request request = new Request(balancer.lease(key));
       int server = request.lease.endpoint().port();
-      open.add(request);
-      run.sent(server, time.getAsLong());
+      inFlight.add(request);
+      run.recordSent(server, time.getAsLong());
       servers.get(server).receive(request);
     } catch (NoEndpointException e) {
-      run.done(time.getAsLong(), time.getAsLong(), false);
+      run.recordEnd(time.getAsLong(), time.getAsLong(), false);
     }
   }
 }

@@ -14,6 +14,8 @@ import java.util.List;
  */
 public final class RingAnalyzer {
   private static final int HASHES = 1 << 20;
+
+  /** Hashes that are 2^44 apart cover all 2^64 values evenly. */
   private static final int DISTANCE_BITS = 44;
 
   private RingAnalyzer() {}
@@ -31,8 +33,8 @@ public final class RingAnalyzer {
       shares[placement.ownerIndex(i << DISTANCE_BITS)] += 1.0 / HASHES;
     }
     double sum = members.stream().mapToDouble(KeyOwner::weight).sum();
-    double[] due = members.stream().mapToDouble(member -> member.weight() / sum).toArray();
-    return new KeyDistribution(shares, due);
+    double[] expected = members.stream().mapToDouble(member -> member.weight() / sum).toArray();
+    return new KeyDistribution(shares, expected);
   }
 
   /**

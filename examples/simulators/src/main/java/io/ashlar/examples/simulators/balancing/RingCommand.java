@@ -72,8 +72,8 @@ public final class RingCommand implements Callable<Integer> {
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     try {
-      check("--nodes", nodes, 2, MAX_NODES);
-      check("--trials", trials, 1, MAX_TRIALS);
+      requireInRange("--nodes", nodes, 2, MAX_NODES);
+      requireInRange("--trials", trials, 1, MAX_TRIALS);
       out.println(BalanceRow.HEAD);
       TreeSet<Integer> compared = new TreeSet<>(List.of(1, 40, 150, 1_000, vnodes));
       for (int points : compared) {
@@ -91,17 +91,17 @@ public final class RingCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
     out.flush();
-    return svg.isEmpty() || isDrawn(svg.get()) ? 0 : 1;
+    return svg.isEmpty() || tryDraw(svg.get()) ? 0 : 1;
   }
 
-  private static void check(String option, int value, int least, int most) {
-    if (value < least || value > most) {
+  private static void requireInRange(String option, int value, int min, int max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          option + "=" + value + ", must be from " + least + " to " + most);
+          option + "=" + value + ", must be from " + min + " to " + max);
     }
   }
 
-  private boolean isDrawn(Path file) {
+  private boolean tryDraw(Path file) {
     String title = nodes + " nodes with " + vnodes + " points each";
     try {
       Files.writeString(

@@ -12,8 +12,8 @@ import java.util.Objects;
  *     above 0, at most 10
  * @param arrivals the times between calls
  * @param balancers the number of independent balancers, from 1 to 1,000
- * @param warmUp the time before calls count
- * @param length the time in which calls count, above 0
+ * @param warmUp the time at the start in which calls are not measured
+ * @param length the time in which calls are measured, above 0
  * @param seed the seed of all random numbers
  */
 record Scenario(
@@ -24,33 +24,34 @@ record Scenario(
     Duration warmUp,
     Duration length,
     long seed) {
-  private static final int MOST = 1_000;
+  private static final int MAX_COUNT = 1_000;
   private static final double MAX_LOAD = 10;
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MAX_DURATION = Duration.ofDays(1);
 
   Scenario {
     Objects.requireNonNull(arrivals, "arrivals");
     servers = List.copyOf(servers);
-    check("servers", servers.size());
-    check("balancers", balancers);
+    requireCount("servers", servers.size());
+    requireCount("balancers", balancers);
     if (!(load > 0 && load <= MAX_LOAD)) {
       throw new IllegalArgumentException("load=" + load + ", must be above 0 and <= " + MAX_LOAD);
     }
-    if (warmUp.isNegative() || warmUp.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("warmUp=" + warmUp + ", must be from 0 to " + LONGEST);
-    }
-    if (length.isNegative() || length.isZero() || length.compareTo(LONGEST) > 0) {
+    if (warmUp.isNegative() || warmUp.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(
-          "length=" + length + ", must be above 0 and at most " + LONGEST);
+          "warmUp=" + warmUp + ", must be from 0 to " + MAX_DURATION);
+    }
+    if (length.isNegative() || length.isZero() || length.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "length=" + length + ", must be above 0 and at most " + MAX_DURATION);
     }
     if (servers.stream().allMatch(server -> server.capacity() == 0)) {
       throw new IllegalArgumentException("no server serves calls at the beginning: " + servers);
     }
   }
 
-  private static void check(String name, int number) {
-    if (number < 1 || number > MOST) {
-      throw new IllegalArgumentException(name + "=" + number + ", must be from 1 to " + MOST);
+  private static void requireCount(String name, int number) {
+    if (number < 1 || number > MAX_COUNT) {
+      throw new IllegalArgumentException(name + "=" + number + ", must be from 1 to " + MAX_COUNT);
     }
   }
 

@@ -53,7 +53,8 @@ final class Server {
     if (next == null) {
       return;
     }
-    // Calls that were accepted before it began to reject are still served.
+    // A slowdown of 0 means that the server now rejects new calls. It still serves those that it
+    // had accepted, in almost no time.
     double slowdown = Math.max(model.slowdownAt(time.getAsLong()), 1e-3);
     long nanos = (long) (model.meanTime().toNanos() * slowdown * model.times().draw(random));
     busyNanos += nanos;
@@ -77,7 +78,7 @@ final class Server {
     return meter.report();
   }
 
-  /** Returns the mean latency of a further call, which no client can know. */
+  /** Returns the expected latency of one more call, which no client can know. */
   double expectedNanos() {
     double slowdown = model.slowdownAt(time.getAsLong());
     return slowdown == 0

@@ -31,13 +31,13 @@ final class TrialTable {
         millis(run.latency(0.99)),
         millis(run.latency(0.999)),
         100 * run.failedShare(),
-        100 * utilisations(run).min().orElseThrow(),
-        100 * utilisations(run).max().orElseThrow(),
+        100 * utilizations(run).min().orElseThrow(),
+        100 * utilizations(run).max().orElseThrow(),
         run.fairness());
   }
 
-  private static DoubleStream utilisations(PolicyRun run) {
-    return IntStream.range(0, run.scenario().servers().size()).mapToDouble(run::utilisation);
+  private static DoubleStream utilizations(PolicyRun run) {
+    return IntStream.range(0, run.scenario().servers().size()).mapToDouble(run::utilization);
   }
 
   private static String millis(Duration latency) {

@@ -62,8 +62,8 @@ class PolicyGoalsTest {
   void recoveredServerGetsItsShareWithinFiveSeconds(String policy) {
     PolicyRun run = run(policy, twoOfTwenty(10, 20));
 
-    assertThat(run.shareOfCalls(0, 15, 20)).isLessThan(0.3);
-    assertThat(run.shareOfCalls(0, 25, 30)).isGreaterThan(0.8);
+    assertThat(run.relativeCalls(0, 15, 20)).isLessThan(0.3);
+    assertThat(run.relativeCalls(0, 25, 30)).isGreaterThan(0.8);
   }
 
   @ParameterizedTest

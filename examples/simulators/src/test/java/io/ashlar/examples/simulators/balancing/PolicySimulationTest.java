@@ -56,7 +56,7 @@ class PolicySimulationTest {
 
     assertThat(run.latency(0.5).toNanos() / 1e6).isCloseTo(20 * Math.log(2), within(1.0));
     assertThat(run.latency(0.99).toNanos() / 1e6).isCloseTo(20 * Math.log(100), within(8.0));
-    assertThat(run.utilisation(0)).isCloseTo(0.5, within(0.02));
+    assertThat(run.utilization(0)).isCloseTo(0.5, within(0.02));
     assertThat(run.fairness()).isCloseTo(1, within(1e-9));
     assertThat(run.failedShare()).isZero();
   }
@@ -69,9 +69,9 @@ class PolicySimulationTest {
     PolicyRun second = run(scenario, 2, "random");
 
     assertThat(first.latency(0.99)).isEqualTo(second.latency(0.99));
-    assertThat(first.utilisation(3)).isEqualTo(second.utilisation(3));
-    assertThat(run(scenario.withSeed(7), 2, "random").utilisation(3))
-        .isNotEqualTo(first.utilisation(3));
+    assertThat(first.utilization(3)).isEqualTo(second.utilization(3));
+    assertThat(run(scenario.withSeed(7), 2, "random").utilization(3))
+        .isNotEqualTo(first.utilization(3));
   }
 
   /** Static policies send a slow server as many calls as the others. */
@@ -83,7 +83,7 @@ class PolicySimulationTest {
     PolicyRun oracle = PolicySimulation.oracle(scenario, 1);
 
     assertThat(blind.latency(0.99)).isGreaterThan(Duration.ofSeconds(10));
-    assertThat(blind.utilisation(0)).isGreaterThan(0.99);
+    assertThat(blind.utilization(0)).isGreaterThan(0.99);
     assertThat(oracle.latency(0.99)).isLessThan(Duration.ofMillis(200));
   }
 
@@ -103,8 +103,8 @@ class PolicySimulationTest {
 
     // A quarter of the calls for half of the time.
     assertThat(run.failedShare()).isCloseTo(0.125, within(0.01));
-    assertThat(run.shareOfCalls(0, 0, 35)).isCloseTo(1, within(0.01));
-    assertThat(run.utilisation(0)).isCloseTo(run.utilisation(1) / 2, within(0.05));
+    assertThat(run.relativeCalls(0, 0, 35)).isCloseTo(1, within(0.01));
+    assertThat(run.utilization(0)).isCloseTo(run.utilization(1) / 2, within(0.05));
   }
 
   @ParameterizedTest
@@ -112,7 +112,7 @@ class PolicySimulationTest {
   void servesTheMeanTimeWithEachDistribution(ServiceTimes times) {
     PolicyRun run = run(scenario(List.of(server(times)), 0.5, 1), 10, "random");
 
-    assertThat(run.utilisation(0)).isCloseTo(0.5, within(0.03));
+    assertThat(run.utilization(0)).isCloseTo(0.5, within(0.03));
   }
 
   @ParameterizedTest
@@ -120,7 +120,7 @@ class PolicySimulationTest {
   void allArrivalsHaveTheSameRate(Arrivals arrivals) {
     Scenario scenario = new Scenario(servers(2), 0.5, arrivals, 1, WARM_UP, LENGTH, 1);
 
-    assertThat(run(scenario, 10, "random").utilisation(1)).isCloseTo(0.5, within(0.03));
+    assertThat(run(scenario, 10, "random").utilization(1)).isCloseTo(0.5, within(0.03));
   }
 
   @Test

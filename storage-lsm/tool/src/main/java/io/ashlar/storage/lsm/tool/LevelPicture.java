@@ -11,10 +11,10 @@ import java.util.Locale;
  */
 final class LevelPicture {
   private static final int WIDTH = 640;
-  private static final int ROW = 34;
+  private static final int ROW_HEIGHT = 34;
   private static final int MARGIN = 14;
-  private static final int LEFT = 76;
-  private static final int LABEL = 200;
+  private static final int BAR_LEFT = 76;
+  private static final int LABEL_WIDTH = 200;
   private static final String STYLE =
       """
       <style>
@@ -29,7 +29,7 @@ final class LevelPicture {
   static String draw(LsmStats stats) {
     List<LsmStats.Level> levels = stats.levels();
     long largest = levels.stream().mapToLong(LsmStats.Level::bytes).max().orElse(0);
-    int height = 2 * MARGIN + ROW * (levels.size() + 1);
+    int height = 2 * MARGIN + ROW_HEIGHT * (levels.size() + 1);
     StringBuilder svg = new StringBuilder();
     add(
         svg,
@@ -42,17 +42,22 @@ final class LevelPicture {
     for (int i = 0; i < levels.size(); i++) {
       LsmStats.Level level = levels.get(i);
       double share = largest == 0 ? 0 : Math.sqrt((double) level.bytes() / largest);
-      double width = share * (WIDTH - LEFT - LABEL);
-      int top = MARGIN + i * ROW;
+      double width = share * (WIDTH - BAR_LEFT - LABEL_WIDTH);
+      int top = MARGIN + i * ROW_HEIGHT;
       add(svg, "<text x=\"%d\" y=\"%d\">level %d</text>", MARGIN, top + 18, i);
       add(
           svg,
           "<rect class=\"bar\" x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>",
-          LEFT,
+          BAR_LEFT,
           top,
           width,
-          ROW - 8);
-      add(svg, "<text x=\"%.1f\" y=\"%d\">%s</text>", LEFT + width + 6, top + 18, describe(level));
+          ROW_HEIGHT - 8);
+      add(
+          svg,
+          "<text x=\"%.1f\" y=\"%d\">%s</text>",
+          BAR_LEFT + width + 6,
+          top + 18,
+          describe(level));
     }
     add(
         svg,

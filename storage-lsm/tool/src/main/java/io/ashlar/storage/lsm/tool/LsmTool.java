@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -190,14 +191,15 @@ public final class LsmTool implements Runnable {
 
   /** Shows how much is in the log, which the tables may not have yet. */
   private void printLog(Path directory) {
-    long[] bytesAndEntries = new long[2];
+    AtomicLong bytes = new AtomicLong();
+    AtomicLong entries = new AtomicLong();
     readLog(
         directory,
         (record, offset, length) -> {
-          bytesAndEntries[0] += length;
-          bytesAndEntries[1] += BatchFormat.intAt(record, offset + BatchFormat.COUNT);
+          bytes.addAndGet(length);
+          entries.addAndGet(BatchFormat.intAt(record, offset + BatchFormat.COUNT));
         });
-    out().printf(Locale.ROOT, "  log %20d %12d%n", bytesAndEntries[0], bytesAndEntries[1]);
+    out().printf(Locale.ROOT, "  log %20d %12d%n", bytes.get(), entries.get());
   }
 
   private static RecoveryResult readLog(Path directory, RecordConsumer consumer) {
@@ -286,8 +288,9 @@ public final class LsmTool implements Runnable {
   }
 
   private void print(long sequence, int kind, String key, byte[] bytes, int offset, int length) {
-    int skip = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
-    String value = Printable.text(bytes, offset + skip, length - skip);
+    // An expiring value begins with its expiration time.
+    int expiryBytes = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
+    String value = Printable.text(bytes, offset + expiryBytes, length - expiryBytes);
     String change =
         switch (kind) {
           case Trailer.PUT -> "put " + key + " = " + value;
