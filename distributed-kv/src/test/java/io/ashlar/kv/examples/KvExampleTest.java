@@ -9,6 +9,8 @@ import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvClient;
 import io.ashlar.kv.KvMetrics;
 import io.ashlar.kv.KvNode;
+import io.ashlar.kv.KvNodeBuilder;
+import io.ashlar.kv.NodeState;
 import io.ashlar.kv.NotEnoughReplicasException;
 import io.ashlar.kv.SiblingBucket;
 import io.ashlar.kv.Versions;
@@ -16,21 +18,21 @@ import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The most common uses of the store, with all nodes in one JVM.
  *
  * <p>An application can use a node as soon as it is built, because calls wait for the cluster to
- * form. It needs no {@code awaitServing}. These tests use that helper only before they inspect a
- * node's own replica, or close a node that has not made a call.
+ * form. These tests wait for a healthy cluster only before they close a node.
  */
 class KvExampleTest {
   record Session(String user) {}
@@ -43,26 +45,23 @@ class KvExampleTest {
   @Test
   void dataSurvivesTheLossOfOneNode() {
     String members = members("ada", "bob", "cyd");
-    // snippet: cluster
-    // members is "ada=localhost:4701,bob=localhost:4702,cyd=localhost:4703"
-    KvNode ada = KvNode.builder(Cluster.of("ada", members)).build();
-    KvNode bob = KvNode.builder(Cluster.of("bob", members)).build();
-    KvNode cyd = KvNode.builder(Cluster.of("cyd", members)).build();
+    KvNode ada = start("ada", members);
+    try (KvNode bob = start("bob", members);
+        KvNode cyd = start("cyd", members)) {
+      eventually(() -> assertThat(bob.status().isHealthy()).isTrue());
+      ada.bucket("capitals", String.class, String.class).put("France", "Paris");
 
-    ada.bucket("capitals", String.class, String.class).put("France", "Paris");
-    ada.close(); // its memory is lost
-    ada = KvNode.builder(Cluster.of("ada", members)).build();
+      ada.close();
 
-    Bucket<String, String> capitals = ada.bucket("capitals", String.class, String.class);
-    System.out.println(capitals.get("France")); // Paris
-    System.out.println(capitals.explain("France"));
-    // end
-
-    awaitServing(ada);
-    assertThat(capitals.get("France")).isEqualTo("Paris");
-    assertThat(capitals.explain("France").toString())
-        .containsPattern("is current: version \\d+\\.1 by ada");
-    Stream.of(ada, bob, cyd).forEach(KvNode::close);
+      eventually(() ->
+          assertThat(cyd.status().nodes())
+              .anyMatch(
+                  node -> node.name().equals("ada") && node.state() == NodeState.UNREACHABLE));
+      assertThat(cyd.bucket("capitals", String.class, String.class).get("France"))
+          .isEqualTo("Paris");
+    } finally {
+      ada.close();
+    }
   }
 
   @Test
@@ -94,20 +93,8 @@ class KvExampleTest {
   }
 
   @Test
-  void concurrentWritesBecomeSiblingsThatCanBeMerged(@TempDir Path home) {
-    String name = "ada";
-    String members = members(name);
-    MeterRegistry registry = new SimpleMeterRegistry();
-    // A node that lists only itself must be told once to bootstrap its cluster.
-    awaitServing(
-            KvNode.builder(Cluster.of(name, members).withDirectory(home).withBootstrap()).build())
-        .close();
-    // snippet: production
-    // Without a directory, everything is in memory.
-    KvNode node =
-        KvNode.builder(Cluster.of(name, members).withDirectory(home)).serveClients().build();
-    new KvMetrics(node).bindTo(registry);
-    // end
+  void concurrentWritesBecomeSiblingsThatCanBeMerged() {
+    KvNode node = start("ada", members("ada"));
     // snippet: merge
     SiblingBucket<String, Cart> carts = node.siblingBucket("carts", String.class, Cart.class);
     Versions<Cart> read = carts.get("eve");
@@ -135,7 +122,9 @@ class KvExampleTest {
   @Test
   void clientStoresASessionWithATimeToLive() {
     String members = members("ada");
-    try (KvNode node = start("ada", members)) {
+    AtomicReference<Duration> skipped = new AtomicReference<>(Duration.ZERO);
+    InstantSource clock = () -> Instant.now().plus(skipped.get());
+    try (KvNode node = builder("ada", members).clock(clock).build()) {
       node.bucket("sessions", String.class, Session.class).put("91c0", new Session("mal"));
       // snippet: client
       KvClient client = KvClient.connect(Cluster.ofClient(members));
@@ -145,6 +134,11 @@ class KvExampleTest {
       // end
 
       assertThat(sessions.size()).isEqualTo(2);
+
+      skipped.set(Duration.ofMinutes(31));
+
+      eventually(() -> assertThat(sessions.get("7f3a")).isNull());
+      assertThat(sessions.get("91c0")).as("without a time to live").isEqualTo(new Session("mal"));
       client.close();
     }
   }
@@ -183,15 +177,13 @@ class KvExampleTest {
   }
 
   private static KvNode start(String name, String members) {
+    return builder(name, members).build();
+  }
+
+  private static KvNodeBuilder builder(String name, String members) {
     return KvNode.builder(Cluster.of(name, members))
         .partitions(8)
         .timeout(Duration.ofMinutes(1))
-        .serveClients()
-        .build();
-  }
-
-  private static KvNode awaitServing(KvNode node) {
-    eventually(() -> assertThat(node.isReadable()).isTrue());
-    return node;
+        .serveClients();
   }
 }

@@ -81,6 +81,7 @@ class RaftExampleTest {
       boolean paid = node.client().call(TYPES, new Withdraw(70)); // exactly once
       long balance = node.read(() -> account.balance); // linearizable
       // end
+      assertThat(node.awaitLeader()).isNotEqualTo(leader);
       assertThat(paid).isFalse();
       assertThat(balance).isEqualTo(30);
     } finally {

@@ -42,6 +42,9 @@ public class ReplicatedStoreExampleTest {
     private TypedStore<String, byte[]> values;
     private TypedStore<String, Long> indexes;
 
+    /** Only for the tests: shows which commands a member had to replay. */
+    private int commandsExecuted;
+
     public StoreMachine(Path directory) {
       super(TYPES);
       this.directory = directory;
@@ -69,6 +72,7 @@ public class ReplicatedStoreExampleTest {
               .array();
       // One batch keeps the value and the index in step. Raft's log makes an fsync unnecessary.
       store.write(new WriteBatch().put(values, command.key(), value).put(indexes, APPLIED, index));
+      commandsExecuted++;
       return value.length;
     }
 
@@ -126,6 +130,10 @@ public class ReplicatedStoreExampleTest {
       return node.read(() -> new String(store.get(key), UTF_8));
     }
 
+    int commandsExecuted() {
+      return node.read(() -> store.commandsExecuted);
+    }
+
     @Override
     public void close() {
       node.close(); // first, because it uses the store
@@ -157,6 +165,7 @@ public class ReplicatedStoreExampleTest {
 
       try (Member gamma = start("gamma", "disk4")) {
         assertThat(gamma.get("owl")).isEqualTo("hoo-hoo");
+        assertThat(gamma.commandsExecuted()).as("only the one after the backup").isOne();
       }
     }
   }
@@ -167,12 +176,14 @@ public class ReplicatedStoreExampleTest {
         Member beta = start("beta", "disk2")) {
       try (Member gamma = start("gamma", "disk3")) {
         gamma.append("owl", "hoo");
+        assertThat(gamma.get("owl")).isEqualTo("hoo");
       }
       alpha.append("owl", "-hoo");
       beta.append("owl", "!");
 
       try (Member gamma = start("gamma", "disk3")) {
         assertThat(gamma.get("owl")).isEqualTo("hoo-hoo!");
+        assertThat(gamma.commandsExecuted()).as("only the two that it has missed").isEqualTo(2);
       }
     }
   }
