@@ -104,6 +104,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
     if (timeToLiveMillis > 0) {
       cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
     }
+    // A caller's own value lacks the version of its type, which is part of the fingerprint.
     if (expected != null && expected.counter() == 0) {
       expected.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
     }

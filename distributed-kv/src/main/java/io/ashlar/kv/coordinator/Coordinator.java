@@ -217,6 +217,7 @@ public final class Coordinator {
     slots.set(slot, null);
   }
 
+  /** Looks up the call's bucket and begins the call, or first asks the cluster for the bucket. */
   private void bind(Operation<?> operation) {
     try {
       Binding.Bound bound = operation.binding.resolve(topology);
@@ -282,6 +283,7 @@ public final class Coordinator {
   /** Handles a batch of responses and forwarded calls. */
   public void receive(Neighbor from, long epoch, ByteInput batch) {
     while (response.read(batch)) {
+      // A slot is reused, so the whole number must match, or the response is for an earlier round.
       int slot = (int) (response.call & SLOT_MASK);
       Operation<?> operation = slot < slots.size() ? slots.get(slot) : null;
       if (response.type == MessageType.PROPOSE) {
@@ -300,6 +302,7 @@ public final class Coordinator {
     counters.adopt(next);
     Member self = next.member(name);
     long id = self == null ? 0 : self.id();
+    // The member id and the run keep the tags of any two processes apart, even after a restart.
     writer = id << Cell.MEMBER_SHIFT | settings.run() >>> (Long.SIZE - Cell.MEMBER_SHIFT);
     members.adopt(next, now);
     proposer.adopt(next);

@@ -177,6 +177,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     int growth = growthBytes();
     if (isAccepting) {
       Cell cell = attempts.get(attempts.size() - 1).cell;
+      // A deletion must succeed on a full store, so it may use the last reserve.
       Priority priority = growth > 0 ? Priority.ADMITTED : Priority.URGENT;
       Message.store(to(replica, cell.length), number, key, priority, cell);
     } else if (isQuerying()) {
@@ -209,24 +210,27 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     if (isAccepting) {
       succeed(null);
     } else if (isUpdating()) {
-      beginAccepting(newest);
+      beginAccepting(newest); // A majority has promised, so no lower ballot can be decided now.
     } else if (newest.hasPromise()) {
-      prepare();
+      prepare(); // Only a greater ballot can settle a value that another proposal may discard.
     } else if (newest.counter() <= purgeFloor) {
       verdicts = evaluate(newest).verdicts;
       succeed(null); // The key is absent, or all replicas have its cell.
     } else {
+      // The reads may return this value only once a majority has it.
       attempt(evaluate(newest), newest);
     }
   }
 
   private void beginAccepting(Cell newest) {
+    // If the newest cell is from an earlier attempt, evaluating the calls again would apply them
+    // twice.
     Attempt own =
         attempts.stream().filter(each -> each.cell.compareTags(newest) == 0).findAny().orElse(null);
     if (attempts.isEmpty()) {
       admitWaiting();
     } else if (own == null && mayBeOvertaken(attempts.get(0).cell, newest)) {
-      rejection = Rejection.PREEMPTED;
+      rejection = Rejection.PREEMPTED; // The rival's value may or may not include these calls.
       giveUp();
       return;
     }

@@ -201,7 +201,7 @@ final class Proposer {
       } else if (failure == null) {
         respond(call, proposal.verdicts.get(i));
       } else if (proposal.mayHaveApplied(i)) {
-        reject(call, Rejection.UNDECIDED, Message.NO_CULPRIT);
+        reject(call, Rejection.UNDECIDED, Message.NO_CULPRIT); // The caller must not repeat it.
       } else if (lacksCapacity && call.swap().growthBytes() == 0) {
         toRetry.add(call);
       } else {
@@ -209,6 +209,7 @@ final class Proposer {
       }
     }
     if (failure instanceof NotEnoughReplicasException) {
+      // The next proposal would fail too, and its callers still have time for another proposer.
       proposal.waiting.forEach(call -> reject(call, proposal, failure));
     } else if (isStopping) {
       dispatchAgain(toRetry);
@@ -221,6 +222,7 @@ final class Proposer {
   }
 
   private void respond(Proposal.Call call, Proposal.Verdict verdict) {
+    // Only a read or a write that has lost needs the value.
     Cell found = verdict.isApplied() ? Cell.tombstone() : verdict.found();
     if (found.length > Operation.OVERHEAD_BYTES
         && coordinator.links.isCongested(call.sender().name)) {

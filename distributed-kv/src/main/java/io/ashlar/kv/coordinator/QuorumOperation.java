@@ -125,6 +125,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     if (!hasBegun || next.topology().clusterId() != bound.topology().clusterId()) {
       key = keyIn(next);
     }
+    // A request that is not idempotent must not be sent again just because the epoch has changed.
     boolean mustAwaitResponse = hasBegun && round.isPinned();
     hasBegun = true;
     bound = next;
@@ -204,6 +205,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
 
   private void sendMissing() {
     MemberView.Health health = coordinator.members.healthOf(replicas);
+    // Without a quorum, sending nothing lets a write fail with no effect instead of an unknown one.
     if (mayHaveWritten() || canSucceedWith(health.serving())) {
       if (tryPrepareRequests()) {
         round.askMissing(health, coordinator.now);
@@ -290,6 +292,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   private void recordRejection(Neighbor from, int position, Message response) {
     Rejection reason = response.rejection();
     round.onRejection(position, reason);
+    // A permanent reason explains a failure better than a transient one, so it is kept.
     if (rejection == null || rejection.isTransient || !reason.isTransient) {
       rejection = reason;
       boolean isRelayed = isForwarding() && response.culprit() != Message.NO_CULPRIT;

@@ -151,6 +151,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     }
     digests[position] = digestOf(cell);
     binding.cellBytes = cell == null ? binding.cellBytes : cell.length;
+    // Replicas usually agree, and then there is nothing to merge or copy.
     if (digests[position] != mergedDigest) {
       Cell known = merged == null ? null : merged.withValue(value);
       Cell next = Merge.of(known, purgeFloor, cell, response.purgeFloor());
@@ -186,9 +187,11 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
       finish(cell);
       return;
     } else if (cell != null && cell.hasPromise()) {
+      // A proposal may still discard this value, so only the proposer can tell whether it stands.
       forwardToProposer();
       return;
     }
+    // The holders are the replicas that already have the newest cell.
     int holders = NONE;
     for (int position = 0; position < digests.length; position++) {
       if (contains(responders(), position) && digests[position] == mergedDigest) {
@@ -196,11 +199,13 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
       }
     }
     if (without(digestOnly, holders) != NONE) {
+      // A digest differs from the known cell, and only the cell behind it shows which is newer.
       wantsAllCells = true;
       resume();
     } else if (cell == null || cell.counter() <= purgeFloor) {
       finish(cell); // All replicas have everything up to the purge floor.
     } else if (bound.bucket().model().isLinearizable() && !replicas.isQuorum(holders, MAJORITY)) {
+      // A later read could miss a cell that only a minority has, so a majority must store it first.
       if (canSend(cell)) {
         coordinator.stats.addRepair();
         writeBack(holders);
@@ -208,6 +213,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
         needsRetry = true; // The read is repeated until anti-entropy has spread the cell.
       }
     } else {
+      // The result is settled, so the read repair does not wait for responses.
       int behind = without(intersection(responders(), replicas.currentMask()), holders);
       repair(canSend(cell) ? behind : NONE);
       coordinator.observe(bound, cell);

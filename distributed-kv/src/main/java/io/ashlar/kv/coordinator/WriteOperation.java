@@ -62,6 +62,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
 
   @Override
   void resume() {
+    // A write that has its tag keeps it in a new epoch. With a second one, it could apply twice.
     if (isLinearizable() && !isStamped) {
       startQuery(MAJORITY);
     } else {
@@ -98,6 +99,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   @Override
   void send(Neighbor replica) {
     if (isQuerying()) {
+      // Announcing the size lets a full replica reject the write before it has any effect.
       long growth = cell.isTombstone() ? 0 : cell.length;
       Message.probe(
           to(replica, /* size= */ 0), number, Arrays.copyOf(key, KeyLayout.PREFIX_SIZE), growth);
@@ -117,6 +119,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
     if (isUpdating()) {
       succeed(null);
     } else if (!coordinator.expireIfOverdue(this)) {
+      // The majority has seen every completed write, so a greater counter orders this one last.
       stamp(coordinator.counters.next(key, high));
       resume();
     }

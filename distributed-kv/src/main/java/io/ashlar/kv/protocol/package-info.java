@@ -1,4 +1,9 @@
-/** The messages between nodes. {@code docs/formats/kv.md} specifies their bytes. */
+/**
+ * The messages between nodes. {@code docs/formats/kv.md} specifies their bytes.
+ *
+ * <p>The glossary in {@code distributed-kv/docs/design.md} defines terms such as cell, shard and
+ * epoch.
+ */
 @NullMarked
 package io.ashlar.kv.protocol;
 

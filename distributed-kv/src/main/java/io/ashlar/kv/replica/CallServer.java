@@ -61,9 +61,13 @@ final class CallServer {
   void handle(String sender, long epoch, Message request) {
     peer = sender;
     call = request.call;
+    // In another epoch, the coordinator may be counting its quorum among the wrong replicas.
     HeldShard held = epoch == local.topology.epoch() ? local.find(request.key) : null;
     if (held == null) {
       reject(Rejection.OTHER_EPOCH);
+      return;
+    } else if (!isReadyFor(request.type, held)) {
+      reject(Rejection.CATCHING_UP);
       return;
     }
     try {
@@ -73,25 +77,29 @@ final class CallServer {
     }
   }
 
-  private void dispatch(HeldShard held, Message request) {
+  /** Returns whether a shard has enough of its state to handle a type of request. */
+  private boolean isReadyFor(MessageType type, HeldShard held) {
     boolean isCaughtUp = local.isServing() && held.isCurrent;
-    // A replica that has lost its seal, or never had one, could not recognize a delayed write.
-    if (request.type == MessageType.STORE && (isCaughtUp || held.knowsSeal)) {
-      store(held, keyOf(request), request.cell(), watermarkOf(request));
-    } else if (request.type == MessageType.PREPARE
-        && (isCaughtUp || (held.knowsSeal && local.isServing()))) {
-      prepare(held, keyOf(request), request.cell(), request.growthBytes());
-    } else if (request.type == MessageType.PROBE && local.isServing()) {
-      probe(held.shard, request.growthBytes());
-    } else if (!isCaughtUp) {
-      reject(Rejection.CATCHING_UP);
-    } else {
-      switch (request.type) {
-        case FETCH -> fetch(held.shard, keyOf(request), request.wantsCell());
-        case WRITE -> write(held, keyOf(request), request.body());
-        case SCAN -> scan(held.shard, request.key);
-        default -> count(held.shard, request.clusterMillis());
-      }
+    return switch (type) {
+      // Without the seal, a delayed write would look new.
+      case STORE -> isCaughtUp || held.knowsSeal;
+      // A promise counts toward a quorum, so the node must serve. The shard may still be copying.
+      case PREPARE -> isCaughtUp || (held.knowsSeal && local.isServing());
+      // A shard that is still copying takes part too, because it confirms the epoch.
+      case PROBE -> local.isServing();
+      default -> isCaughtUp;
+    };
+  }
+
+  private void dispatch(HeldShard held, Message request) {
+    switch (request.type) {
+      case STORE -> store(held, keyOf(request), request.cell(), watermarkOf(request));
+      case PREPARE -> prepare(held, keyOf(request), request.cell(), request.growthBytes());
+      case PROBE -> probe(held.shard, request.growthBytes());
+      case FETCH -> fetch(held.shard, keyOf(request), request.wantsCell());
+      case WRITE -> write(held, keyOf(request), request.body());
+      case SCAN -> scan(held.shard, request.key);
+      default -> count(held.shard, request.clusterMillis());
     }
   }
 
@@ -186,14 +194,17 @@ final class CallServer {
     }
     Shard shard = held.shard;
     Cell stored = cellToReplace(shard, key);
+    // A forged counter far ahead would outrank all later writes of the key.
     if (isFromClient() && !isPlausible(held, cell.counter())) {
       reject(Rejection.COUNTER_AHEAD);
       return;
     }
+    // Paxos: a replica accepts nothing below the ballot that it has promised.
     if (held.bucket.model() == Model.CONDITIONAL && isPreempted(shard, stored, cell)) {
       Message.reject(response(/* size= */ 0), call, shard.high(), Rejection.PREEMPTED);
       return;
     }
+    // The tombstone that would hide such an old write may already have been purged.
     if (isDelayed(shard, stored, cell)) {
       Message.reject(response(/* size= */ 0), call, shard.sealed(), Rejection.BELOW_FLOOR);
       return;
@@ -218,7 +229,7 @@ final class CallServer {
     } else if (local.isServing()) {
       Message.write(response(/* size= */ 0), MessageType.OK, call, null, NO_NUMBER);
     } else {
-      reject(Rejection.CATCHING_UP);
+      reject(Rejection.CATCHING_UP); // The cell is stored, but must not count toward a quorum.
     }
   }
 
@@ -241,6 +252,7 @@ final class CallServer {
     } else if (isTooCongestedFor(promised.length)) {
       reject(Rejection.BUSY);
     } else {
+      // A repeated request finds its own promise, and only gets the response again.
       if (stored == null || stored.ballot().compareTags(ballot) < 0) {
         shard.replace(key, stored, promised);
       }
@@ -327,6 +339,7 @@ final class CallServer {
       reject(Rejection.INVALID_CONTEXT);
       return;
     }
+    // The new version must exceed all that its caller has seen, or that context would cover it.
     long counter = Math.max(shard.high(), context.lastCounter()) + 1;
     long actor = local.actorOf(shard);
 
