@@ -9,15 +9,17 @@ import java.util.function.LongSupplier;
  * The state that the members of one balancer share: the ticker, their mean latency, and what they
  * need to compare their errors.
  *
- * <p>Reading a clock costs as much as a pick. So only calls that are measured read it, and store
- * the time here for readers that need no more than a millisecond of precision. Thread-safe.
+ * <p>Reading the clock costs as much as picking an endpoint. Only the calls whose latency is
+ * measured therefore read it. They store the time here as a <i>tick</i>, which is precise to about
+ * a millisecond, and the other readers use that. Thread-safe.
  */
 final class ClusterContext {
-  private static final VarHandle USUAL;
+  private static final VarHandle MEAN_LATENCY;
 
   static {
     try {
-      USUAL = MethodHandles.lookup().findVarHandle(ClusterContext.class, "usual", long.class);
+      MEAN_LATENCY =
+          MethodHandles.lookup().findVarHandle(ClusterContext.class, "meanLatency", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -25,19 +27,19 @@ final class ClusterContext {
 
   final LongSupplier ticker;
 
-  /** How long a latency is remembered, in ticks. */
-  final float latencyLife;
+  /** How quickly an old latency loses its weight in the moving average, in ticks. */
+  final float latencyDecayTicks;
 
   private final HealthEvaluator healthEvaluator;
 
   /** When the next evaluation of all members is due. Written under the balancer's lock. */
-  private volatile long due;
+  private volatile long nextEvaluationNanos;
 
   /** The latest time that was read. Written by every thread that reads a later one. */
   private volatile int tick;
 
   /** The members' mean latency, see {@link PackedEwma}. Written by compare-and-set, once a tick. */
-  private volatile long usual;
+  private volatile long meanLatency;
 
   /** Written under the balancer's lock. */
   private volatile PeerGroup peers = PeerGroup.EMPTY;
@@ -53,9 +55,9 @@ final class ClusterContext {
   ClusterContext(LongSupplier ticker, long latencyLifeNanos, HealthEvaluator healthEvaluator) {
     this.ticker = ticker;
     this.healthEvaluator = healthEvaluator;
-    this.latencyLife = PackedEwma.ticks(latencyLifeNanos);
-    this.due = ticker.getAsLong();
-    this.tick = PackedEwma.tick(due);
+    this.latencyDecayTicks = PackedEwma.ticks(latencyLifeNanos);
+    this.nextEvaluationNanos = ticker.getAsLong();
+    this.tick = PackedEwma.tick(nextEvaluationNanos);
   }
 
   /**
@@ -67,7 +69,7 @@ final class ClusterContext {
     int next = PackedEwma.tick(now);
     if (next != tick) {
       tick = next;
-      if (now - due >= 0) {
+      if (now - nextEvaluationNanos >= 0) {
         healthEvaluator.evaluateAll(now);
       }
     }
@@ -75,7 +77,7 @@ final class ClusterContext {
   }
 
   void setNextEvaluation(long nanos) {
-    due = nanos;
+    nextEvaluationNanos = nanos;
   }
 
   void evaluate(Member member, long now) {
@@ -118,19 +120,20 @@ final class ClusterContext {
   }
 
   /** Returns the mean latency in nanoseconds; 0 before the first call has ended. */
-  float usualNanos() {
-    return PackedEwma.value(usual);
+  float meanLatencyNanos() {
+    return PackedEwma.value(meanLatency);
   }
 
+  /** Adds a latency to the mean. Only the first one of each tick counts. */
   void observe(float latencyNanos, int now) {
-    long before = usual;
+    long before = meanLatency;
     int age = PackedEwma.age(now, before);
     if (before == 0) {
-      USUAL.compareAndSet(this, before, PackedEwma.pack(latencyNanos, now));
+      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(latencyNanos, now));
     } else if (age > 0) {
-      float kept = PackedEwma.remaining(age, latencyLife);
+      float kept = PackedEwma.remaining(age, latencyDecayTicks);
       float mean = kept * PackedEwma.value(before) + (1 - kept) * latencyNanos;
-      USUAL.compareAndSet(this, before, PackedEwma.pack(mean, now));
+      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(mean, now));
     }
   }
 }

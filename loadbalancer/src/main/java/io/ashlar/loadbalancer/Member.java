@@ -131,13 +131,13 @@ public final class Member {
    */
   public double latencyNanos() {
     long measured = latency;
-    float clusterMean = clusterContext.usualNanos();
+    float clusterMean = clusterContext.meanLatencyNanos();
     if (measured == 0) {
       return clusterMean;
     }
     float kept =
         PackedEwma.remaining(
-            PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyLife);
+            PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyDecayTicks);
     return clusterMean + kept * (PackedEwma.value(measured) - clusterMean);
   }
 
@@ -389,7 +389,7 @@ public final class Member {
    * used only if it exceeds the mean of all members, so that quick failures do not attract calls.
    */
   private void learnLatency(Outcome outcome, long latencyNanos, int now) {
-    float clusterMean = clusterContext.usualNanos();
+    float clusterMean = clusterContext.meanLatencyNanos();
     while (true) {
       long before = latency;
       float known = PackedEwma.value(before);
@@ -398,7 +398,7 @@ public final class Member {
       if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > clusterMean)) {
         next = limitGrowth((float) latencyNanos, Math.max(known, clusterMean));
       } else if (outcome == Outcome.SUCCESS && age > 0) {
-        float kept = PackedEwma.remaining(age, clusterContext.latencyLife);
+        float kept = PackedEwma.remaining(age, clusterContext.latencyDecayTicks);
         next = kept * known + (1 - kept) * latencyNanos;
       } else {
         return;

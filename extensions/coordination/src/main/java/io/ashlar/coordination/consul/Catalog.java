@@ -15,14 +15,18 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Services of the agent with a TTL check. See {@code docs/formats/coordination.md}. */
+/**
+ * Registers instances as services of a Consul agent, each with a TTL check, and watches them. See
+ * {@code docs/formats/coordination.md}.
+ */
 record Catalog(ConsulApi api, CoordinationOptions options) implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
+  /** An instance looks itself up in the catalog once in this many health reports. */
   private static final int REPORTS_PER_LOOKUP = 3;
 
   /** The prefix of this client's own metadata and checks. */
-  private static final String OWN = "ashlar-";
+  private static final String OWN_PREFIX = "ashlar-";
 
   /** The output of a check that the instance has set to critical; otherwise it has expired. */
   private static final String UNHEALTHY = "the instance reports that it is unhealthy";
@@ -48,8 +52,10 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
                   }
                 });
           }
+          // An instance that has just deregistered is reported once as unhealthy, which tells it
+          // apart from one whose check has expired.
           previous.keySet().removeAll(listed.keySet());
-          previous.forEach((id, left) -> instances.put(id, new Instance(left, false)));
+          previous.forEach((id, gone) -> instances.put(id, new Instance(gone, false)));
           previous.clear();
           previous.putAll(listed);
           return List.copyOf(instances.values());
@@ -62,22 +68,25 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
         .toList();
   }
 
+  /** Returns whether a critical check means that the instance or its node has fallen silent. */
   private static boolean hasExpired(Json check) {
     String id = check.get("CheckID").text();
     return id.equals("serfHealth")
-        || (id.startsWith(OWN) && !check.get("Output").text().equals(UNHEALTHY));
+        || (id.startsWith(OWN_PREFIX) && !check.get("Output").text().equals(UNHEALTHY));
   }
 
   /**
-   * Also reads the services of other clients, but not those of this client under another prefix.
+   * Converts an entry of the catalog. Services that other Consul clients have registered are
+   * included, but those that Ashlar has registered under another prefix are not.
    */
   private Optional<Endpoint> endpoint(Json entry) {
     Json service = entry.get("Service");
     Map<String, String> metadata = service.get("Meta").strings();
     String id =
         metadata.getOrDefault(
-            OWN + "id", entry.get("Node").get("Node").text() + "/" + service.get("ID").text());
-    if (!metadata.getOrDefault(OWN + "prefix", options.prefix()).equals(options.prefix())) {
+            OWN_PREFIX + "id",
+            entry.get("Node").get("Node").text() + "/" + service.get("ID").text());
+    if (!metadata.getOrDefault(OWN_PREFIX + "prefix", options.prefix()).equals(options.prefix())) {
       return Optional.empty();
     } else if (service.get("Port").number() == 0) {
       LOG.warn("the instance {} is ignored: it has no port", id);
@@ -93,12 +102,12 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
                   host.isEmpty() ? entry.get("Node").get("Address").text() : host,
                   (int) service.get("Port").number())
               .withWeight(
-                  metadata.containsKey(OWN + "drained")
+                  metadata.containsKey(OWN_PREFIX + "drained")
                       ? 0
                       : weight.value() == null ? 1 : (int) weight.number())
-              .withZone(metadata.getOrDefault(OWN + "zone", ""))
-              .withPriority(Integer.parseInt(metadata.getOrDefault(OWN + "priority", "0")));
-      metadata.keySet().removeIf(name -> name.startsWith(OWN));
+              .withZone(metadata.getOrDefault(OWN_PREFIX + "zone", ""))
+              .withPriority(Integer.parseInt(metadata.getOrDefault(OWN_PREFIX + "priority", "0")));
+      metadata.keySet().removeIf(name -> name.startsWith(OWN_PREFIX));
       return Optional.of(endpoint.withMetadata(metadata));
     } catch (IllegalArgumentException e) {
       LOG.warn("the instance {} is ignored: {}", id, e.toString());
@@ -108,8 +117,8 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
 
   @Override
   public Presence presence(String service, Endpoint instance) {
-    if (instance.metadata().keySet().stream().anyMatch(name -> name.startsWith(OWN))) {
-      throw new IllegalArgumentException("the names of metadata must not begin with " + OWN);
+    if (instance.metadata().keySet().stream().anyMatch(name -> name.startsWith(OWN_PREFIX))) {
+      throw new IllegalArgumentException("the names of metadata must not begin with " + OWN_PREFIX);
     }
     return new AgentService(service, instance);
   }
@@ -119,9 +128,10 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
     private final Endpoint instance;
     private final String id;
 
+    /** Identifies this registration, so that it notices when another process takes over its id. */
     private final String owner = UUID.randomUUID().toString();
 
-    private boolean wasWritten;
+    private boolean wasRegistered;
     private boolean wasInCatalog;
     private int reports;
 
@@ -133,7 +143,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
 
     @Override
     public boolean report(boolean isHealthy) {
-      if (wasWritten) {
+      if (wasRegistered) {
         String registered = registeredOwner();
         if (!registered.isEmpty() && !registered.equals(owner)) {
           return false;
@@ -144,7 +154,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
         }
       }
       register(isHealthy);
-      wasWritten = true;
+      wasRegistered = true;
       // The agent keeps the state of a check that it knows from an earlier process.
       updateCheck(isHealthy).ok();
       return true;
@@ -169,7 +179,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
 
     private ConsulApi.Response updateCheck(boolean isHealthy) {
       return api.put(
-          "agent/check/update/" + OWN + id,
+          "agent/check/update/" + OWN_PREFIX + id,
           Map.of("Status", status(isHealthy), "Output", isHealthy ? "" : UNHEALTHY));
     }
 
@@ -179,26 +189,28 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
 
     private String registeredOwner() {
       ConsulApi.Response response = api.get("agent/service/" + id);
-      return response.status() == 404 ? "" : response.json().get("Meta").get(OWN + "owner").text();
+      return response.status() == 404
+          ? ""
+          : response.json().get("Meta").get(OWN_PREFIX + "owner").text();
     }
 
     private void register(boolean isHealthy) {
       Map<String, String> metadata = new HashMap<>(instance.metadata());
-      metadata.put(OWN + "id", instance.id());
-      metadata.put(OWN + "prefix", options.prefix());
-      metadata.put(OWN + "owner", owner);
+      metadata.put(OWN_PREFIX + "id", instance.id());
+      metadata.put(OWN_PREFIX + "prefix", options.prefix());
+      metadata.put(OWN_PREFIX + "owner", owner);
       // The agent sends only changed services and checks to the servers.
-      metadata.put(OWN + "report", Integer.toString(reports));
-      metadata.put(OWN + "zone", instance.zone());
-      metadata.put(OWN + "priority", Integer.toString(instance.priority()));
+      metadata.put(OWN_PREFIX + "report", Integer.toString(reports));
+      metadata.put(OWN_PREFIX + "zone", instance.zone());
+      metadata.put(OWN_PREFIX + "priority", Integer.toString(instance.priority()));
       if (instance.weight() == 0) {
-        metadata.put(OWN + "drained", "true"); // Consul's weights begin at 1
+        metadata.put(OWN_PREFIX + "drained", "true"); // Consul's weights begin at 1
       }
       int weight = Math.max(1, instance.weight());
       Map<String, String> check =
           Map.of(
               "CheckID",
-              OWN + id,
+              OWN_PREFIX + id,
               "Notes",
               "report " + reports,
               "TTL",

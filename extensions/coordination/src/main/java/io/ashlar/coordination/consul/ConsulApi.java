@@ -143,7 +143,7 @@ final class ConsulApi {
     }
   }
 
-  private String secret() {
+  private String currentToken() {
     try {
       return Objects.requireNonNull(token.get(), "it has returned null").strip();
     } catch (Throwable e) {
@@ -171,7 +171,7 @@ final class ConsulApi {
   }
 
   private Response send(String path, HttpRequest.Builder builder, long nanos) {
-    String secret = secret();
+    String secret = currentToken();
     if (!secret.isEmpty()) {
       builder.header("X-Consul-Token", secret);
     }
@@ -191,7 +191,7 @@ final class ConsulApi {
     }
   }
 
-  /** The timeout of a request ends with the head of the response. */
+  /** Limits the time for the body, because the JDK's request timeout covers only the headers. */
   private static HttpResponse.BodySubscriber<byte[]> bodyWithin(long nanos) {
     HttpResponse.BodySubscriber<byte[]> body = HttpResponse.BodySubscribers.ofByteArray();
     body.getBody().toCompletableFuture().orTimeout(nanos, TimeUnit.NANOSECONDS);
@@ -213,6 +213,7 @@ final class ConsulApi {
         if (index == previous) {
           Waits.sleep(PAUSE_NANOS); // in case something between here and the agent does not block
         }
+        // An index that goes backward means that Consul was restored, so this response is skipped.
         return index < previous ? null : response;
       }
     };

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record KvStore(ConsulApi api) implements Store {
   /** Returns the entries of a read. A 404 without an index does not come from Consul. */
   static List<Json> entries(ConsulApi.Response response) {
-    response.index();
+    response.index(); // throws if the header is missing
     return response.status() == 404 ? List.of() : response.json().items();
   }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A key that is locked by a session of its own. An expiry of the session deletes the key. The token
  * is the Raft index at which the key was locked.
  */
-record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore queries)
+record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockingQueries)
     implements LockBackend {
   /** Each blocking query occupies one of the agent's connections. Further waiters poll. */
   private static final int MAX_QUERIES = 32;
@@ -35,14 +35,14 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore queries
   }
 
   private void awaitChange(String key, long index, long waitNanos) {
-    if (waitNanos == 0 || !queries.tryAcquire()) {
+    if (waitNanos == 0 || !blockingQueries.tryAcquire()) {
       pause(waitNanos);
       return;
     }
     try {
       api.await("kv/" + key, index, Math.min(waitNanos, Feed.MAX_WAIT.toNanos()));
     } finally {
-      queries.release();
+      blockingQueries.release();
     }
   }
 

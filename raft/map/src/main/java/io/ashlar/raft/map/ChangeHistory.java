@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class ChangeHistory {
   private static final long MAX_BYTES = 16 << 20;
 
-  /** A poll responds after scanning so much, so that an idle watch keeps up with the history. */
+  /**
+   * A poll responds after scanning this many bytes, so that an idle watch keeps up with the
+   * history.
+   */
   private static final int BATCH_BYTES = 1 << 18;
 
   // The first byte of a response.
@@ -43,7 +46,7 @@ final class ChangeHistory {
   }
 
   /** Sorted by revision. Those before {@link #start} are null. */
-  private final List<@Nullable Change> events = new ArrayList<>();
+  private final List<@Nullable Change> changes = new ArrayList<>();
 
   private int start;
   private long bytes;
@@ -51,24 +54,24 @@ final class ChangeHistory {
   /** All changes after this revision are known. */
   private long floor;
 
-  /** Of the changes up to this revision, only keys and revisions are known. */
+  /** The changes up to this revision come from a snapshot, so they lack their values. */
   private long restoredRevision;
 
   private Change changeAt(int position) {
-    return Objects.requireNonNull(events.get(position));
+    return Objects.requireNonNull(changes.get(position));
   }
 
-  void add(Change event) {
-    events.add(event);
-    bytes += event.size();
+  void add(Change change) {
+    changes.add(change);
+    bytes += change.size();
     while (bytes > MAX_BYTES) {
       Change oldest = changeAt(start);
-      events.set(start++, null);
+      changes.set(start++, null);
       bytes -= oldest.size();
       floor = oldest.entry().revision();
     }
-    if (start > events.size() / 2) {
-      events.subList(0, start).clear();
+    if (start > changes.size() / 2) {
+      changes.subList(0, start).clear();
       start = 0;
     }
   }
@@ -81,7 +84,7 @@ final class ChangeHistory {
   /** Appends the last revision of each key, oldest first. */
   void write(ByteOutput out) {
     Map<String, Long> revisions = new LinkedHashMap<>();
-    for (int i = start; i < events.size(); i++) {
+    for (int i = start; i < changes.size(); i++) {
       KeyValue entry = changeAt(i).entry();
       revisions.remove(entry.key());
       revisions.put(entry.key(), entry.revision());
@@ -109,7 +112,7 @@ final class ChangeHistory {
   /** Returns the entries that existed at a revision, and have been overwritten or deleted since. */
   NavigableMap<String, KeyValue> replacedSince(long revision, String prefix) {
     NavigableMap<String, KeyValue> replaced = new TreeMap<>();
-    for (int i = firstAfter(revision); i < events.size(); i++) {
+    for (int i = firstAfter(revision); i < changes.size(); i++) {
       KeyValue previous = changeAt(i).previous();
       if (previous != null
           && previous.revision() <= revision
@@ -121,7 +124,7 @@ final class ChangeHistory {
   }
 
   void clear(long revision) {
-    events.clear();
+    changes.clear();
     start = 0;
     bytes = 0;
     floor = revision;
@@ -140,15 +143,15 @@ final class ChangeHistory {
         }
         List<Change> found = new ArrayList<>();
         long foundBytes = 0;
-        for (int i = firstAfter(cursor); i < events.size() && scanned <= BATCH_BYTES; ) {
+        for (int i = firstAfter(cursor); i < changes.size() && scanned <= BATCH_BYTES; ) {
           long revision = changeAt(i).entry().revision();
           int earlier = found.size();
-          for (; i < events.size() && changeAt(i).entry().revision() == revision; i++) {
-            Change event = changeAt(i);
-            scanned += event.size();
-            if (event.entry().key().startsWith(prefix)) {
-              found.add(event);
-              foundBytes += event.entry().size();
+          for (; i < changes.size() && changeAt(i).entry().revision() == revision; i++) {
+            Change change = changeAt(i);
+            scanned += change.size();
+            if (change.entry().key().startsWith(prefix)) {
+              found.add(change);
+              foundBytes += change.entry().size();
             }
           }
           if (!found.isEmpty() && revision <= restoredRevision) {
@@ -167,7 +170,7 @@ final class ChangeHistory {
 
   private int firstAfter(long revision) {
     int low = start;
-    for (int high = events.size(); low < high; ) {
+    for (int high = changes.size(); low < high; ) {
       int middle = (low + high) >>> 1;
       if (changeAt(middle).entry().revision() <= revision) {
         low = middle + 1;
@@ -185,9 +188,9 @@ final class ChangeHistory {
     Fields.writeAll(
         out,
         found,
-        event -> {
-          event.entry().write(out);
-          out.writeByte(event.isDeletion() ? 1 : 0);
+        change -> {
+          change.entry().write(out);
+          out.writeByte(change.isDeletion() ? 1 : 0);
         });
     return out.toByteArray();
   }

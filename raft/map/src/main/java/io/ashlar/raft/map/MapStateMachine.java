@@ -53,7 +53,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private static final String FILE = "map";
   private static final int FORMAT = 3;
 
-  /** About the memory of the objects around an entry and of a lease, as the quota counts it. */
+  /** What the quota charges for the objects around an entry, and for a lease. */
   private static final int ENTRY_OVERHEAD_BYTES = 128;
 
   private static final int LEASE_BYTES = 192;
@@ -62,7 +62,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private static final int HEAP_PER_QUOTA = 4;
 
   private final NavigableMap<String, KeyValue> values = new TreeMap<>();
-  private final SortedMap<Long, Grant> leases = new TreeMap<>();
+  private final SortedMap<Long, LeaseState> leases = new TreeMap<>();
   private final Locks locks = new Locks();
   private final ChangeHistory history = new ChangeHistory();
   private long revision;
@@ -70,20 +70,21 @@ public final class MapStateMachine implements TimedStateMachine {
   private long entryBytes;
   private long quotaBytes = MapLimits.DEFAULT_QUOTA_BYTES;
 
-  /** A lease. */
-  private static final class Grant {
-    final long millis;
+  private static final class LeaseState {
+    final long timeToLiveMillis;
     final SortedSet<String> keys = new TreeSet<>();
     long leftMillis;
 
-    Grant(long millis) {
-      this.millis = millis;
+    LeaseState(long timeToLiveMillis) {
+      this.timeToLiveMillis = timeToLiveMillis;
       renew();
     }
 
-    /** The next step of the time may have begun before the renewal, so it must not count. */
+    /**
+     * Adds one step of the replicated time, because the next step includes time before the renewal.
+     */
     void renew() {
-      leftMillis = millis + MAX_STEP_MILLIS;
+      leftMillis = timeToLiveMillis + MAX_STEP_MILLIS;
     }
   }
 
@@ -151,10 +152,10 @@ public final class MapStateMachine implements TimedStateMachine {
           arguments.first(),
           MapLimits.MAX_TIME_TO_LIVE.toMillis());
       requireQuota(LEASE_BYTES);
-      leases.put(index, new Grant(arguments.first()));
+      leases.put(index, new LeaseState(arguments.first()));
       return index;
     }
-    Grant lease = leases.get(arguments.first());
+    LeaseState lease = leases.get(arguments.first());
     if (lease == null) {
       return MapFormat.NO_REQUEST;
     }
@@ -290,7 +291,7 @@ public final class MapStateMachine implements TimedStateMachine {
     KeyValue entry =
         new KeyValue(
             operation.key, value, old == null ? index : old.createRevision(), index, lease);
-    detach(old);
+    uncharge(old);
     store(entry);
     record(new ChangeHistory.Change(entry, false, old));
   }
@@ -303,9 +304,10 @@ public final class MapStateMachine implements TimedStateMachine {
     }
   }
 
-  private void detach(@Nullable KeyValue old) {
+  /** Removes a replaced or deleted entry from the quota and from its lease. */
+  private void uncharge(@Nullable KeyValue old) {
     entryBytes -= old == null ? 0 : chargeFor(old.size());
-    Grant lease = old == null || old.lease() == 0 ? null : leases.get(old.lease());
+    LeaseState lease = old == null || old.lease() == 0 ? null : leases.get(old.lease());
     if (old != null && lease != null) {
       lease.keys.remove(old.key());
     }
@@ -314,7 +316,7 @@ public final class MapStateMachine implements TimedStateMachine {
   private void delete(String key, long index) {
     KeyValue old = values.remove(key);
     if (old != null) {
-      detach(old);
+      uncharge(old);
       record(
           new ChangeHistory.Change(
               new KeyValue(key, new byte[0], old.createRevision(), index, 0), true, old));
@@ -377,7 +379,7 @@ public final class MapStateMachine implements TimedStateMachine {
           () -> {
             long token =
                 locks.token(name, new Locks.Request(arguments.first(), arguments.second()));
-            return token == 0 ? null : MapFormat.encode(token);
+            return token == MapFormat.NOT_GRANTED ? null : MapFormat.encode(token);
           };
     };
   }
@@ -419,11 +421,11 @@ public final class MapStateMachine implements TimedStateMachine {
     return out.toByteArray();
   }
 
-  private LeaseStatus statusOf(long id, Grant lease) {
+  private LeaseStatus statusOf(long id, LeaseState lease) {
     return new LeaseStatus(
         id,
-        Duration.ofMillis(lease.millis),
-        Duration.ofMillis(Math.min(lease.millis, lease.leftMillis)),
+        Duration.ofMillis(lease.timeToLiveMillis),
+        Duration.ofMillis(Math.min(lease.timeToLiveMillis, lease.leftMillis)),
         lease.keys.size(),
         locks.countRequests(id));
   }
@@ -451,19 +453,19 @@ public final class MapStateMachine implements TimedStateMachine {
   /** Copies references only, because entries are replaced and never changed. */
   @Override
   public SnapshotTask snapshot(Path folder) {
-    ByteOutput head = new ByteOutput(256);
-    head.writeVarint(revision);
-    head.writeVarint(quotaBytes);
-    history.write(head);
+    ByteOutput block = new ByteOutput(256);
+    block.writeVarint(revision);
+    block.writeVarint(quotaBytes);
+    history.write(block);
     Fields.writeAll(
-        head,
+        block,
         leases.entrySet(),
         lease -> {
-          head.writeVarint(lease.getKey());
-          head.writeVarint(lease.getValue().millis);
-          head.writeVarint(lease.getValue().leftMillis);
+          block.writeVarint(lease.getKey());
+          block.writeVarint(lease.getValue().timeToLiveMillis);
+          block.writeVarint(lease.getValue().leftMillis);
         });
-    locks.write(head);
+    locks.write(block);
     List<KeyValue> entries = new ArrayList<>(values.values());
 
     return () -> {
@@ -472,10 +474,10 @@ public final class MapStateMachine implements TimedStateMachine {
               new BufferedOutputStream(Files.newOutputStream(folder.resolve(FILE)), 1 << 16))) {
         out.writeInt(FORMAT);
         out.writeInt(entries.size());
-        writeBlock(out, head);
+        writeBlock(out, block);
         for (KeyValue entry : entries) {
-          entry.write(head);
-          writeBlock(out, head);
+          entry.write(block);
+          writeBlock(out, block);
         }
       }
     };
@@ -500,19 +502,19 @@ public final class MapStateMachine implements TimedStateMachine {
                 + FORMAT);
       }
       int entries = in.readInt();
-      ByteInput head = Fields.input(in.readNBytes(in.readInt()));
-      revision = head.readVarint();
+      ByteInput block = Fields.input(in.readNBytes(in.readInt()));
+      revision = block.readVarint();
       appliedIndex = 0;
-      quotaBytes = head.readVarint();
-      history.restore(head, revision);
+      quotaBytes = block.readVarint();
+      history.restore(block, revision);
       leases.clear();
-      for (long left = head.readVarint(); left > 0; left--) {
-        long id = head.readVarint();
-        Grant lease = new Grant(head.readVarint());
-        lease.leftMillis = head.readVarint();
+      for (long left = block.readVarint(); left > 0; left--) {
+        long id = block.readVarint();
+        LeaseState lease = new LeaseState(block.readVarint());
+        lease.leftMillis = block.readVarint();
         leases.put(id, lease);
       }
-      locks.restore(head);
+      locks.restore(block);
       values.clear();
       entryBytes = 0;
       for (; entries > 0; entries--) {

@@ -351,7 +351,7 @@ final class ClusterClient implements Connector {
     link.establish(
         new PeerId(hello.from(), hello.incarnation()), hello, EnumSet.allOf(Audience.class), true);
     if (hello.timeout().compareTo(settings.timeout()) < 0) {
-      link.beatFor(hello.timeout());
+      link.sendHeartbeatsFor(hello.timeout());
     }
     if (settings.service().isEmpty()) {
       onView(link, "", ANY_CLUSTER);

@@ -29,15 +29,15 @@ final class Link implements ConnectionHandler, Session.Carrier {
   /** A connection ends after this many checks without a frame. */
   static final int MAX_SILENT_CHECKS = 12;
 
-  /** A second with the default timeout. */
+  /** How often a failed channel is opened again: once a second with the default timeout. */
   static final int RETRY_CHECKS = 4;
 
-  /** Those of both sides together. */
+  /** The maximum number of channels on a connection, counting those of both sides. */
   private static final int MAX_CHANNELS = 64;
 
   private static final int MAX_CLIENT_UNSENT = 4 << 20;
 
-  /** Decides about links. */
+  /** The mesh or the client to which a link belongs. It accepts or rejects the handshake. */
   interface Owner {
     /** Returns the first frame for a peer. */
     Hello helloTo(String peer);
@@ -78,11 +78,12 @@ final class Link implements ConnectionHandler, Session.Carrier {
   long clusterId;
 
   /** Whether a simultaneous dial of the other side was told to wait for this one. */
-  boolean preferred;
+  boolean hasDeferredInbound;
 
-  /** Another incarnation that claims the peer's name, and whether the peer was heard since. */
-  long rival;
+  /** Another incarnation that has claimed the peer's name. */
+  long rivalIncarnation;
 
+  /** Whether the peer has sent anything since that claim, which shows that it is still alive. */
   boolean heardSinceRival;
 
   private final Owner owner;
@@ -151,14 +152,14 @@ final class Link implements ConnectionHandler, Session.Carrier {
   }
 
   /** Completes the handshake. */
-  void establish(PeerId id, Hello hello, Set<Audience> permitted, boolean hasClient) {
+  void establish(PeerId id, Hello hello, Set<Audience> permitted, boolean involvesClient) {
     peer = id;
     serial = hello.serial();
     clusterId = hello.clusterId();
     audiences = permitted;
     silentChecks = 0;
     checks = 0;
-    if (hasClient) {
+    if (involvesClient) {
       if (id.isClient()) {
         maxReceivedBytes = FrameFormat.MAX_CLIENT_MESSAGE;
       } else {
@@ -168,8 +169,8 @@ final class Link implements ConnectionHandler, Session.Carrier {
     }
   }
 
-  /** Sends heartbeats as often as a peer needs them whose timeout is shorter than the own one. */
-  void beatFor(Duration timeout) {
+  /** Sends heartbeats more often, for a peer whose timeout is shorter than this node's. */
+  void sendHeartbeatsFor(Duration timeout) {
     long period = timeout.toNanos() / MAX_SILENT_CHECKS;
     Runnable beat =
         () -> {
@@ -222,7 +223,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
       }
       if (outbox.takeIdle() && connection.isWritable()) {
         sendHeartbeat();
-        outbox.takeIdle();
+        outbox.takeIdle(); // The heartbeat itself must not count as traffic at the next check.
       }
       outbox.flush();
     }
@@ -451,7 +452,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
     }
   }
 
-  /** Ends the connection after what it has taken. */
+  /** Closes the connection once it has sent the bytes that it has already accepted. */
   void shutDown() {
     outbox.flush();
     closed = true;
@@ -484,7 +485,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
     } else if (peer != null) {
       end("has closed the connection");
     } else {
-      // Health checks connect and leave.
+      // An inbound connection that closes without a hello is probably a health check.
       end(
           dialled == null
               ? null

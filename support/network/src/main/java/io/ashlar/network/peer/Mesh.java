@@ -26,19 +26,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one connection with each member, and decides handshakes. Confined to the event loop, except
- * where a field or method says otherwise.
+ * Keeps one connection with each member, and accepts or rejects handshakes. Confined to the event
+ * loop, except where a field or method says otherwise.
  *
- * <p><b>Both sides dial.</b> So a member that has moved to another address is connected without a
- * change of the other members, and each side learns why the other one is unreachable. If two hellos
- * cross, the one from the lower name wins. The loser's next hello wins in any case, because the
- * winner may have dialed an outdated address.
+ * <p><b>Both sides dial.</b> A member that has moved to another address can therefore reconnect
+ * without a change to the other members, and each side learns why the other one is unreachable. If
+ * both dial at the same time, the connection from the member whose name sorts first is kept. If the
+ * other member dials once more, that connection is accepted, because the first member may be
+ * dialing an outdated address.
  *
- * <p><b>Two incarnations of one name</b> are a restart or a second process. The new one replaces
- * the old one only after that has fallen silent, so a stray process cannot evict a live member.
+ * <p><b>A handshake from another incarnation of a connected member</b> means that the member has
+ * restarted, or that a second process uses its name. The new incarnation replaces the old one only
+ * after that has fallen silent, so a stray process cannot evict a live member.
  */
 final class Mesh implements Connector {
-  /** Of accepted connections without a handshake. The oldest one makes way for a new one. */
+  /** The maximum number of unfinished handshakes. Beyond it, the oldest one is dropped. */
   private static final int MAX_HANDSHAKES = 256;
 
   private static final int MAX_CLIENTS = 1_024;
@@ -54,19 +56,29 @@ final class Mesh implements Connector {
   /** Read by any thread. */
   private final SortedMap<String, Member> members = new ConcurrentSkipListMap<>();
 
-  /** All connections whose handshake is complete. Replaced, so that callbacks can change it. */
+  /**
+   * All connections whose handshake is complete. Copied on write, because callbacks change it
+   * during an iteration.
+   */
   private List<Link> established = List.of();
 
   private final Set<Link> handshaking = new LinkedHashSet<>();
   private final List<Channel> channels = new ArrayList<>();
   private final Map<String, ClusterView> views = new TreeMap<>();
 
-  /** For everything that is not a member. */
+  /** The log for clients and unknown peers. Each member has its own. */
   private final ThrottledLog log;
 
   private int clients;
+
+  /** Zero until the members have agreed on an id. */
   private long clusterId;
+
+  /**
+   * Numbers the hellos, so that a peer can tell the newer of two connections. Also names clients.
+   */
   private long serial;
+
   private @Nullable Future<?> checks;
   private boolean closed;
 
@@ -289,22 +301,25 @@ final class Mesh implements Connector {
     Link current = member.link;
     Link attempt = member.attempt;
     if (current == null) {
-      boolean crossed = attempt != null && attempt.connection.isOpen() && !attempt.preferred;
+      // If both sides are dialing, only the connection from the lower name is kept, but only once.
+      boolean crossed =
+          attempt != null && attempt.connection.isOpen() && !attempt.hasDeferredInbound;
       if (attempt == null || !crossed || self.compareTo(member.name) > 0) {
         return true;
       }
-      attempt.preferred = true;
+      attempt.hasDeferredInbound = true;
     } else if (Objects.requireNonNull(current.peer).incarnation() == hello.incarnation()) {
       if (hello.serial() > current.serial) {
         return true; // The member has lost the connection, and this side has not noticed yet.
       }
     } else if (current.isSilent()) {
-      return true;
-    } else if (current.rival == hello.incarnation() && current.heardSinceRival) {
+      return true; // The member has restarted.
+    } else if (current.rivalIncarnation == hello.incarnation() && current.heardSinceRival) {
       link.reject("another process is running as " + member.name + ": stop one of them");
       return false;
     } else {
-      current.rival = hello.incarnation();
+      // The old incarnation may be dead or alive. The rival's next hello finds out which.
+      current.rivalIncarnation = hello.incarnation();
       current.heardSinceRival = false;
       current.sendHeartbeat(); // A restarted machine responds with a reset.
     }
@@ -316,7 +331,7 @@ final class Mesh implements Connector {
     handshaking.remove(link);
     link.establish(peer, hello, audiencesOf(link, peer), peer.isClient());
     if (hello.timeout().compareTo(settings.timeout()) < 0) {
-      link.beatFor(hello.timeout());
+      link.sendHeartbeatsFor(hello.timeout());
     }
     established = Stream.concat(established.stream(), Stream.of(link)).toList();
     if (link.dialled == null) {
@@ -342,7 +357,8 @@ final class Mesh implements Connector {
   }
 
   /**
-   * Loopback does not overrule a list, because any local application or tunnel connects from there.
+   * Trusts loopback only if no administrators are listed, because any local application or tunnel
+   * connects from there.
    */
   private boolean isAdministrator(Connection connection) {
     if (settings.administrators().isEmpty()) {

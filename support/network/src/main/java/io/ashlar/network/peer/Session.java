@@ -32,7 +32,9 @@ final class Session {
     /** Returns the size of the largest message that the peer may send. */
     int maxReceivedBytes();
 
-    /** Returns whether messages can still be sent, and ends the connection if too many wait. */
+    /**
+     * Returns whether messages can still be sent, and ends the connection if too many are unsent.
+     */
     boolean checkCapacity();
 
     /** Returns a channel id that this connection has not seen. */
@@ -69,7 +71,10 @@ final class Session {
   private byte[] remoteHandshake = {};
   private Pairing pairing = new Pairing(0);
 
-  /** The state for one pair of channels. */
+  /**
+   * The state of the handshake between one registration on each side. It is replaced if either
+   * closes.
+   */
   private final class Pairing implements PeerHandler.Admission {
     final Outbox.Lane ordinary;
     final Outbox.Lane bulk;
@@ -80,7 +85,9 @@ final class Session {
     /** Whether the handler awaits {@link PeerHandler#onReadComplete}. */
     boolean hasRead;
 
-    /** The beginnings of long messages: an ordinary one and a bulk one. */
+    /**
+     * The parts of a long message that have arrived so far: ordinary at index 0, bulk at index 1.
+     */
     final @Nullable ByteOutput[] partial = new @Nullable ByteOutput[2];
 
     Pairing(int id) {
