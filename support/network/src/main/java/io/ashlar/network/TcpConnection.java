@@ -59,7 +59,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private static final int BATCH_SIZE = 1 << 14;
 
   /** Buffers with at most this many bytes are copied. */
-  private static final int MAX_COPIED = 1 << 12;
+  private static final int MAX_COPIED_BYTES = 1 << 12;
 
   /**
    * After a large message, only this many bytes are parsed before the next one can be recognized.
@@ -84,7 +84,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private final UnreadBytes unread = new UnreadBytes();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-  /** Set before the connection is shared with its thread, as the next field. */
+  /** This field and the next are set before the event loop sees the connection. */
   private @Nullable ConnectionHandler handler;
 
   private Consumer<ByteBuffer> reader = bytes -> {};
@@ -184,7 +184,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     for (ByteBuffer buffer : buffers) {
       length += buffer.remaining();
     }
-    if (length <= MAX_COPIED) {
+    if (length <= MAX_COPIED_BYTES) {
       ByteBuf target = batchFor((int) length);
       for (ByteBuffer buffer : buffers) {
         target.writeBytes(buffer.duplicate());
@@ -334,7 +334,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     }
   }
 
-  /** Closes the channel without the farewell of TLS, which would wait for the other side. */
+  /** Closes the channel without a TLS close_notify, which would wait for the other side. */
   private static void abort(ChannelHandlerContext context) {
     ChannelHandlerContext ssl = context.pipeline().context(SslHandler.class);
     ChannelFuture unused = (ssl == null ? context : ssl).close();
@@ -439,7 +439,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   private void dropHandshake() {
     if (state == State.CONNECTING) {
-      rejected(new IOException("too many TLS handshakes are waiting"));
+      onHandshakeFailed(new IOException("too many TLS handshakes are waiting"));
     }
     abort(context());
   }
@@ -452,12 +452,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         TlsContext.forbidRenegotiation(ctx.pipeline().get(SslHandler.class).engine());
         opened(ctx);
       } else if (ctx == context && state == State.CONNECTING) {
-        rejected(handshake.cause());
+        onHandshakeFailed(handshake.cause());
       }
     }
   }
 
-  private void rejected(Throwable reason) {
+  private void onHandshakeFailed(Throwable reason) {
     if (reason instanceof ClosedChannelException) {
       // Health checks connect and leave, every second.
       LOG.debug("{} left before the connection was secure", remoteAddress);
@@ -467,7 +467,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
       Throwable cause =
           reason instanceof NotSslRecordException
               ? new IOException(remoteAddress + " does not speak TLS", reason)
-              : explained(reason);
+              : withCertificateProblem(reason);
       Objects.requireNonNull(tls)
           .logFailure(
               "no secure connection with "
@@ -481,7 +481,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   }
 
   /** Says what is wrong with the other side's certificate; the JDK names only its own classes. */
-  private static Throwable explained(Throwable reason) {
+  private static Throwable withCertificateProblem(Throwable reason) {
     for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
       String problem;
       if (cause instanceof CertificateExpiredException) {
@@ -497,7 +497,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     return reason;
   }
 
-  /** A name with several addresses needs one channel after the other. */
+  /**
+   * If a host name has several addresses, Netty adds this handler to a channel for each attempt.
+   */
   @Override
   public boolean isSharable() {
     return true;

@@ -24,13 +24,13 @@ final class Broadcast<T> {
     return latest;
   }
 
-  /** Replaces the value. Listeners get neither null nor the value that they have. */
+  /** Replaces the value. A listener is not called with null, or with the value that it last got. */
   void publish(@Nullable T value) {
     latest = value;
     subscribers.forEach(Subscriber::wake);
   }
 
-  /** Delivers the current value in this thread, and returns what ends the subscription. */
+  /** Delivers the current value in this thread, and returns an action that unsubscribes. */
   Runnable subscribe(Consumer<? super T> listener) {
     Subscriber subscriber = new Subscriber(Objects.requireNonNull(listener, "listener"));
     subscriber.deliver();

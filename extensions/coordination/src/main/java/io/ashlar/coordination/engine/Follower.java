@@ -44,6 +44,7 @@ final class Follower<T> {
         for (T state = feed.next(); state != null && !isClosed; state = feed.next()) {
           listener.accept(state, isAfterGap);
           outage.end();
+          // A feed that fails right after its first state must not reset the backoff.
           failures = isAfterGap ? failures : 0;
           isAfterGap = false;
           received.countDown();

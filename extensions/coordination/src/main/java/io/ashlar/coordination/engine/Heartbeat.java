@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class Heartbeat implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
-  /** The maximum, so that instances return within {@link Roster#GRACE} whatever their lease. */
+  /** Even with a long lease, a lost entry must be restored within {@link Roster#GRACE}. */
   private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Scope scope;
@@ -23,9 +23,9 @@ final class Heartbeat implements Registration {
   private final Future<?> beats;
 
   /** Orders the requests, so that no report follows the departure. */
-  private final ReentrantLock order = new ReentrantLock();
+  private final ReentrantLock requestLock = new ReentrantLock();
 
-  /** Guarded by {@link #order}. */
+  /** Guarded by {@link #requestLock}. */
   private final Directory.Presence presence;
 
   private volatile boolean isHealthy = true;
@@ -63,7 +63,7 @@ final class Heartbeat implements Registration {
   }
 
   private void report() {
-    order.lock();
+    requestLock.lock();
     boolean isOurs = false;
     try {
       isOurs = !isClosed.get() && presence.report(isHealthy);
@@ -74,7 +74,7 @@ final class Heartbeat implements Registration {
       }
     } finally {
       isRegistered = isOurs;
-      order.unlock();
+      requestLock.unlock();
     }
   }
 
@@ -103,13 +103,13 @@ final class Heartbeat implements Registration {
   }
 
   private void leave() {
-    order.lock();
+    requestLock.lock();
     try {
       presence.leave();
     } catch (RuntimeException e) {
       LOG.warn("{}: {} was not removed and will expire: {}", scope, name, e.toString());
     } finally {
-      order.unlock();
+      requestLock.unlock();
     }
   }
 

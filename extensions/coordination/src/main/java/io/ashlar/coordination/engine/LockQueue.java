@@ -84,7 +84,10 @@ final class LockQueue {
   private final class Waiter {
     private final String thread = Thread.currentThread().getName();
     private final long begin = System.nanoTime();
+
+    /** How long the backend may take to respond after the wait is over. */
     private final long graceNanos = scope.options().timeout().toNanos() / 10;
+
     private final long earlierProbe = lastSentProbe.get();
     private final @Nullable BackendUnavailableException earlierFailure = failures.latest;
     private final @Nullable BackendUnavailableException earlierOutage = failures.outage;
@@ -124,7 +127,7 @@ final class LockQueue {
     }
 
     private boolean awaitTurn() throws InterruptedException {
-      return turnToWait.tryAcquire(leftOf(waitNanos), TimeUnit.NANOSECONDS);
+      return turnToWait.tryAcquire(remainingOf(waitNanos), TimeUnit.NANOSECONDS);
     }
 
     private LockBackend.@Nullable Grant useTurn() {
@@ -132,7 +135,7 @@ final class LockQueue {
         throwIfNew(failures.outage, earlierOutage);
         return waitNanos == Waits.UNLIMITED
             ? newRequest().awaitIndefinitely()
-            : newRequest().await(leftOf(waitNanos), leftOf(waitNanos + graceNanos));
+            : newRequest().await(remainingOf(waitNanos), remainingOf(waitNanos + graceNanos));
       } finally {
         turnToWait.release();
       }
@@ -151,7 +154,7 @@ final class LockQueue {
           return null;
         }
         long number = lastSentProbe.incrementAndGet();
-        LockBackend.Grant grant = newRequest().await(0, leftOf(graceNanos));
+        LockBackend.Grant grant = newRequest().await(0, remainingOf(graceNanos));
         lastAnsweredProbe = number;
         return grant;
       } finally {
@@ -164,7 +167,7 @@ final class LockQueue {
       return new LockRequest(scope, backend, name, failures);
     }
 
-    private long leftOf(long nanos) {
+    private long remainingOf(long nanos) {
       return Math.max(0, nanos - (System.nanoTime() - begin));
     }
 

@@ -51,7 +51,8 @@ final class LockRequest {
   }
 
   /**
-   * Waits without a limit. Closing the scope interrupts this thread, and the flag is cleared again.
+   * Waits without a limit. Closing the scope ends the wait with an interrupt, whose flag is cleared
+   * before this method returns.
    */
   LockBackend.@Nullable Grant awaitIndefinitely() {
     try {

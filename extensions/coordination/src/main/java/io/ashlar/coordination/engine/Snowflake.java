@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Generates ids within the range of a {@link WorkerLease}. Thread-safe. */
 final class Snowflake {
+  private static final long NO_ID = 0;
   private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   /** A clock that stands still for longer is broken. */
@@ -35,7 +36,8 @@ final class Snowflake {
 
   long next() {
     long id = tryNext();
-    for (long begin = id == 0 ? System.nanoTime() : 0; id == 0; id = tryNext()) {
+    // The common case does not read the ticker.
+    for (long begin = id == NO_ID ? System.nanoTime() : 0; id == NO_ID; id = tryNext()) {
       long now = options.clock().millis();
       if (now > lease.range().limit()) {
         renew();
@@ -46,7 +48,9 @@ final class Snowflake {
     return id;
   }
 
-  /** Returns 0 if the clock is outside the range or too far behind the last id. */
+  /**
+   * Returns {@link #NO_ID} if the clock is outside the lease, or its millisecond has no id left.
+   */
   private synchronized long tryNext() {
     if (isClosed) {
       throw new IllegalStateException("the generator of ids is closed");
@@ -54,13 +58,13 @@ final class Snowflake {
     WorkerLease.Range range = lease.range();
     long now = options.clock().millis();
     if (now <= Math.max(range.floor(), epochMillis) || now > range.limit() || now < lastMillis) {
-      return 0;
+      return NO_ID;
     } else if (now > lastMillis) {
       sequence = 0;
     } else if (sequence < SnowflakeId.MAX_SEQUENCE && range.worker() == lastWorker) {
       sequence++;
     } else {
-      return 0;
+      return NO_ID;
     }
     lastMillis = now;
     lastWorker = range.worker();

@@ -32,9 +32,9 @@ final class WatchedConfig implements ConfigStore {
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /** Orders the versions from the watch and from updates. */
-  private final ReentrantLock order = new ReentrantLock();
+  private final ReentrantLock applyLock = new ReentrantLock();
 
-  /** The last entry that was applied or rejected. Written under {@link #order}. */
+  /** The last entry that was applied or rejected. Written under {@link #applyLock}. */
   private volatile @Nullable Versioned seen;
 
   private WatchedConfig(Scope scope, ConfigVersions versions) {
@@ -82,13 +82,13 @@ final class WatchedConfig implements ConfigStore {
   }
 
   private void received(Optional<Versioned> state, boolean isAfterGap) {
-    order.lock();
+    applyLock.lock();
     try {
       // Either an update has overtaken the watch, or the backend has lost data.
       boolean isOlder = state.map(Versioned::revision).orElse(0L) < seenRevision();
       apply(isOlder ? versions.read() : state.orElse(null));
     } finally {
-      order.unlock();
+      applyLock.unlock();
     }
   }
 
@@ -197,7 +197,7 @@ final class WatchedConfig implements ConfigStore {
   }
 
   private void adopt(Versioned entry, long seenBefore) {
-    order.lock();
+    applyLock.lock();
     try {
       // An update is newer than anything seen before it, even if the backend has lost its
       // revisions.
@@ -205,7 +205,7 @@ final class WatchedConfig implements ConfigStore {
         apply(entry);
       }
     } finally {
-      order.unlock();
+      applyLock.unlock();
     }
   }
 

@@ -39,22 +39,22 @@ final class WorkerLease {
   /**
    * Orders the requests. It is fair, so that new callers cannot prolong the wait of earlier ones.
    */
-  private final ReentrantLock order = new ReentrantLock(true);
+  private final ReentrantLock requestLock = new ReentrantLock(true);
 
-  /** Written under {@link #order}. */
+  /** Written under {@link #requestLock}. */
   private volatile Range range = Range.NONE;
 
-  /** Guarded by {@link #order}. */
+  /** Guarded by {@link #requestLock}. */
   private boolean isReleased;
 
   /**
    * Identifies the claim that {@link #range} belongs to. Each claim has a new owner, because one
    * whose response was lost must not be extended with the floor of an earlier claim. Guarded by
-   * {@link #order}.
+   * {@link #requestLock}.
    */
   private String owner = UUID.randomUUID().toString();
 
-  /** The failure of the last renewal, or null. Written under {@link #order}. */
+  /** The failure of the last renewal, or null. Written under {@link #requestLock}. */
   private volatile @Nullable CoordinationException failure;
 
   /** The permitted timestamps: above the floor and up to the limit, in Unix milliseconds. */
@@ -75,7 +75,7 @@ final class WorkerLease {
     return range;
   }
 
-  /** With another epoch, a later time could give the bits of an earlier one. */
+  /** Requires all generators to use one epoch, or two different times could yield the same id. */
   void checkEpoch() {
     String own = options.epoch().toString();
     Versioned entry = registers.get(prefix + EPOCH);
@@ -98,7 +98,7 @@ final class WorkerLease {
     CoordinationException known = failure;
     Range before = range;
     try {
-      if (!order.tryLock(Waits.withinDeadline(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
+      if (!requestLock.tryLock(Waits.withinDeadline(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
         throw new DeadlineExceededException(prefix);
       }
     } catch (InterruptedException e) {
@@ -113,7 +113,7 @@ final class WorkerLease {
         extendOrClaim();
       }
     } finally {
-      order.unlock();
+      requestLock.unlock();
     }
   }
 
@@ -165,7 +165,7 @@ final class WorkerLease {
 
   /** Lowers the limit to the last timestamp that was used, so that the number is free now. */
   void release(long lastUsed) {
-    order.lock();
+    requestLock.lock();
     try {
       isReleased = true;
       Stored stored = read(range.worker);
@@ -173,7 +173,7 @@ final class WorkerLease {
         write(range.worker, stored, owner, Math.max(lastUsed, range.floor));
       }
     } finally {
-      order.unlock();
+      requestLock.unlock();
     }
   }
 

@@ -39,7 +39,7 @@ final class Workers {
     pool = Executors.newCachedThreadPool(threads);
   }
 
-  /** Runs a task that may block, and logs whatever it throws. Does nothing after the end. */
+  /** Runs a task that may block, and logs whatever it throws. Does nothing after {@link #close}. */
   Task run(Runnable work) {
     Task task = new Task(new FutureTask<>(() -> runLogged(work), true));
     try {
@@ -58,7 +58,7 @@ final class Workers {
     }
   }
 
-  /** Runs a listener that must not be skipped; after the end, in this thread. */
+  /** Runs a listener that must not be skipped. After {@link #close}, it runs in this thread. */
   void announce(Runnable listener) {
     if (run(listener).future.isCancelled()) {
       runLogged(listener);

@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
  * wait.
  */
 final class Outbox {
-  /** About the memory of a queued message beside its bytes. */
-  private static final int OVERHEAD = 32;
+  /** The estimated memory of a queued message, in addition to its bytes. */
+  private static final int OVERHEAD_BYTES = 32;
 
   /** Messages that must stay in order. */
   static final class Lane {
@@ -46,9 +46,9 @@ final class Outbox {
   private int largestMessageBytes;
 
   /** Control frames that were written since the connection was last writable. */
-  private long forcedBytes;
+  private long controlBytes;
 
-  private boolean begun;
+  private boolean hasWrittenMagic;
   private boolean unflushed;
   private boolean flushing;
   private boolean idle = true;
@@ -57,9 +57,9 @@ final class Outbox {
     this.connection = connection;
   }
 
-  /** Returns the memory of what the connection could not take yet. */
+  /** Returns the memory of the frames that the connection has not accepted yet. */
   long unsentBytes() {
-    return queuedBytes + forcedBytes;
+    return queuedBytes + controlBytes;
   }
 
   /** Returns the size of the largest message since the queue was last empty. */
@@ -75,11 +75,11 @@ final class Outbox {
   }
 
   void control(byte kind, int channel, ByteOutput body) {
-    if (!begun) {
-      begun = true;
+    if (!hasWrittenMagic) {
+      hasWrittenMagic = true;
       connection.write(header.putInt(0, FrameFormat.MAGIC).array(), 0, Integer.BYTES);
     }
-    forcedBytes = connection.isWritable() ? 0 : forcedBytes + OVERHEAD + body.size();
+    controlBytes = connection.isWritable() ? 0 : controlBytes + OVERHEAD_BYTES + body.size();
     write(kind, channel, body.size(), ByteBuffer.wrap(body.array(), 0, body.size()));
   }
 
@@ -87,7 +87,7 @@ final class Outbox {
     if (unflushed && !connection.isWritable()) {
       flush();
     }
-    if (waiting.isEmpty() && length <= FrameFormat.MAX_BODY && isDirect(parts)) {
+    if (waiting.isEmpty() && length <= FrameFormat.MAX_BODY && canWriteWithoutCopy(parts)) {
       write(lane.lastKind, lane.channel, length, parts);
       return;
     }
@@ -100,10 +100,10 @@ final class Outbox {
     }
     lane.messages.add(copy.array());
     largestMessageBytes = Math.max(largestMessageBytes(), length);
-    queuedBytes += OVERHEAD + length;
+    queuedBytes += OVERHEAD_BYTES + length;
   }
 
-  private boolean isDirect(ByteBuffer... parts) {
+  private boolean canWriteWithoutCopy(ByteBuffer... parts) {
     for (ByteBuffer part : parts) {
       if (!part.hasArray()) {
         return false;
@@ -115,11 +115,14 @@ final class Outbox {
   /** Drops the queued messages of a lane. */
   void discard(Lane lane) {
     waiting.remove(lane);
-    lane.messages.forEach(message -> queuedBytes -= OVERHEAD + message.length);
+    lane.messages.forEach(message -> queuedBytes -= OVERHEAD_BYTES + message.length);
     lane.messages.clear();
   }
 
-  /** Hands over what the connection takes. It may report within its flush that it is writable. */
+  /**
+   * Writes as much as the connection accepts. The connection may call this again from its own
+   * flush.
+   */
   void flush() {
     if (flushing) {
       return;
@@ -128,7 +131,7 @@ final class Outbox {
     try {
       while (unflushed || (!waiting.isEmpty() && connection.isWritable())) {
         while (!waiting.isEmpty() && connection.isWritable()) {
-          serve(waiting.remove());
+          writeTurnOf(waiting.remove());
         }
         unflushed = false;
         connection.flush();
@@ -138,7 +141,7 @@ final class Outbox {
     }
   }
 
-  private void serve(Lane lane) {
+  private void writeTurnOf(Lane lane) {
     int written = 0;
     while (written < FrameFormat.MAX_BODY && !lane.messages.isEmpty()) {
       byte[] message = lane.messages.element();
@@ -149,7 +152,7 @@ final class Outbox {
       written += FrameFormat.HEADER_SIZE + length;
       lane.offset = last ? 0 : lane.offset + length;
       if (last) {
-        queuedBytes -= OVERHEAD + lane.messages.remove().length;
+        queuedBytes -= OVERHEAD_BYTES + lane.messages.remove().length;
       }
     }
     if (!lane.messages.isEmpty()) {
