@@ -44,6 +44,7 @@
     <mvstore.version>2.4.240</mvstore.version>
 
     <!-- Peers of rpc, raft and distributed-kv -->
+    <dubbo.version>3.3.6</dubbo.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <aeron.version>1.49.3</aeron.version>
     <jraft.version>1.4.1</jraft.version>
@@ -230,6 +231,19 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
       <version>${aeron.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Not in the jar: Dubbo brings every module and native library of Netty, in another version. -->
+    <dependency>
+      <groupId>org.apache.dubbo</groupId>
+      <artifactId>dubbo</artifactId>
+      <version>${dubbo.version}</version>
+      <scope>provided</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

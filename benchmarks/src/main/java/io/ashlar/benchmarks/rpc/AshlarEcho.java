@@ -8,32 +8,13 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** Ashlar with its defaults: a proxy, the compact codec, a deadline and a pool of handlers. */
-public final class AshlarEcho implements EchoProtocol {
-  /** The remote interface. */
-  public interface EchoService {
-    byte[] echo(byte[] payload);
-
-    CompletableFuture<byte[]> echoLater(byte[] payload);
-  }
-
-  private static final class Handler implements EchoService {
-    @Override
-    public byte[] echo(byte[] payload) {
-      return payload;
-    }
-
-    @Override
-    public CompletableFuture<byte[]> echoLater(byte[] payload) {
-      return CompletableFuture.completedFuture(payload);
-    }
-  }
-
+final class AshlarEcho implements EchoProtocol {
   @Override
   public Closeable serve(int port) {
     RpcServer server =
         RpcServer.builder()
             .listenAddress(new InetSocketAddress(HOST, port))
-            .service(EchoService.class, new Handler())
+            .service(EchoService.class, new EchoHandler())
             .build();
     return server::close;
   }

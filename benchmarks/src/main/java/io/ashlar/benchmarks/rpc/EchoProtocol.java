@@ -13,6 +13,7 @@ interface EchoProtocol {
   static EchoProtocol of(String library) {
     return switch (library) {
       case "ashlar" -> new AshlarEcho();
+      case "dubbo" -> new DubboEcho();
       case "grpc" -> new GrpcEcho();
       case "http" -> new HttpEcho();
       case "tcp" -> new TcpEcho();
