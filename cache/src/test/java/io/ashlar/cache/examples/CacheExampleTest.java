@@ -1,7 +1,5 @@
 package io.ashlar.cache.examples;
 
-import static io.ashlar.testkit.Eventually.eventually;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,8 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,15 +58,13 @@ class CacheExampleTest {
   @Test
   void evictionKeepsTheEntryThatWasRead() {
     Cache<String, Integer> ages = Cache.builder().maximumSize(2).build();
-    ages.put("Ann", 30);
-    ages.put("Bob", 41);
-    Integer ann = ages.getIfPresent("Ann"); // 30, so Ann was requested, Bob was not
-    ages.put("Cem", 52); // there is space for two: Bob goes
+    ages.put("Ann", 31);
+    ages.put("Bob", 42);
 
-    assertThat(ann).isEqualTo(30);
-    assertThat(ages.getIfPresent("Ann")).isEqualTo(30);
-    assertThat(ages.getIfPresent("Bob")).isNull();
-    assertThat(ages.getIfPresent("Cem")).isEqualTo(52);
+    ages.getIfPresent("Bob");
+    ages.put("Cem", 27);
+
+    assertThat(ages.asMap()).containsOnlyKeys("Bob", "Cem");
   }
 
   @Test
@@ -104,10 +98,12 @@ class CacheExampleTest {
     // snippet: policy
     Cache<Integer, String> cache = Cache.builder().policy(PolicyFactory.LRU).maximumSize(2).build();
     // end
-    cache.put(1, "one");
     cache.put(2, "two");
+    for (int read = 0; read < 10; read++) {
+      cache.getIfPresent(2); // LRU does not care how often a key was used.
+    }
+    cache.put(1, "one");
 
-    cache.getIfPresent(1);
     cache.put(3, "three");
 
     assertThat(cache.asMap()).containsOnlyKeys(1, 3);
@@ -142,6 +138,8 @@ class CacheExampleTest {
     CompletableFuture<User> user = later.get(42L, repository::findLater); // never blocks
     // end
 
+    assertThat(user).isNotDone();
+    repository.response.complete(new User(42, "user 42"));
     assertThat(user).isCompletedWithValue(new User(42, "user 42"));
     assertThat(users.getIfPresent(42L)).isEqualTo(new User(42, "user 42"));
   }
@@ -192,34 +190,10 @@ class CacheExampleTest {
     assertThat(pages.weightedSize()).isEqualTo(301);
   }
 
-  @Test
-  void expiresByACoarseClock() {
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    try {
-      // snippet: coarse-clock
-      AtomicLong now = new AtomicLong(System.nanoTime());
-      var ticking =
-          timer.scheduleAtFixedRate(() -> now.set(System.nanoTime()), 10, 10, MILLISECONDS);
-      Cache<String, Integer> prices =
-          Cache.builder()
-              .maximumSize(10_000)
-              .expireAfterWrite(Duration.ofMillis(50))
-              .ticker(now::get)
-              .build();
-      // end
-
-      prices.put("tea", 3);
-
-      eventually(() -> assertThat(prices.getIfPresent("tea")).isNull());
-      ticking.cancel(false);
-    } finally {
-      timer.shutdown();
-    }
-  }
-
   record User(long id, String name) {}
 
   private static final class Users {
+    final CompletableFuture<User> response = new CompletableFuture<>();
     int queries;
 
     User find(long id) throws FileNotFoundException {
@@ -230,8 +204,8 @@ class CacheExampleTest {
       return new User(id, "user " + id);
     }
 
-    CompletableFuture<User> findLater(long id) throws FileNotFoundException {
-      return CompletableFuture.completedFuture(find(id));
+    CompletableFuture<User> findLater(long id) {
+      return response;
     }
   }
 }

@@ -1,9 +1,12 @@
 package io.ashlar.loadbalancer.examples;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointCall;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.loadbalancer.HealthState;
@@ -14,6 +17,11 @@ import io.ashlar.loadbalancer.health.ActiveChecks;
 import io.ashlar.loadbalancer.health.HttpProbe;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.retry.Retry;
+import io.ashlar.testkit.process.FreePorts;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,21 +45,20 @@ class LoadBalancerExampleTest {
   }
 
   @Test
-  void picksAnEndpointForACall() {
-    // snippet: first
+  void defaultPolicyAvoidsASlowServer() {
+    AtomicLong nanos = new AtomicLong(); // replaces System.nanoTime, so that the test need not wait
     LoadBalancer balancer =
-        LoadBalancer.builder()
-            .source(
-                EndpointSource.fixed(
-                    Endpoint.of("a", "10.0.0.1", 8080), Endpoint.of("b", "10.0.0.2", 8080)))
-            .build();
+        LoadBalancer.builder().source(EndpointSource.fixed(a, b)).ticker(nanos::get).build();
+    List<Endpoint> called = new ArrayList<>();
 
-    int left = balancer.call(endpoint -> stock.query(endpoint));
-    // end
+    for (int i = 0; i < 200; i++) {
+      balancer.call(endpoint -> {
+        nanos.addAndGet(Duration.ofMillis(endpoint.equals(a) ? 100 : 5).toNanos());
+        return called.add(endpoint);
+      });
+    }
 
-    assertThat(left).isEqualTo(1);
-    assertThat(balancer.snapshot().members())
-        .allSatisfy(member -> assertThat(member.inFlight()).isZero());
+    assertThat(called).filteredOn(a::equals).hasSizeLessThan(20); // Round robin would send 100.
   }
 
   @Test
@@ -123,15 +130,21 @@ class LoadBalancerExampleTest {
   }
 
   @Test
-  void triesAnotherEndpointAfterAFailure() {
-    LoadBalancer balancer = LoadBalancer.builder().source(EndpointSource.fixed(a, b)).build();
-    Endpoint first = balancer.pick().endpoint();
+  void retryGoesToAnotherEndpoint() throws ConnectException {
+    LoadBalancer balancer =
+        LoadBalancer.builder().source(EndpointSource.fixed(a, b)).policy(Policies.ring()).build();
+    Endpoint owner = balancer.pick(balancer.hash("user 42")).endpoint();
+    EndpointCall<Endpoint, ConnectException> ownerIsDown =
+        endpoint -> {
+          if (endpoint.equals(owner)) {
+            throw new ConnectException("connection refused");
+          }
+          return endpoint;
+        };
 
-    // snippet: retry
-    Lease second = balancer.lease(endpoint -> !endpoint.id().equals(first.id()));
-    // end
+    Endpoint served = Retry.ofDefaults("stock").call(() -> balancer.call("user 42", ownerIsDown));
 
-    assertThat(second.endpoint()).isNotEqualTo(first);
+    assertThat(served).isNotEqualTo(owner);
   }
 
   @Test
@@ -162,23 +175,51 @@ class LoadBalancerExampleTest {
     assertThat(lease.member().health()).isEqualTo(HealthState.DRAINING);
     assertThat(lease.member().inFlight()).isEqualTo(1);
     assertThat(balancer.lease("user 42").endpoint()).isNotEqualTo(lease.endpoint());
+
+    // After the drain, the key returns to its owner, however busy that is.
+    balancer.undrain(lease.endpoint().id());
+    for (int i = 0; i < 20; i++) {
+      assertThat(balancer.lease("user 42").endpoint()).isEqualTo(lease.endpoint());
+    }
   }
 
   @Test
-  void monitorsTheHealthOfItsEndpoints() {
-    EndpointSource endpoints = EndpointSource.fixed(a, b);
+  void failedHealthCheckTakesAServerOutOfTheRotation() throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/health", exchange -> exchange.sendResponseHeaders(204, -1));
+    server.start();
+    Endpoint up = Endpoint.of("up", "127.0.0.1", server.getAddress().getPort());
+    Endpoint down = Endpoint.of("down", "127.0.0.1", FreePorts.next());
 
-    // snippet: health
+    try (LoadBalancer balancer =
+        LoadBalancer.builder()
+            .source(EndpointSource.fixed(up, down))
+            .policy(Policies.roundRobin())
+            .checks(ActiveChecks.by(new HttpProbe("/health")))
+            .build()) {
+      eventually(() -> assertThat(send(balancer, 50, Set.of())).containsOnlyKeys("up"));
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void slowStartGivesANewServerItsShareGradually() {
+    AtomicLong nanos = new AtomicLong();
+    EndpointFeed registry = new EndpointFeed(List.of(a));
     LoadBalancer balancer =
         LoadBalancer.builder()
-            .source(endpoints)
-            .checks(ActiveChecks.by(new HttpProbe("/health")).within(Duration.ofMillis(500)))
-            .breaker(breaker -> breaker.failureRate(0.3))
-            .slowStart(Duration.ofSeconds(30))
+            .source(registry)
+            .policy(Policies.smoothWeightedRoundRobin())
+            .slowStart(Duration.ofSeconds(40))
+            .ticker(nanos::get)
             .build();
-    // end
+    registry.publish(List.of(a, b));
 
-    assertThat(balancer.pick().endpoint()).isIn(a, b);
-    balancer.close();
+    nanos.addAndGet(Duration.ofSeconds(10).toNanos()); // Server b has a quarter of its weight.
+    assertThat(send(balancer, 100, Set.of())).isEqualTo(Map.of("a", 80, "b", 20));
+
+    nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+    assertThat(send(balancer, 100, Set.of())).isEqualTo(Map.of("a", 50, "b", 50));
   }
 }

@@ -131,17 +131,6 @@ class CircuitBreakerExampleTest {
   }
 
   @Test
-  void guardsACallWithTheDefaultSettings() {
-    // snippet: first breaker
-    CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
-
-    int left = breaker.call(() -> 7); // or a CircuitOpenException, immediately
-    // end
-
-    assertThat(left).isEqualTo(7);
-  }
-
-  @Test
   void permitsGuardACallWithoutALambda() {
     // snippet: breaker
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");

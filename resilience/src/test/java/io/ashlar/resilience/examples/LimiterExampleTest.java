@@ -98,15 +98,25 @@ class LimiterExampleTest {
   }
 
   @Test
-  void enforcesTwoLimitsByNesting() {
-    // snippet: limits
-    RateLimiter smooth = RateLimiter.of(10, Duration.ofSeconds(1));
-    RateLimiter quota = RateLimiter.of(Limit.slidingLog(Rate.of(1_000, Duration.ofHours(1))));
+  void nestedLimitersEnforceABurstLimitAndAQuota() {
+    RateLimiter smooth =
+        RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 1))
+            .name("smooth")
+            .ticker(nanos::get)
+            .build();
+    RateLimiter quota =
+        RateLimiter.builder(Limit.slidingLog(Rate.perMinute(2)))
+            .name("quota")
+            .ticker(nanos::get)
+            .build();
     Guard search = smooth.around(quota);
-    // end
 
-    assertThat(search.call(() -> 7)).isEqualTo(7);
-    assertThat(quota.availablePermits()).isEqualTo(999);
+    search.call(() -> "first");
+    assertThatThrownBy(() -> search.call(() -> "too soon")).hasMessageContaining("smooth");
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    search.call(() -> "second");
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    assertThatThrownBy(() -> search.call(() -> "one too many")).hasMessageContaining("quota");
   }
 
   @Test
@@ -119,6 +129,11 @@ class LimiterExampleTest {
     // end
 
     assertThat(granted).isTrue();
+    for (int more = 0; more < 9; more++) {
+      assertThat(limiter.tryAcquire("192.0.2.7")).isTrue();
+    }
+    assertThat(limiter.tryAcquire("192.0.2.7")).isFalse();
+    assertThat(limiter.tryAcquire("192.0.2.8")).isTrue();
     assertThat(limiter)
         .hasToString("KeyedLimiter[name=limiter, limit=token bucket 10/PT1M burst 10]");
   }

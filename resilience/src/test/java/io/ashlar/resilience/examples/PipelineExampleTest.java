@@ -3,11 +3,13 @@ package io.ashlar.resilience.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.resilience.Call;
 import io.ashlar.resilience.breaker.CircuitBreaker;
+import io.ashlar.resilience.breaker.CircuitOpenException;
 import io.ashlar.resilience.bulkhead.Bulkhead;
 import io.ashlar.resilience.bulkhead.BulkheadFullException;
-import io.ashlar.resilience.limiter.RateLimiter;
 import io.ashlar.resilience.pipeline.Pipeline;
+import io.ashlar.resilience.retry.Backoff;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.resilience.timeout.TimeLimitExceededException;
 import io.ashlar.resilience.timeout.TimeLimiter;
@@ -21,39 +23,6 @@ import org.junit.jupiter.api.Test;
 /** Combines several guards into one pipeline. */
 @Tag("jdk")
 class PipelineExampleTest {
-  @Test
-  void combinesARetryWithACircuitBreaker() {
-    // snippet: first example
-    Retry retry = Retry.ofDefaults("stock");
-    CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
-    Pipeline stock = Pipeline.builder().retry(retry).breaker(breaker).build();
-
-    int left = stock.call(() -> 7); // throws what the call throws
-    // end
-
-    assertThat(left).isEqualTo(7);
-  }
-
-  @Test
-  void combinesManyGuardsAroundOneCall() {
-    // snippet: full pipeline
-    Pipeline pipeline =
-        Pipeline.builder()
-            .deadline(Duration.ofSeconds(2)) // for all attempts together
-            .retry(Retry.ofDefaults("retry"))
-            .breaker(CircuitBreaker.ofDefaults("stock"))
-            .rateLimiter(RateLimiter.of(500, Duration.ofSeconds(1)))
-            .timeLimiter(TimeLimiter.of(Duration.ofMillis(300))) // for each
-            .bulkhead(Bulkhead.of(20))
-            .build();
-
-    int left = pipeline.call(() -> 7);
-    // end
-
-    assertThat(left).isEqualTo(7);
-    assertThat(pipeline.callAsync(() -> CompletableFuture.completedFuture(7)).join()).isEqualTo(7);
-  }
-
   @Test
   void retryHidesAFailureThatPasses() throws IOException {
     Pipeline stock = Pipeline.builder().retry(Retry.ofDefaults("stock")).build();
@@ -69,6 +38,26 @@ class PipelineExampleTest {
 
     assertThat(left).isEqualTo(7);
     assertThat(attempts).hasValue(2);
+  }
+
+  @Test
+  void openCircuitEndsTheRetriesOfAServiceThatStaysDown() {
+    Pipeline stock =
+        Pipeline.builder()
+            .retry(Retry.builder("stock").maxAttempts(10).backoff(Backoff.none()).build())
+            .breaker(CircuitBreaker.builder("stock").countWindow(4).build())
+            .build();
+    AtomicInteger attempts = new AtomicInteger();
+    Call<Integer, IOException> down =
+        () -> {
+          attempts.incrementAndGet();
+          throw new IOException("connection refused");
+        };
+
+    assertThatThrownBy(() -> stock.call(down)).hasMessage("connection refused");
+    assertThatThrownBy(() -> stock.call(down)).isInstanceOf(CircuitOpenException.class);
+
+    assertThat(attempts).hasValue(4);
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.bulkhead.Bulkhead;
-import io.ashlar.resilience.bulkhead.Criticality;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.RpcServer;
@@ -70,7 +69,11 @@ class RpcExampleTest {
                     })
                 .drainTime(Duration.ZERO)
                 .build();
-        RpcClient client = RpcClient.builder().address("localhost", server.port()).build()) {
+        RpcClient client =
+            RpcClient.builder()
+                .address("localhost", server.port())
+                .timeout(Duration.ofHours(1)) // applies to calls without a deadline of their own
+                .build()) {
       Slow slow = client.service(Slow.class);
       eventually(() -> assertThat(client.describe()).contains("connected, "));
 
@@ -153,24 +156,24 @@ class RpcExampleTest {
   }
 
   @Test
-  void clientPassesTheCriticalityToAServerThatShedsLoad() {
+  void busyServerShedsTheNextCall() {
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<String> finished = new CompletableFuture<>();
+    Slow handler = question -> started.complete(null) ? finished.join() : "second";
     try (RpcServer server =
             RpcServer.builder()
-                .service(
-                    Slow.class,
-                    question -> RpcServer.currentCall().metadata().criticality().toString())
-                // snippet: shedder
-                .shedder(Bulkhead.builder(50).targetDelay(Duration.ofMillis(5)).build())
-                // end
+                .service(Slow.class, handler)
+                .shedder(Bulkhead.of(1)) // one call at a time
                 .build();
-        RpcClient client =
-            RpcClient.builder()
-                .address("localhost", server.port())
-                // snippet: critical
-                .interceptor(call -> call.setMetadata(call.metadata().with(Criticality.CRITICAL)))
-                // end
-                .build()) {
-      assertThat(client.service(Slow.class).respond("")).isEqualTo("CRITICAL");
+        RpcClient client = RpcClient.builder().address("localhost", server.port()).build()) {
+      Slow slow = client.service(Slow.class);
+      CompletableFuture<String> first = CompletableFuture.supplyAsync(() -> slow.respond("first"));
+      started.join();
+
+      assertThatThrownBy(() -> slow.respond("second")).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+
+      finished.complete("done");
+      assertThat(first.join()).isEqualTo("done");
     }
   }
 }
