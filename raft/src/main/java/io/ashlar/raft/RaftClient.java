@@ -128,8 +128,8 @@ public final class RaftClient implements AutoCloseable {
    * @param query at least one byte
    * @return the result of {@link StateMachine#query}
    * @throws IllegalArgumentException if the query is empty or too long, or the group rejects it
-   * @throws DeadlineExceededException if the state machine still has no result when the time is
-   *     over
+   * @throws DeadlineExceededException if the state machine still has no result when the timeout
+   *     expires
    */
   public byte[] query(byte[] query) {
     return caller.await(() -> send(Request.Kind.IMMEDIATE_QUERY, query));

@@ -51,9 +51,10 @@ public interface StateMachine extends Snapshotter {
   /**
    * Starts a query that may wait for a change of the state: a long poll.
    *
-   * <p>A client repeats its query until it has a result or its time is over, and this method runs
-   * again for each repetition, perhaps on another member. The first repetition follows immediately.
-   * The query itself must therefore say what it waits for, such as "a version above 7".
+   * <p>A client repeats its query until it has a result or its timeout expires, and this method
+   * runs again for each repetition, perhaps on another member. The first repetition follows
+   * immediately. The query itself must therefore say what it waits for, such as "a version above
+   * 7".
    *
    * @param query the client's bytes
    * @return a supplier of the result. The member calls it immediately, and again after new commands

@@ -4,7 +4,7 @@ import io.ashlar.resilience.call.DeadlineCancellation;
 
 /**
  * Thrown when a call is rejected because its {@link Deadline} passed before it started, or when the
- * time of a call that only waits, such as a long poll, is over. Its cause is a {@link
+ * timeout of a call that only waits, such as a long poll, expires. Its cause is a {@link
  * java.util.concurrent.CancellationException}, so a cache does not share this failure with other
  * callers.
  */

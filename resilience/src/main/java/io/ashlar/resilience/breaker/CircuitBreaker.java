@@ -169,7 +169,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   private <T extends @Nullable Object, X extends Exception> T call(
-      Call<T, X> call, @Nullable AtomicLong admitted) throws X {
+      Call<T, X> call, @Nullable AtomicLong innerStartNanos) throws X {
     Objects.requireNonNull(call, "call");
     long permit = acquire();
     long start = startNanos();
@@ -182,13 +182,19 @@ public final class CircuitBreaker implements Guard {
       finish(
           permit,
           start,
-          admitted,
+          innerStartNanos,
           isLate ? Outcome.NONE : outcomeFor(caller, null, failure),
           null,
           failure);
       throw failure;
     }
-    finish(permit, start, admitted, isLate ? Outcome.NONE : outcomeOf(result, null), result, null);
+    finish(
+        permit,
+        start,
+        innerStartNanos,
+        isLate ? Outcome.NONE : outcomeOf(result, null),
+        result,
+        null);
     return result;
   }
 
@@ -199,7 +205,7 @@ public final class CircuitBreaker implements Guard {
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> callAsync(
-      Call<? extends CompletionStage<T>, ?> call, @Nullable AtomicLong admitted) {
+      Call<? extends CompletionStage<T>, ?> call, @Nullable AtomicLong innerStartNanos) {
     Objects.requireNonNull(call, "call");
     long permit;
     long start;
@@ -217,7 +223,7 @@ public final class CircuitBreaker implements Guard {
             finish(
                 permit,
                 start,
-                admitted,
+                innerStartNanos,
                 isLate ? Outcome.NONE : outcomeFor(caller, result, failure),
                 result,
                 failure));
@@ -233,8 +239,10 @@ public final class CircuitBreaker implements Guard {
     return isCutShort ? Outcome.NONE : outcomeOf(result, failure);
   }
 
-  private static long startOf(long outerStart, @Nullable AtomicLong admitted) {
-    return admitted == null || admitted.get() == UNTIMED ? outerStart : admitted.get();
+  private static long startOf(long outerStart, @Nullable AtomicLong innerStartNanos) {
+    return innerStartNanos == null || innerStartNanos.get() == UNTIMED
+        ? outerStart
+        : innerStartNanos.get();
   }
 
   /**
@@ -249,26 +257,26 @@ public final class CircuitBreaker implements Guard {
     return new NestedGuards(this, inner) {
       @Override
       public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-        AtomicLong admitted = new AtomicLong(UNTIMED);
-        Call<T, X> timed = recordingStart(call, admitted);
-        return CircuitBreaker.this.call(() -> inner.call(timed), admitted);
+        AtomicLong innerStartNanos = new AtomicLong(UNTIMED);
+        Call<T, X> timed = recordingStart(call, innerStartNanos);
+        return CircuitBreaker.this.call(() -> inner.call(timed), innerStartNanos);
       }
 
       @Override
       public <T extends @Nullable Object> CompletableFuture<T> callAsync(
           Call<? extends CompletionStage<T>, ?> call) {
-        AtomicLong admitted = new AtomicLong(UNTIMED);
-        Call<? extends CompletionStage<T>, ?> timed = recordingStart(call, admitted);
-        return CircuitBreaker.this.callAsync(() -> inner.callAsync(timed), admitted);
+        AtomicLong innerStartNanos = new AtomicLong(UNTIMED);
+        Call<? extends CompletionStage<T>, ?> timed = recordingStart(call, innerStartNanos);
+        return CircuitBreaker.this.callAsync(() -> inner.callAsync(timed), innerStartNanos);
       }
     };
   }
 
   private <T extends @Nullable Object, X extends Exception> Call<T, X> recordingStart(
-      Call<T, X> call, AtomicLong admitted) {
+      Call<T, X> call, AtomicLong innerStartNanos) {
     Objects.requireNonNull(call, "call");
     return () -> {
-      admitted.compareAndSet(UNTIMED, startNanos());
+      innerStartNanos.compareAndSet(UNTIMED, startNanos());
       return call.call();
     };
   }
@@ -404,12 +412,12 @@ public final class CircuitBreaker implements Guard {
   /**
    * Releases a permit and records the outcome. The probe latency is measured from {@code
    * startNanos}, because a lease must also cover the wait in an inner guard. Slow calls are
-   * measured from {@code admitted}, if it is set, which excludes that wait.
+   * measured from {@code innerStartNanos}, if it is set, which excludes that wait.
    */
   private void finish(
       long permit,
       long startNanos,
-      @Nullable AtomicLong admitted,
+      @Nullable AtomicLong innerStartNanos,
       Outcome outcome,
       @Nullable Object result,
       @Nullable Throwable failure) {
@@ -418,12 +426,16 @@ public final class CircuitBreaker implements Guard {
       return;
     }
     Phase current = phase;
-    long began = startOf(startNanos, admitted);
+    long callStartNanos = startOf(startNanos, innerStartNanos);
     // A load balancer passes the start of every call, but few phases use its duration.
     boolean usesDuration = current.timesStarts || PermitEncoding.phase(permit) != current.permit;
-    long now = (began != UNTIMED && usesDuration) || current.datesCalls ? ticker.getAsLong() : 0;
+    long now =
+        (callStartNanos != UNTIMED && usesDuration) || current.datesCalls ? ticker.getAsLong() : 0;
     int failed = outcome == Outcome.SUCCESS ? CallWindow.GOOD : CallWindow.FAILED;
-    boolean slow = current.timesCalls && began != UNTIMED && now - began >= options.slowNanos();
+    boolean slow =
+        current.timesCalls
+            && callStartNanos != UNTIMED
+            && now - callStartNanos >= options.slowNanos();
     boolean isRecorded =
         report(current, permit, slow ? failed | CallWindow.SLOW : failed, startNanos, now);
     if (isRecorded && outcome != Outcome.SUCCESS && !options.failureListeners().isEmpty()) {

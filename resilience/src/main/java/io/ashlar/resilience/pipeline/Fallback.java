@@ -51,7 +51,7 @@ public final class Fallback<T extends @Nullable Object> {
   private final List<Step<T>> steps;
   private final LongAdder degraded = new LongAdder();
 
-  /** What a step gives the caller: a value, or an unchecked exception in place of the call's. */
+  /** The result of a step: a value, or an unchecked exception that replaces the call's. */
   private record Result<T extends @Nullable Object>(@Nullable T value, @Nullable Throwable thrown) {
     @SuppressWarnings("NullAway") // without an exception, the value is a T
     T getOrThrow() {

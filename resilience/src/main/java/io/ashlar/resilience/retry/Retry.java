@@ -78,7 +78,7 @@ public final class Retry implements Guard {
   private final LongAdder retries = new LongAdder();
   private final LongAdder recovered = new LongAdder();
   private final LongAdder exhausted = new LongAdder();
-  private final AtomicLong unaffordable = new AtomicLong();
+  private final AtomicLong deniedByBudget = new AtomicLong();
   private final CallbackFailures failedCallbacks;
 
   Retry(RetryBuilder.Options options) {
@@ -181,7 +181,7 @@ public final class Retry implements Guard {
       CallContext context = CallContext.current().trackingEndpoints();
       CompletionStage<T> first = context.begin(call);
       if (retryIfResult == null && Calls.hasSucceeded(first)) {
-        payIn();
+        creditBudget();
         return first.toCompletableFuture();
       }
       return new RetryFuture<T>(this, call, context, options.scheduler(), start).follow(first);
@@ -232,17 +232,19 @@ public final class Retry implements Guard {
   }
 
   /** Waits after a failed attempt. Returns the time waited, or {@link #GIVES_UP}. */
-  private long backOff(int attempt, long lastNanos, long begin, AttemptResult<?> last) {
+  private long backOff(
+      int attempt, long previousDelayNanos, long startNanos, AttemptResult<?> last) {
     CallContext context = CallContext.current();
-    long delay = nextDelay(attempt, lastNanos, begin, last, context, context.earliest());
+    long delay =
+        nextDelay(attempt, previousDelayNanos, startNanos, last, context, context.earliest());
     return delay != GIVES_UP && tryWait(delay) ? delay : GIVES_UP;
   }
 
   /** Returns the wait after a failed attempt, or {@link #GIVES_UP}. */
   long nextDelay(
       int attempt,
-      long lastNanos,
-      long begin,
+      long previousDelayNanos,
+      long startNanos,
       AttemptResult<?> last,
       CallContext context,
       @Nullable Deadline deadline) {
@@ -250,13 +252,13 @@ public final class Retry implements Guard {
       exhausted.increment();
       return GIVES_UP;
     }
-    long delay = delay(attempt, lastNanos, last);
-    if (isTooLate(begin, delay, deadline)) {
+    long delay = delay(attempt, previousDelayNanos, last);
+    if (isTooLate(startNanos, delay, deadline)) {
       exhausted.increment();
       return GIVES_UP;
     }
     if (budget != null && !budget.tryWithdraw()) {
-      noteEmptyBudget(attempt, last.failure());
+      reportEmptyBudget(attempt, last.failure());
       return GIVES_UP;
     }
     retries.increment();
@@ -270,8 +272,8 @@ public final class Retry implements Guard {
   }
 
   /** Explains to the log and to the caller why there are fewer attempts than configured. */
-  private void noteEmptyBudget(int attempt, @Nullable Throwable failure) {
-    long count = unaffordable.incrementAndGet();
+  private void reportEmptyBudget(int attempt, @Nullable Throwable failure) {
+    long count = deniedByBudget.incrementAndGet();
     if ((count & (count - 1)) == 0) {
       LOG.warn(
           "the budget of retry {} is empty, {} calls were not retried so far",
@@ -292,23 +294,23 @@ public final class Retry implements Guard {
     if (failure != null) {
       return !isRetryable(failure);
     }
-    if (!isGood(result)) {
+    if (!isAcceptable(result)) {
       return false;
     }
     if (repeated) {
       recovered.increment();
     }
-    payIn();
+    creditBudget();
     return true;
   }
 
-  private void payIn() {
+  private void creditBudget() {
     if (budget != null) {
       budget.onSuccess();
     }
   }
 
-  private boolean isGood(@Nullable Object result) {
+  private boolean isAcceptable(@Nullable Object result) {
     if (retryIfResult == null) {
       return true;
     }
@@ -332,19 +334,20 @@ public final class Retry implements Guard {
     }
   }
 
-  private long delay(int attempt, long lastNanos, AttemptResult<?> last) {
-    long wanted = lastNanos;
+  private long delay(int attempt, long previousDelayNanos, AttemptResult<?> last) {
+    long backoffNanos = previousDelayNanos;
     try {
-      wanted = Math.max(options.backoff().nanos(attempt, lastNanos, options.random()), 0);
-      Duration hint = hint(last);
-      return hint == null ? wanted : Math.max(wanted, nanos(hint));
+      backoffNanos =
+          Math.max(options.backoff().nanos(attempt, previousDelayNanos, options.random()), 0);
+      Duration retryAfter = retryAfter(last);
+      return retryAfter == null ? backoffNanos : Math.max(backoffNanos, saturatedNanos(retryAfter));
     } catch (Throwable broken) {
       failedCallbacks.add("the backoff or the retry-after function failed", broken);
-      return wanted;
+      return backoffNanos;
     }
   }
 
-  private @Nullable Duration hint(AttemptResult<?> last) {
+  private @Nullable Duration retryAfter(AttemptResult<?> last) {
     Throwable failure = last.failure();
     if (failure != null) {
       return options.retryAfter().apply(Calls.cause(failure));
@@ -354,19 +357,22 @@ public final class Retry implements Guard {
         : options.retryAfterResult().apply(last.result());
   }
 
-  /** Times that do not fit stand for never. */
-  private static long nanos(Duration hint) {
-    return hint.compareTo(Duration.ofNanos(Long.MAX_VALUE)) > 0 ? Long.MAX_VALUE : hint.toNanos();
+  /** Returns {@link Long#MAX_VALUE}, which means never, for a duration that does not fit. */
+  private static long saturatedNanos(Duration duration) {
+    return duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) > 0
+        ? Long.MAX_VALUE
+        : duration.toNanos();
   }
 
-  private boolean isTooLate(long begin, long delay, @Nullable Deadline deadline) {
+  private boolean isTooLate(long startNanos, long delay, @Nullable Deadline deadline) {
     if (delay == Long.MAX_VALUE) {
       return true;
     }
     if (deadline != null && delay >= deadline.leftNanos()) {
       return true;
     }
-    return maxElapsedNanos > 0 && delay >= maxElapsedNanos - (options.ticker().getAsLong() - begin);
+    return maxElapsedNanos > 0
+        && delay >= maxElapsedNanos - (options.ticker().getAsLong() - startNanos);
   }
 
   private <E> void notify(List<Consumer<? super E>> listeners, E event) {
@@ -391,13 +397,13 @@ public final class Retry implements Guard {
 
   /** Waits for the delay. Returns false if the thread is interrupted; the flag stays set. */
   private boolean tryWait(long delay) {
-    long begin = delay > 0 ? options.ticker().getAsLong() : 0;
+    long waitStartNanos = delay > 0 ? options.ticker().getAsLong() : 0;
     for (long left = delay; left > 0; ) {
       if (Thread.currentThread().isInterrupted()) {
         return false;
       }
       options.park().accept(left);
-      left = delay - (options.ticker().getAsLong() - begin);
+      left = delay - (options.ticker().getAsLong() - waitStartNanos);
     }
     return !Thread.currentThread().isInterrupted();
   }
@@ -408,7 +414,7 @@ public final class Retry implements Guard {
         retries.sum(),
         recovered.sum(),
         exhausted.sum(),
-        unaffordable.get(),
+        deniedByBudget.get(),
         failedCallbacks.count());
   }
 

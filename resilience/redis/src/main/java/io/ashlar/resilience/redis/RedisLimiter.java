@@ -52,36 +52,39 @@ import org.slf4j.LoggerFactory;
 public final class RedisLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLimiter.class);
 
+  /** Returned instead of a wait if Redis has not responded or was not asked. */
+  private static final long NO_RESPONSE = -1;
+
   private final String name;
   private final String prefix;
-  private final ScriptArguments charge;
-  private final String[] single;
+  private final ScriptArguments arguments;
+  private final String[] onePermit;
   private final Script script;
   private final CircuitBreaker breaker;
-  private final KeyedLimiter degraded;
+  private final KeyedLimiter localLimiter;
   private final LongAdder rejected = new LongAdder();
-  private final LongAdder local = new LongAdder();
+  private final LongAdder localDecisions = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
   RedisLimiter(
       String name,
-      ScriptArguments charge,
+      ScriptArguments arguments,
       Script script,
       CircuitBreaker breaker,
-      KeyedLimiter degraded) {
+      KeyedLimiter localLimiter) {
     this.name = name;
     // Otherwise the key "login:ann" of "api" would be the key "ann" of "api:login".
     this.prefix =
-        charge.space()
+        arguments.keyPrefix()
             + name.replace("%", "%25").replace(":", "%3A")
             + ":"
-            + String.join("/", charge.terms())
+            + String.join("/", arguments.limitArguments())
             + ":";
-    this.charge = charge;
-    this.single = charge.arguments(1);
+    this.arguments = arguments;
+    this.onePermit = arguments.forPermits(1);
     this.script = script;
     this.breaker = breaker;
-    this.degraded = degraded;
+    this.localLimiter = localLimiter;
   }
 
   /**
@@ -141,22 +144,20 @@ public final class RedisLimiter {
     if (permits < 1) {
       throw new IllegalArgumentException("permits=" + permits + ", must be >= 1");
     }
-    if (permits > charge.most()) {
+    if (permits > arguments.maxPermits()) {
       return RateLimiter.NEVER;
     }
-    return decide(key, permits, ask(key, permits));
+    return decideWait(key, permits, askRedis(key, permits));
   }
 
-  /**
-   * Returns the response of Redis, or that of the local limit if it is -1, and counts rejections.
-   */
-  private long decide(String key, long permits, long response) {
+  /** Returns the response of Redis or, without one, that of the local limit. Counts rejections. */
+  private long decideWait(String key, long permits, long response) {
     long wait = response;
     if (wait < 0) {
-      local.increment();
-      wait = degraded.request(key, permits, degraded.now());
+      localDecisions.increment();
+      wait = localLimiter.request(key, permits, localLimiter.now());
       if (wait == RateLimiter.NEVER) {
-        wait = Math.max(breaker.retryAfterNanos(), 1); // the local limit is another one
+        wait = Math.max(breaker.retryAfterNanos(), 1); // Redis may grant it later
       }
     }
     if (wait != 0) {
@@ -165,42 +166,43 @@ public final class RedisLimiter {
     return wait;
   }
 
-  /** Returns the same as {@link #request}, but -1 if Redis has not responded. */
-  private long ask(String key, long permits) {
-    long leave = breaker.tryAcquire();
-    if (leave == 0) {
-      return -1;
+  /** Returns the same as {@link #request}, or {@link #NO_RESPONSE}. */
+  private long askRedis(String key, long permits) {
+    long permit = breaker.tryAcquire();
+    if (permit == 0) {
+      return NO_RESPONSE;
     }
-    long start = breaker.startNanos();
+    long startNanos = breaker.startNanos();
     try {
-      long micros = script.run(prefix + key, permits == 1 ? single : charge.arguments(permits));
-      breaker.release(leave, start, Outcome.SUCCESS);
+      long micros =
+          script.run(prefix + key, permits == 1 ? onePermit : arguments.forPermits(permits));
+      breaker.release(permit, startNanos, Outcome.SUCCESS);
       return micros * 1_000;
     } catch (RedisCommandInterruptedException e) {
-      breaker.release(leave, start, Outcome.NONE);
-      return -1;
+      breaker.release(permit, startNanos, Outcome.NONE);
+      return NO_RESPONSE;
     } catch (RuntimeException e) { // also of a connection that is being closed
-      breaker.release(leave, start, Outcome.FAILURE);
+      breaker.release(permit, startNanos, Outcome.FAILURE);
       logFailure(e);
-      return -1;
+      return NO_RESPONSE;
     }
   }
 
   /** Starts the request of one permit, and returns the wait as {@link #request} does. */
-  private CompletableFuture<Long> start(String key) {
-    long leave = breaker.tryAcquire();
-    if (leave == 0) {
-      return CompletableFuture.completedFuture(decide(key, 1, -1));
+  private CompletableFuture<Long> requestAsync(String key) {
+    long permit = breaker.tryAcquire();
+    if (permit == 0) {
+      return CompletableFuture.completedFuture(decideWait(key, 1, NO_RESPONSE));
     }
-    long start = breaker.startNanos();
+    long startNanos = breaker.startNanos();
     return script
-        .start(prefix + key, single)
+        .start(prefix + key, onePermit)
         .handle((micros, failure) -> {
-          breaker.release(leave, start, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
+          breaker.release(permit, startNanos, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
           if (failure != null) {
             logFailure(failure);
           }
-          return decide(key, 1, failure == null ? micros * 1_000 : -1);
+          return decideWait(key, 1, failure == null ? micros * 1_000 : NO_RESPONSE);
         });
   }
 
@@ -211,7 +213,7 @@ public final class RedisLimiter {
   private <T extends @Nullable Object> CompletableFuture<T> callAsync(
       String key, Call<? extends CompletionStage<T>, ?> call) {
     QueuedFuture<T> future = new QueuedFuture<>(call);
-    CompletableFuture<Long> response = start(key);
+    CompletableFuture<Long> response = requestAsync(key);
     if (response.isDone()) {
       admit(future, response.join());
     } else {
@@ -247,7 +249,7 @@ public final class RedisLimiter {
    * respond}
    */
   public long decidedLocally() {
-    return local.sum();
+    return localDecisions.sum();
   }
 
   /**
@@ -279,6 +281,6 @@ public final class RedisLimiter {
 
   @Override
   public String toString() {
-    return "RedisLimiter[name=" + name + ", " + charge + ", redis=" + breaker.state() + "]";
+    return "RedisLimiter[name=" + name + ", " + arguments + ", redis=" + breaker.state() + "]";
   }
 }

@@ -83,7 +83,7 @@ public final class RedisLimiterBuilder {
    *     refill within 142 years and sliding logs are supported
    */
   public RedisLimiter build() {
-    ScriptArguments charge = ScriptArguments.of(limit);
+    ScriptArguments arguments = ScriptArguments.of(limit);
     CircuitBreaker guard =
         breaker != null
             ? breaker
@@ -95,6 +95,7 @@ public final class RedisLimiterBuilder {
                 .build();
     KeyedLimiter local =
         degraded != null ? degraded : KeyedLimiter.builder(localLimit()).name(name).build();
-    return new RedisLimiter(name, charge, new Script(redis, maxWait, charge.file()), guard, local);
+    return new RedisLimiter(
+        name, arguments, new Script(redis, maxWait, arguments.file()), guard, local);
   }
 }

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
  * Encodes a limit as the arguments of a Lua script.
  *
  * @param file the script
- * @param space the key prefix, which differs because the scripts do not understand each other's
- *     values
- * @param most the most permits at once
- * @param terms the arguments after the number of permits
+ * @param keyPrefix differs between the scripts, which cannot read each other's values
+ * @param maxPermits the largest number of permits that one request can get
+ * @param limitArguments the arguments after the number of permits
  */
-record ScriptArguments(String file, String space, long most, List<String> terms) {
+record ScriptArguments(
+    String file, String keyPrefix, long maxPermits, List<String> limitArguments) {
   /** Sums of two such numbers are exact in Lua, whose numbers are doubles. */
   private static final BigInteger MAX_EXACT = BigInteger.ONE.shiftLeft(52);
 
@@ -59,8 +59,10 @@ record ScriptArguments(String file, String space, long most, List<String> terms)
   }
 
   private static BigInteger cost(BigInteger nanos, BigInteger parts, BigInteger divisor) {
-    BigInteger[] whole = nanos.multiply(parts).divideAndRemainder(divisor);
-    return whole[1].signum() == 0 ? whole[0] : whole[0].add(BigInteger.ONE);
+    BigInteger[] quotientAndRemainder = nanos.multiply(parts).divideAndRemainder(divisor);
+    return quotientAndRemainder[1].signum() == 0
+        ? quotientAndRemainder[0]
+        : quotientAndRemainder[0].add(BigInteger.ONE);
   }
 
   /** Returns the arguments of a sliding window. Its slices are rounded up to microseconds. */
@@ -81,8 +83,9 @@ record ScriptArguments(String file, String space, long most, List<String> terms)
         List.of(Long.toString(rate.permits()), Integer.toString(slices), Long.toString(micros)));
   }
 
-  /** Returns all arguments of the script. */
-  String[] arguments(long permits) {
-    return Stream.concat(Stream.of(Long.toString(permits)), terms.stream()).toArray(String[]::new);
+  /** Returns all arguments of the script for one request. */
+  String[] forPermits(long permits) {
+    return Stream.concat(Stream.of(Long.toString(permits)), limitArguments.stream())
+        .toArray(String[]::new);
   }
 }

@@ -64,7 +64,7 @@ class ScriptModelTest {
         read(charge.file())
             .replace("redis.call('TIME')", time)
             .replace("'PX', ", "'PX', 3600000 + "); // keys live in real time
-    String[] arguments = charge.arguments(permits);
+    String[] arguments = charge.forPermits(permits);
     return redis.<Long>eval(script, ScriptOutputType.INTEGER, new String[] {"key"}, arguments);
   }
 
@@ -168,7 +168,7 @@ class ScriptModelTest {
   }
 
   private static List<String> terms(Rate rate, long burst) {
-    return ScriptArguments.tokenBucket(rate, burst).terms();
+    return ScriptArguments.tokenBucket(rate, burst).limitArguments();
   }
 
   private static long request(RateLimiter model, long permits) {

@@ -16,11 +16,12 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Entries month by month, and the dates at which they reach their limits. */
+/** Renders the monthly values of entries, and the dates at which they reach their limits. */
 public final class ForecastRenderer {
   static final List<String> LIMIT_COLUMNS =
       List.of("entry", "limit", "5 % by", "50 % by", "95 % by", "at the end");
 
+  private static final int LABEL_STEPS = 6;
   private static final double WIDTH = 760;
   private static final double HEIGHT = 300;
   private static final double LEFT = 70;
@@ -45,14 +46,14 @@ public final class ForecastRenderer {
     StringJoiner parts = new StringJoiner("\n");
     for (Value value : values) {
       List<List<String>> rows = new ArrayList<>(List.of(List.of("", "5 %", "median", "95 %")));
-      List<SampleSummary> spreads = simulation.forecast(value.entry().name());
-      DisplayValue shown = plan.shown(value, spreads.get(spreads.size() - 1).median());
-      for (int month : someMonths(spreads.size())) {
+      List<SampleSummary> summaries = simulation.forecast(value.entry().name());
+      DisplayValue shown = plan.shown(value, summaries.get(summaries.size() - 1).median());
+      for (int month : labeledMonths(summaries.size())) {
         List<String> row = new ArrayList<>(List.of(plan.heading().timeline().month(month)));
-        row.addAll(spreads.get(month).figures(shown));
+        row.addAll(summaries.get(month).figures(shown));
         rows.add(row);
       }
-      parts.add(title(value.entry().name(), shown) + "\n" + aligned(rows));
+      parts.add(title(value.entry().name(), shown) + "\n" + alignColumns(rows));
     }
     if (!plan.heading().timeline().limits().isEmpty()) {
       parts.add(limitsText(plan));
@@ -64,7 +65,7 @@ public final class ForecastRenderer {
   static String limitsText(Plan plan) {
     List<List<String>> rows = new ArrayList<>(List.of(LIMIT_COLUMNS));
     rows.addAll(limits(plan));
-    return "Probability that a limit is reached\n" + aligned(rows);
+    return "Probability that a limit is reached\n" + alignColumns(rows);
   }
 
   /** {@return a row of {@link #LIMIT_COLUMNS} for each limit} */
@@ -96,19 +97,30 @@ public final class ForecastRenderer {
   }
 
   /** {@return the indexes of the first month, of about six more, and of the last} */
-  private static List<Integer> someMonths(int months) {
-    int step = months <= 6 ? 1 : months <= 18 ? 3 : months <= 36 ? 6 : 12 * ((months + 71) / 72);
+  private static List<Integer> labeledMonths(int months) {
+    int step = monthsBetweenLabels(months);
     return IntStream.range(0, months)
         .filter(i -> i == 0 || i == months - 1 || ((i + 1) % step == 0 && months - i > step / 2))
         .boxed()
         .toList();
   }
 
+  /**
+   * {@return a month, a quarter, half a year or whole years, so that six steps cover the period}
+   */
+  private static int monthsBetweenLabels(int months) {
+    int minStep = (months + LABEL_STEPS - 1) / LABEL_STEPS;
+    return IntStream.of(1, 3, 6)
+        .filter(step -> step >= minStep)
+        .findFirst()
+        .orElse(12 * ((minStep + 11) / 12));
+  }
+
   private static String title(String name, DisplayValue shown) {
     return name + (shown.unit().isEmpty() ? "" : ", in " + shown.unit());
   }
 
-  private static String aligned(List<List<String>> rows) {
+  private static String alignColumns(List<List<String>> rows) {
     StringBuilder text = new StringBuilder();
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
@@ -124,41 +136,41 @@ public final class ForecastRenderer {
 
   private static Svg picture(Plan plan, Value value) {
     String name = value.entry().name();
-    List<SampleSummary> spreads = plan.simulation().forecast(name);
+    List<SampleSummary> summaries = plan.simulation().forecast(name);
     String limit = plan.heading().timeline().limits().get(name);
     double max =
-        spreads.stream()
-            .flatMap(spread -> Stream.of(spread.median(), spread.high()))
+        summaries.stream()
+            .flatMap(summary -> Stream.of(summary.median(), summary.high()))
             .filter(Double::isFinite)
             .reduce(limit == null ? 0 : plan.inMonth(limit, plan.months() - 1), Math::max);
     // The unit of the first month may be too small for the last.
     DisplayValue shown = plan.shown(value, max);
-    double[] marks = Axis.linear(max / shown.factor());
-    double top = Axis.last(marks) * shown.factor();
+    double[] ticks = Axis.linear(max / shown.factor());
+    double top = Axis.last(ticks) * shown.factor();
     DoubleUnaryOperator y = base -> BOTTOM - (BOTTOM - TOP) * Math.max(0, Math.min(1, base / top));
-    int months = spreads.size();
+    int months = summaries.size();
 
     String title = Charts.words(name) + " by month";
     Svg svg = new Svg(WIDTH, HEIGHT, title);
     svg.text("strong", "start", 0, 16, title(title, shown));
-    for (double mark : marks) {
-      double at = y.applyAsDouble(mark * shown.factor());
+    for (double tick : ticks) {
+      double at = y.applyAsDouble(tick * shown.factor());
       svg.path("axis", "M%s %s H%s".formatted(Svg.at(LEFT), Svg.at(at), Svg.at(RIGHT)));
-      svg.text("soft", "end", LEFT - 8, at + 4, NumberFormatter.rounded(mark, 3));
+      svg.text("soft", "end", LEFT - 8, at + 4, NumberFormatter.rounded(tick, 3));
     }
-    for (int month : someMonths(months)) {
+    for (int month : labeledMonths(months)) {
       svg.text(
           "soft", "middle", x(month, months), BOTTOM + 18, plan.heading().timeline().month(month));
     }
-    List<String> low = line(months, month -> y.applyAsDouble(spreads.get(month).low()));
+    List<String> low = line(months, month -> y.applyAsDouble(summaries.get(month).low()));
     Collections.reverse(low);
-    List<String> high = line(months, month -> y.applyAsDouble(spreads.get(month).high()));
+    List<String> high = line(months, month -> y.applyAsDouble(summaries.get(month).high()));
     svg.path("band", "M" + String.join(" L", high) + " L" + String.join(" L", low) + " z");
     svg.path(
         "curve",
         "M"
             + String.join(
-                " L", line(months, month -> y.applyAsDouble(spreads.get(month).median()))));
+                " L", line(months, month -> y.applyAsDouble(summaries.get(month).median()))));
     if (limit != null) {
       svg.path(
           "mark",

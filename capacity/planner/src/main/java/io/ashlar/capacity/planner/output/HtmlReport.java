@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Writes a model as one page that needs no other file and follows the light or dark theme. */
 public final class HtmlReport {
-  private static final String PAGE =
+  private static final String PAGE_CSS =
       """
       * { box-sizing: border-box; }
       body { margin: 0; background: var(--paper); color: var(--ink); line-height: 1.5;
@@ -46,16 +46,22 @@ public final class HtmlReport {
 
   private final StringBuilder body = new StringBuilder();
 
+  private enum Table {
+    INPUTS,
+    RESULTS
+  }
+
   private HtmlReport() {}
 
+  /** {@return the HTML document for a plan} */
   public static String write(Plan plan) {
     HtmlReport report = new HtmlReport();
     report.head(plan);
     report.warnings(Warnings.of(plan));
     report.pictures(plan);
-    report.entries(plan, false);
+    report.entries(plan, Table.RESULTS);
     report.costs(Costs.of(plan));
-    report.entries(plan, true);
+    report.entries(plan, Table.INPUTS);
     return "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
         + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
         + "<meta name=\"color-scheme\" content=\"light dark\">\n<title>"
@@ -63,7 +69,7 @@ public final class HtmlReport {
         + "</title>\n<style>\n"
         + Svg.COLORS
         + Svg.SHAPES
-        + PAGE
+        + PAGE_CSS
         + "</style>\n</head>\n<body>\n<main>\n"
         + report.body
         + "</main>\n</body>\n</html>\n";
@@ -127,7 +133,8 @@ public final class HtmlReport {
     add("</tr>");
   }
 
-  private void entries(Plan plan, boolean isInput) {
+  private void entries(Plan plan, Table table) {
+    boolean isInput = table == Table.INPUTS;
     // Without ranges, the format ignores the two arguments.
     String ranges =
         plan.isUncertain() ? "<%1$s class=\"n\">%2$s</%1$s><%1$s class=\"n\">%3$s</%1$s>" : "";

@@ -83,25 +83,26 @@ public final class Simulation {
     needed.add(Costs.TOTAL);
     needed.addAll(limits.keySet());
     needed.addAll(limits.values());
-    TrialEvaluator block = new TrialEvaluator(plan, needed, trials);
+    TrialEvaluator evaluator = new TrialEvaluator(plan, needed, trials);
 
     List<Recorder> recorders = new ArrayList<>();
     Map<String, double[]> samples = new HashMap<>();
     for (String name : uncertain) {
       double[] sample = new double[trials];
       samples.put(name, sample);
-      recorders.add(copying(block.column(name), plan.reportedMonth(name), sample));
+      recorders.add(monthRecorder(evaluator.column(name), plan.reportedMonth(name), sample));
     }
     Map<String, double[][]> monthlySamples = new HashMap<>();
     for (String name : followed) {
       double[][] months = new double[plan.months()][monthlyTrials];
       monthlySamples.put(name, months);
-      double[] column = block.column(name);
+      double[] column = evaluator.column(name);
       recorders.add((month, first, size) -> copy(column, months[month], first, size));
     }
-    limits.forEach((name, limit) -> recorders.add(watching(name, block, block.column(limit))));
+    limits.forEach(
+        (name, limit) -> recorders.add(limitRecorder(name, evaluator, evaluator.column(limit))));
 
-    runBlocks(block, recorders);
+    runBlocks(evaluator, recorders);
 
     samples.forEach((name, sample) -> spreads.put(name, summarize(name, sample)));
     monthlySamples.forEach(
@@ -113,16 +114,17 @@ public final class Simulation {
     void record(int month, int firstTrial, int size);
   }
 
-  private void runBlocks(TrialEvaluator block, List<Recorder> recorders) {
+  private void runBlocks(TrialEvaluator evaluator, List<Recorder> recorders) {
     Map<String, SplittableRandom> streams = new HashMap<>();
-    for (int done = 0; done < trials; done += block.block()) {
+    for (int done = 0; done < trials; done += evaluator.blockSize()) {
       int first = done;
-      int size = Math.min(block.block(), trials - done);
-      block
+      int size = Math.min(evaluator.blockSize(), trials - done);
+      evaluator
           .inputs()
           .forEach((name, column) ->
               rangeOf(name).sample(streams.computeIfAbsent(name, this::stream), column, size));
-      block.run(size, month -> recorders.forEach(recorder -> recorder.record(month, first, size)));
+      evaluator.run(
+          size, month -> recorders.forEach(recorder -> recorder.record(month, first, size)));
     }
   }
 
@@ -138,7 +140,7 @@ public final class Simulation {
     return Objects.requireNonNull(plan.value(input).entry().range());
   }
 
-  private static Recorder copying(double[] column, int wantedMonth, double[] sample) {
+  private static Recorder monthRecorder(double[] column, int wantedMonth, double[] sample) {
     return (month, first, size) -> {
       if (month == wantedMonth) {
         copy(column, sample, first, size);
@@ -152,11 +154,11 @@ public final class Simulation {
     }
   }
 
-  private Recorder watching(String name, TrialEvaluator block, double[] limits) {
+  private Recorder limitRecorder(String name, TrialEvaluator evaluator, double[] limits) {
     int[] counts = new int[plan.months()];
     firstReached.put(name, counts);
-    double[] values = block.column(name);
-    boolean[] hasReached = new boolean[block.block()];
+    double[] values = evaluator.column(name);
+    boolean[] hasReached = new boolean[evaluator.blockSize()];
     return (month, first, size) -> {
       if (month == 0) {
         Arrays.fill(hasReached, false);

@@ -35,13 +35,13 @@ import java.util.function.IntConsumer;
  */
 final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   /** Small enough for the processor's cache. */
-  private static final int MAX_BLOCK = 512;
+  private static final int MAX_BLOCK_SIZE = 512;
 
   /** Bounds the memory of all columns of a large model. */
   private static final int MAX_CELLS = 2_000_000;
 
   private final Plan plan;
-  private final int block;
+  private final int blockSize;
   private final Map<String, Column> columns = new HashMap<>();
   private final Map<String, double[]> inputs = new LinkedHashMap<>();
   private final List<Task> firstMonth = new ArrayList<>();
@@ -72,14 +72,15 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   /**
    * Compiles a plan. Every uncertain input begins at its median.
    *
-   * @param followed entries whose values are needed after the first month
+   * @param monthlyEntries the entries whose values are needed after the first month
    * @param trials the number of trials that the caller would like to compute at once
    */
-  TrialEvaluator(Plan plan, Collection<String> followed, int trials) {
+  TrialEvaluator(Plan plan, Collection<String> monthlyEntries, int trials) {
     this.plan = plan;
     long width = plan.order().stream().mapToLong(this::columnsOf).sum();
-    this.block = (int) Math.max(1, Math.min(Math.min(trials, MAX_BLOCK), MAX_CELLS / width));
-    Set<String> needed = new HashSet<>(followed);
+    this.blockSize =
+        (int) Math.max(1, Math.min(Math.min(trials, MAX_BLOCK_SIZE), MAX_CELLS / width));
+    Set<String> needed = new HashSet<>(monthlyEntries);
     for (int i = plan.order().size() - 1; i >= 0; i--) {
       Entry entry = plan.order().get(i);
       if (needed.contains(entry.name())) {
@@ -93,8 +94,8 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
         boolean isLast = i == steps.size() - 1;
         firstMonth.add(new Task(entry, step, isLast));
         if (step.column().change() == Change.EACH_MONTH && needed.contains(entry.name())) {
-          // An undefined value propagates, so it shows in an entry that is followed.
-          laterMonths.add(new Task(entry, step, isLast && followed.contains(entry.name())));
+          // An undefined value propagates, so it shows in one of the monthly entries.
+          laterMonths.add(new Task(entry, step, isLast && monthlyEntries.contains(entry.name())));
         }
       }
       steps.clear();
@@ -102,8 +103,8 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   }
 
   /** {@return the number of trials that one run can compute} */
-  int block() {
-    return block;
+  int blockSize() {
+    return blockSize;
   }
 
   /**
@@ -142,7 +143,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
       }
     } catch (ExpressionException e) {
       String when = plan.isGrowing(task.entry().name()) ? " in month " + (month + 1) : "";
-      String why = block > 1 ? " for some values within the ranges of the inputs" : "";
+      String why = blockSize > 1 ? " for some values within the ranges of the inputs" : "";
       throw plan.error(task.entry(), "fails" + when + why + ": " + e.problem());
     }
   }
@@ -155,6 +156,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
     }
   }
 
+  /** {@return an upper bound of the number of columns that an entry needs} */
   private long columnsOf(Entry entry) {
     return 2
         + entry
@@ -188,7 +190,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   }
 
   private Column constant(double value) {
-    double[] values = new double[block];
+    double[] values = new double[blockSize];
     Arrays.fill(values, value);
     return new Column(values, Change.NEVER);
   }
@@ -196,7 +198,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   private Column grown(double[] start, Entry input) {
     Plan.Growth growth = plan.growthOf(input);
     double[] rates = column(input.growth());
-    double[] factors = new double[block];
+    double[] factors = new double[blockSize];
     return add(
         Change.EACH_MONTH,
         (result, size, month) -> {
@@ -212,7 +214,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   }
 
   private Column add(Change change, Computation computation) {
-    Column column = new Column(new double[block], change);
+    Column column = new Column(new double[blockSize], change);
     steps.add(new Step(column, computation));
     return column;
   }
@@ -271,9 +273,9 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
   }
 
   /** Subtracts the running total at the start of the retention from the current one. */
-  private Column accumulated(double[] rates, double[] kept) {
+  private Column accumulated(double[] rates, double[] retentions) {
     double step = plan.units().step();
-    double[][] totals = new double[plan.months() + 1][block];
+    double[][] totals = new double[plan.months() + 1][blockSize];
     return add(
         Change.EACH_MONTH,
         (result, size, month) -> {
@@ -283,8 +285,8 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
           for (int i = 0; i < size; i++) {
             now[i] = before[i] + rates[i] * step;
             result[i] = now[i];
-            if (kept[i] < elapsed) {
-              double expired = (elapsed - Math.max(0, kept[i])) / step;
+            if (retentions[i] < elapsed) {
+              double expired = (elapsed - Math.max(0, retentions[i])) / step;
               int whole = Math.min(month, (int) expired);
               double first = totals[whole][i];
               result[i] -= first + (expired - whole) * (totals[whole + 1][i] - first);

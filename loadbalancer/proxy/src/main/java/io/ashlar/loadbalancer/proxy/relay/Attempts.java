@@ -92,7 +92,7 @@ final class Attempts {
     return found;
   }
 
-  /** Takes the lease of the next attempt. Returns false if there is no server. */
+  /** Selects the server for the next attempt. Returns false if there is no server. */
   private boolean selectServer() {
     RequestHead request = requester.request();
     String preferred = cluster.stickyServer(request);
