@@ -43,7 +43,7 @@ final class JCacheEntryStore<K, V> {
    * Any access to the entries may remove expired ones of other keys. If a listener wants to know,
    * this lock is held until their events are queued, so that no later change overtakes them.
    */
-  private final ReentrantLock expiring = new ReentrantLock();
+  private final ReentrantLock expirationLock = new ReentrantLock();
 
   /** The keys that are absent and locked by an entry processor that is running the loader. */
   private final Set<K> loadingUnderLock = ConcurrentHashMap.newKeySet();
@@ -124,11 +124,11 @@ final class JCacheEntryStore<K, V> {
       return action.get();
     }
     return EventDispatcher.deferring(() -> {
-      expiring.lock();
+      expirationLock.lock();
       try {
         return action.get();
       } finally {
-        expiring.unlock();
+        expirationLock.unlock();
       }
     });
   }
@@ -286,7 +286,7 @@ final class JCacheEntryStore<K, V> {
   private @Nullable ExpiringValue<V> find(K key) {
     ExpiringValue<V> held = entries.getIfPresent(key);
     if (held == null && listeners.want(EventType.EXPIRED)) {
-      entries.size(); // removes what has expired, this one perhaps, and so lets them hear of it
+      entries.size(); // removes expired entries, perhaps this one, and notifies the listeners
     }
     return held;
   }
@@ -326,7 +326,7 @@ final class JCacheEntryStore<K, V> {
     void use() {
       Duration lifetime = held == null ? null : expirations.afterUse();
       if (held != null && lifetime != null) {
-        keep(held.afterRead(lifetime), null);
+        putOrExpire(held.afterRead(lifetime), null);
       }
     }
 
@@ -352,28 +352,28 @@ final class JCacheEntryStore<K, V> {
       V copied = copy(value);
       if (old == null) {
         Duration lifetime = expirations.ofNew();
-        if (isOver(lifetime)) {
-          hold(null);
+        if (hasExpired(lifetime)) {
+          updateOpenSlots(null);
           return false;
         }
-        keep(
+        putOrExpire(
             new ExpiringValue<>(copied, lifetime),
             eventIfWanted(EventType.CREATED, key, copied, null));
         return true;
       }
       Duration lifetime = expirations.afterUpdate();
-      keep(
+      putOrExpire(
           new ExpiringValue<>(copied, lifetime == null ? old.remainingLifetime() : lifetime),
           eventIfWanted(EventType.UPDATED, key, copied, old.value()));
       return true;
     }
 
-    private void keep(ExpiringValue<V> next, @Nullable Event<K, V> event) {
-      if (isOver(next.lifetime())) {
+    private void putOrExpire(ExpiringValue<V> next, @Nullable Event<K, V> event) {
+      if (hasExpired(next.lifetime())) {
         change(() -> entries.invalidate(key));
         publish(event);
         publish(eventIfWanted(EventType.EXPIRED, key, next.value(), next.value()));
-        hold(null);
+        updateOpenSlots(null);
       } else {
         K copied = copy(key);
         change(() -> {
@@ -383,11 +383,11 @@ final class JCacheEntryStore<K, V> {
             entries.invalidate(key);
           }
         });
-        hold(next);
+        updateOpenSlots(next);
       }
     }
 
-    private void hold(@Nullable ExpiringValue<V> next) {
+    private void updateOpenSlots(@Nullable ExpiringValue<V> next) {
       for (Slot slot = this; slot != null; slot = slot.enclosing) {
         slot.held = next;
       }
@@ -399,7 +399,7 @@ final class JCacheEntryStore<K, V> {
       }
     }
 
-    private static boolean isOver(Duration lifetime) {
+    private static boolean hasExpired(Duration lifetime) {
       return lifetime.isZero() || lifetime.isNegative();
     }
 
@@ -407,7 +407,7 @@ final class JCacheEntryStore<K, V> {
     boolean remove() {
       changed(key);
       ExpiringValue<V> old = held;
-      hold(null);
+      updateOpenSlots(null);
       if (old == null) {
         return false;
       }

@@ -57,7 +57,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   private static final Logger LOG = LoggerFactory.getLogger(TieredCache.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_IN_FLIGHT = 256;
-  private static final Duration LONGEST = Duration.ofNanos(DurationOptions.MAX_NANOS);
+  private static final Duration MAX_TIME_TO_LIVE = Duration.ofNanos(DurationOptions.MAX_NANOS);
 
   private final Cache<K, NearCacheEntry<V>> local;
   private final NearCache<K, V> copies;
@@ -154,7 +154,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     if (copy != null) {
       return copy;
     }
-    return loader == null ? await(ask(key)) : get(key, loader);
+    return loader == null ? await(readRemote(key)) : get(key, loader);
   }
 
   /**
@@ -205,7 +205,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
       return loader.load(key); // the failure has been counted
     }
     if (granted) {
-      watchOver(key, lease);
+      trackDuringLoad(key, lease);
     }
     V loaded = null;
     try {
@@ -225,7 +225,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    */
   private @Nullable V readOrClear(K key) {
     try {
-      return await(ask(key));
+      return await(readRemote(key));
     } catch (RemoteStoreException e) {
       if (e.getCause() instanceof UnreadableValueException unreadable) {
         await(replace(key, unreadable.bytes, null, options.leaseTime));
@@ -240,7 +240,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * caller that comes after a change must not share a load that began before it.
    */
   @SuppressWarnings("FutureReturnValueIgnored") // a lost connection ends all loads
-  private void watchOver(K key, byte[] lease) {
+  private void trackDuringLoad(K key, byte[] lease) {
     remote
         .get(codec.encodeKey(key))
         .thenAccept(response -> {
@@ -266,18 +266,18 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     List<? extends K> all = List.copyOf(keys);
     Map<K, V> found = new LinkedHashMap<>();
     for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
-      found.putAll(findTogether(all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT))));
+      found.putAll(getBatch(all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT))));
     }
     return found;
   }
 
-  private Map<K, V> findTogether(List<? extends K> keys) {
-    Map<K, CompletableFuture<@Nullable V>> asked = new LinkedHashMap<>();
+  private Map<K, V> getBatch(List<? extends K> keys) {
+    Map<K, CompletableFuture<@Nullable V>> responses = new LinkedHashMap<>();
     for (K key : keys) {
-      asked.computeIfAbsent(Objects.requireNonNull(key, "key"), this::findOrAsk);
+      responses.computeIfAbsent(Objects.requireNonNull(key, "key"), this::findOrAsk);
     }
     Map<K, V> found = new LinkedHashMap<>();
-    asked.forEach((key, response) -> {
+    responses.forEach((key, response) -> {
       V value = await(loader == null ? response : response.exceptionally(failure -> null));
       if (value == null && loader != null) {
         value = get(key, loader);
@@ -292,25 +292,26 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   /** Returns the value from the local or the remote level without blocking. */
   CompletableFuture<@Nullable V> findOrAsk(K key) {
     V copy = copies.find(key);
-    return copy != null ? CompletableFuture.completedFuture(copy) : ask(key);
+    return copy != null ? CompletableFuture.completedFuture(copy) : readRemote(key);
   }
 
-  private CompletableFuture<@Nullable V> ask(K key) {
+  private CompletableFuture<@Nullable V> readRemote(K key) {
     requireOpen();
     CompletableFuture<@Nullable V> token = new CompletableFuture<>();
-    CompletableFuture<@Nullable V> underWay = copies.begin(key, token);
-    if (underWay != null) {
-      return underWay;
+    CompletableFuture<@Nullable V> inFlight = copies.begin(key, token);
+    if (inFlight != null) {
+      return inFlight;
     }
-    long askedAt = options.ticker.getAsLong();
-    CompletionStage<@Nullable RemoteValue> question;
+    long startNanos = options.ticker.getAsLong();
+    CompletionStage<@Nullable RemoteValue> remoteRead;
     try {
-      question = remote.get(codec.encodeKey(key));
+      remoteRead = remote.get(codec.encodeKey(key));
     } catch (Throwable e) { // Even an undeclared checked exception must complete the token.
-      question = CompletableFuture.failedFuture(e);
+      remoteRead = CompletableFuture.failedFuture(e);
     }
-    question
-        .thenApply(response -> response == null ? null : take(key, token, response, askedAt))
+    remoteRead
+        .thenApply(
+            response -> response == null ? null : decodeAndKeep(key, token, response, startNanos))
         .whenComplete((value, failure) -> {
           copies.end(key, token);
           if (failure != null) {
@@ -324,8 +325,8 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     return token;
   }
 
-  private @Nullable V take(
-      K key, CompletableFuture<@Nullable V> token, RemoteValue response, long askedAt) {
+  private @Nullable V decodeAndKeep(
+      K key, CompletableFuture<@Nullable V> token, RemoteValue response, long startNanos) {
     if (Lease.isLease(response.bytes())) {
       return null; // another process is about to store the value
     }
@@ -335,7 +336,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     } catch (Throwable e) { // an Error if a class is missing
       throw new UnreadableValueException(response.bytes(), e);
     }
-    long ttl = localTimeToLive(response.remainingTtl(), options.ticker.getAsLong() - askedAt);
+    long ttl = localTimeToLive(response.remainingTtl(), options.ticker.getAsLong() - startNanos);
     if (ttl > 0 && checkKeyRoundTrip(key)) {
       copies.keep(key, token, value, ttl, response.bytes().length);
     }
@@ -377,14 +378,14 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   }
 
   /**
-   * Returns how long a value is kept locally: no longer than it lives remotely, whenever that time
-   * was read.
+   * Returns how long a value is kept locally: no longer than it lives remotely. The remote time may
+   * have been read at the start of the request, so the elapsed time is subtracted.
    */
-  private long localTimeToLive(Duration remoteTimeToLive, long passedNanos) {
-    boolean endsSomeDay = remoteTimeToLive.compareTo(LONGEST) < 0;
+  private long localTimeToLive(Duration remoteTimeToLive, long elapsedNanos) {
+    boolean expires = remoteTimeToLive.compareTo(MAX_TIME_TO_LIVE) < 0;
     long ttl =
-        endsSomeDay
-            ? Math.min(options.localNanos, remoteTimeToLive.toNanos() - passedNanos)
+        expires
+            ? Math.min(options.localNanos, remoteTimeToLive.toNanos() - elapsedNanos)
             : options.localNanos;
     return options.jitter == 0 || ttl <= 0
         ? ttl
@@ -454,7 +455,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
 
   CompletableFuture<Void> write(K key, V value) {
     requireOpen();
-    return changed(
+    return dropCopyAfter(
         key,
         remote.put(codec.encodeKey(key), codec.encodeValue(value), options.remoteTimeToLive),
         this::forget);
@@ -462,7 +463,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
 
   CompletableFuture<Void> remove(K key) {
     requireOpen();
-    return changed(key, remote.remove(codec.encodeKey(key)), this::forget);
+    return dropCopyAfter(key, remote.remove(codec.encodeKey(key)), this::forget);
   }
 
   /**
@@ -471,7 +472,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    */
   private CompletableFuture<Boolean> replace(
       K key, byte @Nullable [] expected, byte @Nullable [] value, Duration ttl) {
-    return changed(
+    return dropCopyAfter(
         key, remote.replace(codec.encodeKey(key), expected, value, ttl), copies::invalidate);
   }
 
@@ -481,11 +482,11 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * even though the new value is known: the remote level may have stopped tracking the key and
    * would not report the next change.
    */
-  private <T> CompletableFuture<T> changed(
-      K key, CompletionStage<T> change, Consumer<? super K> dropping) {
+  private <T> CompletableFuture<T> dropCopyAfter(
+      K key, CompletionStage<T> change, Consumer<? super K> drop) {
     return change
         .whenComplete((result, failure) -> {
-          dropping.accept(key);
+          drop.accept(key);
           if (failure != null) {
             remoteFailed(failure);
           }

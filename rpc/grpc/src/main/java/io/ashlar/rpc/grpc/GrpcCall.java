@@ -35,6 +35,9 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   /** The objects that gRPC and Netty keep for each unsent message, however small it is. */
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
+  /** The longest encoding of a 32-bit length. */
+  private static final int MAX_VARINT_BYTES = 5;
+
   /** Stands for a message that could not be decompressed. Its byte is not valid in Protobuf. */
   static final ByteInput UNREADABLE = new ByteInput(new byte[1], 0, 1);
 
@@ -148,11 +151,11 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   }
 
   private void deliver(ByteInput message) {
-    ByteOutput framed = new ByteOutput(message.remaining() + 5);
+    ByteOutput framed = new ByteOutput(message.remaining() + MAX_VARINT_BYTES);
     framed.writeVarint(message.remaining());
     framed.writeBytes(message.array(), message.position(), message.remaining());
     requestCredit -= framed.size();
-    pass(FrameLayout.MESSAGES, framed);
+    passToStream(FrameLayout.MESSAGES, framed);
   }
 
   private void requestMessage() {
@@ -164,13 +167,13 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
 
   @Override
   public void onHalfClose() {
-    ByteInput only = request;
+    ByteInput onlyRequest = request;
     request = null;
-    if (only != null) {
-      start(only);
+    if (onlyRequest != null) {
+      start(onlyRequest);
     } else if (hasArguments
         || (signature.parameterStream() != null && signature.parameters().isEmpty())) {
-      pass(FrameLayout.END, new ByteOutput(0));
+      passToStream(FrameLayout.END, new ByteOutput(0));
     } else {
       fail("the call has no request message");
     }
@@ -180,7 +183,7 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
     admission.abort(call, Failure.rejected(StatusCode.INVALID_ARGUMENT, problem));
   }
 
-  private void pass(int frameType, ByteOutput body) {
+  private void passToStream(int frameType, ByteOutput body) {
     try {
       ((ServedStream) call).onFrame(frameType, new ByteInput(body.array(), 0, body.size()));
     } catch (ProtocolException e) {
@@ -231,12 +234,12 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   @Override
   public void onReady() {
     if (unsentBytes > 0 && grpc.isReady()) {
-      ByteOutput credit = new ByteOutput(5);
+      ByteOutput credit = new ByteOutput(MAX_VARINT_BYTES);
       credit.writeVarint(unsentBytes);
       call.memory().release(unsentBytes + unsentOverheadBytes);
       unsentBytes = 0;
       unsentOverheadBytes = 0;
-      pass(FrameLayout.CREDIT, credit);
+      passToStream(FrameLayout.CREDIT, credit);
     }
   }
 
@@ -268,8 +271,8 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   }
 
   /**
-   * A status would wait behind the messages that the client does not take, so only a reset frees
-   * those.
+   * Ends the call with a status or, if messages may be unsent, with a reset. A status would wait
+   * behind those messages, and would not free their memory.
    */
   void abort(Failure reason) {
     if (sentStatus

@@ -125,7 +125,7 @@ public final class Exchange implements Requester, Runnable {
       state = State.QUEUED;
       switch (cluster.limit().acquire(this)) {
         case NOW -> onPermit();
-        case LATER -> touch();
+        case LATER -> extendDeadline();
         case NEVER -> reject(Cause.QUEUE_FULL, "");
       }
     }
@@ -211,7 +211,7 @@ public final class Exchange implements Requester, Runnable {
     if (request().body().is(BodyLength.Kind.NONE)) {
       onRequestEnd(Headers.NONE);
     } else {
-      touch();
+      extendDeadline();
       client.resumeRequest();
     }
   }
@@ -234,7 +234,7 @@ public final class Exchange implements Requester, Runnable {
     if (requestBytes > route().maxBodyBytes()) {
       respond(LocalResponse.bodyTooLarge(route()));
     } else {
-      touch();
+      extendDeadline();
       client.session().recordProgress(length);
       Objects.requireNonNull(server).writeBody(input, length);
     }
@@ -243,9 +243,10 @@ public final class Exchange implements Requester, Runnable {
   public void onRequestEnd(Headers trailers) {
     isRequestSent = true;
     if (state == State.WAITING) {
-      long own = route().responseTimeoutNanos();
+      long routeNanos = route().responseTimeoutNanos();
       deadline =
-          loop.deadline(own == 0 ? attempts().cluster().config().responseTimeoutNanos() : own);
+          loop.deadline(
+              routeNanos == 0 ? attempts().cluster().config().responseTimeoutNanos() : routeNanos);
     }
     Objects.requireNonNull(server).end(route().requestHeaders().filter(trailers));
   }
@@ -254,7 +255,7 @@ public final class Exchange implements Requester, Runnable {
   public void onTunnelInputEnd() {
     if (!isTunnelInputEnded) {
       isTunnelInputEnded = true;
-      touch();
+      extendDeadline();
       Objects.requireNonNull(server).shutdownOutput();
     }
   }
@@ -303,7 +304,7 @@ public final class Exchange implements Requester, Runnable {
     effectiveStatus = GrpcStatus.asHttpStatus(head.headers(), status);
     loop.resources().memory().mayGrow(head.headers().headBytes());
     attempts().onHead(now);
-    deadline = now + pauseNanos();
+    deadline = now + maxIdleNanos();
     isGrpcError |= GrpcStatus.isError(head.headers());
     client.writeHead(head, body, false);
     if (state == State.TUNNEL) {
@@ -315,14 +316,14 @@ public final class Exchange implements Requester, Runnable {
   public void onBody(ByteBuf input, int length) {
     responseBytes += length;
     client.session().recordProgress(length);
-    touch();
+    extendDeadline();
     client.writeBody(input, length);
   }
 
   @Override
   public void onTunnelOutputEnd() {
     isTunnelOutputEnded = true;
-    touch();
+    extendDeadline();
     client.shutdownOutput();
   }
 
@@ -360,7 +361,7 @@ public final class Exchange implements Requester, Runnable {
   }
 
   /** A half-closed tunnel gets the shorter of both timeouts, because one side may be gone. */
-  private long pauseNanos() {
+  private long maxIdleNanos() {
     if (state != State.TUNNEL) {
       return route().timeoutNanos();
     }
@@ -371,8 +372,8 @@ public final class Exchange implements Requester, Runnable {
   }
 
   /** Extends the deadline, because the exchange makes progress. */
-  private void touch() {
-    deadline = loop.deadline(pauseNanos());
+  private void extendDeadline() {
+    deadline = loop.deadline(maxIdleNanos());
   }
 
   /**
@@ -437,7 +438,7 @@ public final class Exchange implements Requester, Runnable {
     if (state == State.TUNNEL && cause == Cause.CLIENT_CLOSED) {
       attempts().onResponse(status, isGrpcError); // the usual end of a tunnel
       finish(status, Cause.NONE, "");
-    } else if (status == 0 || cause.status() == 499) {
+    } else if (status == 0 || cause.status() == Cause.CLIENT_CLOSED.status()) {
       finish(status == 0 ? cause.status() : status, cause, detail);
     } else {
       // A truncated response is never counted as a success.
