@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the results of {@link ValueSanitizer} as JSON. */
 final class JsonFormat {
+  private static final char LINE_SEPARATOR = 0x2028;
+  private static final char PARAGRAPH_SEPARATOR = 0x2029;
+
   private JsonFormat() {}
 
   static void append(StringBuilder line, @Nullable Object value) {
@@ -43,7 +46,7 @@ final class JsonFormat {
         case '\n' -> line.append("\\n");
         case '\t' -> line.append("\\t");
         default -> {
-          if (Character.isISOControl(c) || c == 0x2028 || c == 0x2029) {
+          if (Character.isISOControl(c) || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR) {
             line.append("\\u").append(HexFormat.of().toHexDigits(c));
           } else {
             line.append(c);

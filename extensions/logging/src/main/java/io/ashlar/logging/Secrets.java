@@ -23,7 +23,7 @@ final class Secrets {
 
   private final Pattern name;
 
-  /** Recognizes the usual names, and these. */
+  /** Creates a list of the usual words and some further ones. */
   Secrets(List<String> furtherNames) {
     String names =
         Stream.concat(Stream.of(NAMES), furtherNames.stream().map(Secrets::inAnySpelling))
@@ -31,7 +31,10 @@ final class Secrets {
     name = Pattern.compile(names, CASE_INSENSITIVE | Pattern.UNICODE_CASE);
   }
 
-  /** With {@code card_number}, it matches {@code cardNumber}; with {@code pin}, not "shipping". */
+  /**
+   * Returns a regular expression for a name as whole words in any spelling: {@code card_number}
+   * matches {@code cardNumber}, but {@code pin} does not match {@code shipping}.
+   */
   private static String inAnySpelling(String name) {
     return Stream.of(name.split("(?<=\\w)[-_. ](?=\\w)|(?<=[a-z])(?=[A-Z])", -1))
         .map(word -> Pattern.quote(word.toLowerCase(Locale.ROOT)))
@@ -40,6 +43,7 @@ final class Secrets {
 
   /** Returns whether the whole value of a field with this name is a secret. */
   boolean isSecret(String key, @Nullable Object value) {
+    // A number of tokens, as a rate limiter or a language model reports it, is no secret.
     boolean isCount = value instanceof Number && key.toLowerCase(Locale.ROOT).endsWith("tokens");
     return !isCount && name.matcher(key).find();
   }

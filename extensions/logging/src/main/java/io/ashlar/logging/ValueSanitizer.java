@@ -20,15 +20,20 @@ final class ValueSanitizer {
   /** Log stores reject or skip longer terms: Lucene's limit is 32,766 bytes. */
   static final int MAX_LENGTH = 32_000;
 
-  /** This also ends a collection that contains itself. */
+  /** Bounds the nesting, and so also the copy of a collection that contains itself. */
   private static final int MAX_DEPTH = 8;
 
-  /** The approximate length of a number with its punctuation. */
+  /** The length that is counted for each value besides its text: about a number and a comma. */
   private static final int NODE_LENGTH = 8;
+
+  /** The room that a truncated text leaves for the note about the omitted characters. */
+  private static final int OMISSION_NOTE_LENGTH = 64;
 
   private static final String OMITTED = "[omitted]";
 
   private final Secrets secrets;
+
+  /** The approximate length of all that has been copied, in characters of JSON. */
   private int length;
 
   ValueSanitizer(Secrets secrets) {
@@ -114,7 +119,7 @@ final class ValueSanitizer {
     if (text.length() <= MAX_LENGTH) {
       return text;
     }
-    int half = MAX_LENGTH / 2 - 32;
+    int half = (MAX_LENGTH - OMISSION_NOTE_LENGTH) / 2;
     int end = text.length() - half;
     return text.substring(0, half)
         + " ["

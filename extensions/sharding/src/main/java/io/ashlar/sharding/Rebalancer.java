@@ -7,6 +7,7 @@ import io.ashlar.sharding.cluster.ClusterLock;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.move.BucketMove;
 import io.ashlar.sharding.move.MoveRecovery;
 import io.ashlar.sharding.move.MoveSettings;
@@ -95,7 +96,7 @@ public final class Rebalancer {
         throw Errors.invalid(
             "Cannot remove %s: it must be one of %s, and not the only one."
                 .formatted(shard, cluster.map().shards()),
-            "22023");
+            SqlStates.INVALID_PARAMETER_VALUE);
       }
       MoveReport report =
           cluster.map().bucketsOf(shard).isEmpty() ? MoveReport.NONE : distribute(job, rest);

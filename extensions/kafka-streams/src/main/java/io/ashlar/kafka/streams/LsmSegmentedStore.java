@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * segment and the record's key. A scan of one key, as a join makes for each record, is one prefix
  * scan in each segment. The Bloom filters then exclude nearly all tables.
  *
- * <p>Kafka's tests require three more habits of its segmented stores. They open their files at the
- * first use, a scan begins at the first call of its iterator, and closing the store ends its scans.
+ * <p>Kafka's tests expect three more things of a segmented store: it opens its files at the first
+ * use, a scan begins at the first call of its iterator, and closing the store ends its scans.
  */
 abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionPeriod {
   /** Holds the segment length with which the keys were written. */
@@ -203,7 +203,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   /**
    * Scans the entries of a key, or of a range of keys.
    *
-   * @param matches decides about the time, because the bounds of the keys are not exact
+   * @param matches tests the times of an entry, because the range of binary keys can include more
    */
   final KeyValueIterator<Windowed<Bytes>, byte[]> scan(
       @Nullable Bytes keyFrom,
@@ -335,7 +335,7 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
         boolean isBelow = Arrays.compareUnsigned(key, lower) < 0;
         boolean isAbove = upper != null && Arrays.compareUnsigned(key, upper) > 0;
         if (isAbove && direction == Direction.FORWARD && segment >= lastUsedSegment()) {
-          break; // Saves a seek into the future.
+          break; // No later segment has entries, so a seek would find nothing.
         } else if (isBelow || isAbove) {
           skip(segment, isBelow, isAbove);
         } else {

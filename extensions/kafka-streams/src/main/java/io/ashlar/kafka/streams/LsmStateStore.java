@@ -127,10 +127,12 @@ abstract class LsmStateStore implements StateStore {
   }
 
   /**
-   * After a switch of the engine, a store without a changelog would continue empty, and after a
-   * switch back with outdated content. A file in the place of RocksDB's directory makes RocksDB
-   * fail, and a directory there makes this store fail. The file also names the format of the
-   * values, because only RocksDB can add timestamps or headers to an existing store.
+   * Puts a file in the place of RocksDB's directory, so that switching engines fails loudly:
+   * RocksDB cannot open the file, and this store rejects a directory. Otherwise a store without a
+   * changelog would be empty after a switch, and outdated after a switch back.
+   *
+   * <p>The file also names the format of the values, because this store, unlike RocksDB's, cannot
+   * add timestamps or headers to existing values.
    */
   private void claim(Path directory) {
     if (Files.isDirectory(directory)) {
@@ -175,7 +177,8 @@ abstract class LsmStateStore implements StateStore {
   final LsmStore files() {
     LsmStore open = store;
     if (open == null && !isOpen()) {
-      throw closed(); // Without the monitor, whose holder may be closing the caller's iterator.
+      // Taking the monitor here could deadlock with close(), which waits for the caller's iterator.
+      throw closed();
     }
     return open != null ? open : openFiles();
   }
@@ -341,7 +344,7 @@ abstract class LsmStateStore implements StateStore {
   @Override
   public final <R> QueryResult<R> query(Query<R> query, PositionBound bound, QueryConfig config) {
     if (isOpen()) {
-      files(); // They have the position.
+      files(); // Opening the files loads the position.
     }
     return StoreQueryUtils.handleBasicQueries(query, bound, config, this, position, context);
   }

@@ -3,8 +3,8 @@ package io.ashlar.kafka.streams;
 import java.nio.ByteBuffer;
 
 /**
- * The keys under which a store describes itself. They sort after all data, and so next to the
- * newest windows. At the other end, they would make each new table overlap all old ones.
+ * The keys under which a store describes itself. They sort after all data, next to the newest
+ * windows. If they sorted first, each new table would span all keys, and overlap all old tables.
  */
 enum ReservedKey {
   IN_USE('u'),

@@ -10,6 +10,11 @@ public final class Failures {
   private static final int MAX_CAUSES = 8;
   private static final int MAX_LENGTH = 2_000;
 
+  // Prefixes of SQLSTATE, from the appendix "Error Codes" of PostgreSQL's manual.
+  private static final String TRANSACTION_ROLLBACK = "40";
+  private static final String CONNECTION_EXCEPTION = "08";
+  private static final String SERVER_SHUTDOWN = "57P";
+
   private Failures() {}
 
   /** Returns an exception and its causes, outermost first. */
@@ -26,7 +31,8 @@ public final class Failures {
 
   /** Returns whether a transaction lost a conflict with another one, or lost its connection. */
   public static boolean isTransient(Throwable failure) {
-    return Stream.of("40", "08", "57P").anyMatch(prefix -> hasSqlState(failure, prefix));
+    return Stream.of(TRANSACTION_ROLLBACK, CONNECTION_EXCEPTION, SERVER_SHUTDOWN)
+        .anyMatch(prefix -> hasSqlState(failure, prefix));
   }
 
   /** Returns a bounded description that PostgreSQL can store. */

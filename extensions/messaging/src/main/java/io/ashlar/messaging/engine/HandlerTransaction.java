@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lends a transaction to one handler, under a timeout. Confined to one thread.
  *
- * <p>The handler must not end the transaction. Its connection catches the honest mistake, because
- * the methods for that throw. SQL is not inspected.
+ * <p>The handler must not end the transaction, so {@code commit}, {@code rollback} and {@code
+ * close} throw on its connection. SQL is not inspected, so a {@code COMMIT} statement goes
+ * unnoticed.
  */
 public final class HandlerTransaction {
   /**
@@ -33,7 +34,7 @@ FROM (SELECT ?::text) time_limit (millis)
 """
           .formatted("statement_timeout", "idle_in_transaction_session_timeout");
 
-  /** Yields to the watchdog, because it names the cause. */
+  /** Makes the server's limits expire after the watchdog's, whose error names the handler. */
   private static final long STATEMENT_GRACE_MILLIS = 1_000;
 
   private static final Set<String> ENDING_METHODS =

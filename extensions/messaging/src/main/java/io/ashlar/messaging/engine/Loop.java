@@ -70,8 +70,8 @@ public final class Loop {
     try {
       stopped.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      // User code has left the flag set, or the shutdown has timed out. The loop checks for the
-      // latter.
+      // Either user code has left the interrupt flag set, which is harmless, or the shutdown has
+      // timed out, which the loop sees when it calls isStopped.
     }
   }
 
@@ -96,8 +96,8 @@ public final class Loop {
   }
 
   /**
-   * Also fails the running handlers before the interrupt, because an interrupted handler may return
-   * normally with half of its work.
+   * Stops loops like {@link #stop(List, Duration)}, but aborts the running handlers before it
+   * interrupts them, because an interrupted handler may return normally with half of its work done.
    */
   public static void stop(List<Loop> loops, Duration maxWait, Runnable abortHandlers) {
     for (Loop loop : loops) {

@@ -46,7 +46,8 @@ public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable>
       if (!retryIf.test(failure)) {
         return NEVER;
       }
-      // The previous wait is not stored, so a backoff that needs it samples the last ones again.
+      // Some backoffs compute a wait from the previous one, which is not stored. So the last few
+      // waits are drawn again.
       long nanos = 0;
       for (int i = Math.max(1, attempt - REPLAYED_WAITS); i <= attempt; i++) {
         nanos = backoff.nanos(i, nanos, ThreadLocalRandom.current());

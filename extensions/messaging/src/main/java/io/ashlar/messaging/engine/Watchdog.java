@@ -108,7 +108,10 @@ public final class Watchdog {
     return call;
   }
 
-  /** A call that begins during the pause ends after it, so handlers need not wake this thread. */
+  /**
+   * Returns the nanoseconds until the next timeout. That is never more than one full timeout, so a
+   * call that begins meanwhile cannot be late yet, and need not wake this thread.
+   */
   private long expireLateCalls() {
     long pause = Waits.after(timeout).leftNanos();
     for (Call call : running) {

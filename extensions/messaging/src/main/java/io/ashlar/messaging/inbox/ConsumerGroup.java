@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param id the key of its rows
  */
 record ConsumerGroup(Database database, UUID id, String topic, String name) {
-  private static final int PURGED_ROWS = 5_000;
+  private static final int ROWS_PER_PURGE = 5_000;
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
   private static final String PURGE =
       """
@@ -35,7 +35,7 @@ record ConsumerGroup(Database database, UUID id, String topic, String name) {
     return group;
   }
 
-  /** A partition cannot move on until the id and the failure of its message have been stored. */
+  /** An id or a failure that the encoding cannot store would block its partition forever. */
   private static void requireUnicode(Database database) {
     String encoding =
         database.query("read the encoding", "SHOW server_encoding", row -> row.getString(1)).get(0);
@@ -65,8 +65,9 @@ record ConsumerGroup(Database database, UUID id, String topic, String name) {
   /** Deletes some expired message ids, and returns the nanoseconds until the next call is due. */
   long purge(Duration retention) {
     int rows =
-        database.update("delete old ids of " + this, PURGE, id, retention.toMillis(), PURGED_ROWS);
-    return rows == PURGED_ROWS ? 0 : Math.min(PURGE_INTERVAL.toNanos(), retention.toNanos());
+        database.update(
+            "delete old ids of " + this, PURGE, id, retention.toMillis(), ROWS_PER_PURGE);
+    return rows == ROWS_PER_PURGE ? 0 : Math.min(PURGE_INTERVAL.toNanos(), retention.toNanos());
   }
 
   @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupMember implements Loop.Step {
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
 
-  /** The broker's offset only serves to report the lag, and each commit is a write. */
+  /** Offsets are committed to the broker only to report the lag, so a few writes suffice. */
   private static final Duration COMMIT_INTERVAL = Duration.ofMillis(200);
 
   private final ConsumerGroup group;
@@ -40,7 +40,7 @@ final class GroupMember implements Loop.Step {
   /** Whether the database reflects the last poll, so the next one may follow. */
   private boolean isReconciled = true;
 
-  /** Written by the loop, and by an operator who has changed something. */
+  /** When to compare the positions with the database. Written by the loop and {@link #refresh}. */
   private volatile Deadline nextComparison = Waits.passed();
 
   // Written by the loop.
@@ -67,7 +67,7 @@ final class GroupMember implements Loop.Step {
       subscription = current;
     }
     if (isReconciled) {
-      onBus(current, this::poll);
+      runOrUnsubscribe(current, this::poll);
       isReconciled = false;
     }
     boolean isIdle = pending.isEmpty();
@@ -89,7 +89,7 @@ final class GroupMember implements Loop.Step {
     isReconciled = true;
     if (isIdle || nextCommit.hasPassed()) {
       nextCommit = Waits.after(COMMIT_INTERVAL);
-      onBus(current, Subscription::commit);
+      runOrUnsubscribe(current, Subscription::commit);
     }
     return 0;
   }
@@ -105,8 +105,8 @@ final class GroupMember implements Loop.Step {
             .toList());
   }
 
-  /** Closes the subscription after a failure. Its successor begins at the stored positions. */
-  private void onBus(Subscription current, Consumer<Subscription> action) {
+  /** Runs an action. If it fails, the next step subscribes again, at the stored positions. */
+  private void runOrUnsubscribe(Subscription current, Consumer<Subscription> action) {
     try {
       action.accept(current);
     } catch (Throwable e) {

@@ -30,7 +30,10 @@ final class HandlerInvoker {
 
   private final ConsumerGroup group;
   private final InboxSettings settings;
+
+  /** The name of the broker in spans, such as "kafka". */
   private final String system;
+
   private final Runnable onRetry;
   private final Watchdog watchdog;
 

@@ -53,8 +53,8 @@ final class MessageProcessor {
         if (!attempt.hasCalledHandler) {
           throw e; // The message is not to blame.
         }
-        // A backoff would hold up all keys. If the database is down, the next transaction finds
-        // out.
+        // Continues at once, because a pause would hold up all other keys. If the database is down,
+        // the next transaction fails before the handler, and the loop backs off then.
         if (!invoker.tryExcuse(first.message(), e)) {
           first.message().failure = e;
         }

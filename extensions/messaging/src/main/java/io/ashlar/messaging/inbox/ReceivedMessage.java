@@ -36,7 +36,10 @@ final class ReceivedMessage {
     return key == null ? idHash : MessageIds.hash(key);
   }
 
-  /** Returns the id by which an operator names this message. A foreign id needs its source. */
+  /**
+   * Returns the id by which an operator retries or discards this message as a dead letter. An id
+   * that Ashlar did not assign is unique only together with its source.
+   */
   String letterId() {
     String source = envelope.headers().getOrDefault(Envelope.SOURCE, "");
     return source.isEmpty() || source.startsWith("/ashlar/")

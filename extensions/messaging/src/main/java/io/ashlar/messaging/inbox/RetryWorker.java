@@ -24,7 +24,7 @@ final class RetryWorker implements Loop.Step {
 
   private long pauseNanos;
 
-  /** The action {@code onBusy} wakes another worker, in case the handler hangs. */
+  /** {@code onBusy} runs before each handler. It wakes another worker, in case this one hangs. */
   RetryWorker(
       ParkedKeys parkedKeys,
       HandlerInvoker invoker,
@@ -80,7 +80,8 @@ final class RetryWorker implements Loop.Step {
       parkedKeys.unparkIfEmpty(connection, key);
     } else if (pauseNanos == 0 && parkedKeys.reserve(next)) {
       called = next;
-      // Our statements come first, so that the handler's settings last until JPA flushes.
+      // The message is removed first, because the handler may change settings such as search_path.
+      // Those must last until the commit, at which JPA flushes.
       parkedKeys.remove(connection, next);
       transaction.lend();
       onBusy.run();

@@ -58,6 +58,8 @@ final class KafkaSubscription implements Subscription {
 
   private static final int NO_EPOCH = -1;
   private static final String RECREATED = "the topic was deleted and created again";
+
+  /** The character that a decoder substitutes for bytes that are not UTF-8. */
   private static final char REPLACEMENT = 0xfffd;
 
   private final KafkaConsumer<byte[], byte[]> consumer;
@@ -161,8 +163,8 @@ final class KafkaSubscription implements Subscription {
           }
         });
     for (TopicPartition partition : partitions) {
-      Position initial = at(topicId, requireNonNull(initialOffsets.get(partition)));
-      Position oldest = at(topicId, requireNonNull(firstOffsets.get(partition)));
+      Position initial = positionAt(topicId, requireNonNull(initialOffsets.get(partition)));
+      Position oldest = positionAt(topicId, requireNonNull(firstOffsets.get(partition)));
       Optional<Position> stored =
           store == null ? Optional.of(initial) : store.load(partition.partition(), initial);
       stored.ifPresent(position -> continueAt(partition, position, oldest));
@@ -208,10 +210,10 @@ final class KafkaSubscription implements Subscription {
     }
     LOG.warn("{} continues with the oldest records, because {}", name, reason);
     long first = requireNonNull(consumer.beginningOffsets(List.of(partition)).get(partition));
-    seek(partition, at(awaitTopicId(topics.requestId(topic)), first));
+    seek(partition, positionAt(awaitTopicId(topics.requestId(topic)), first));
   }
 
-  /** A running consumer keeps its offsets when its topic is recreated, and does not report it. */
+  /** Detects a recreated topic, in which Kafka's consumer would silently keep its old offsets. */
   private void checkTopicId() {
     Future<String> request = topicIdRequest;
     if (request == null) {
@@ -276,13 +278,13 @@ final class KafkaSubscription implements Subscription {
     } catch (org.apache.kafka.common.errors.TimeoutException e) {
       return 0;
     } catch (OffsetOutOfRangeException e) {
-      lostPositions.add(
-          e); // Reported by the next poll, so that the polled records are not dropped.
+      // The next poll reports it, so that the records of this poll are not dropped.
+      lostPositions.add(e);
       return 0;
     }
   }
 
-  private static Position at(String topicId, long offset) {
+  private static Position positionAt(String topicId, long offset) {
     return new Position(topicId, NO_EPOCH, offset, offset);
   }
 
@@ -318,7 +320,7 @@ final class KafkaSubscription implements Subscription {
         next);
   }
 
-  /** Decoding replaces invalid bytes, which would make different binary ids equal. */
+  /** Returns text as it is and other bytes in hex, so that different binary ids stay different. */
   private static String string(byte[] bytes) {
     String decoded = new String(bytes, UTF_8);
     boolean isText =

@@ -18,7 +18,7 @@ final class OutboxTables {
   /** A round can exceed this size by one message. */
   private static final int MAX_ROUND_BYTES = 4 << 20;
 
-  private static final int PURGED_ROWS = 5_000;
+  private static final int ROWS_PER_PURGE = 5_000;
   private static final String BACKLOG =
       """
       SELECT count(*) AS messages, min(written_at) AS oldest, count(failure) AS dead FROM (
@@ -177,8 +177,9 @@ final class OutboxTables {
   }
 
   /**
-   * Marks sent messages as unsent, and returns their number. Ending the lease keeps an in-flight
-   * message unsent, too, so that it follows the older ones again and remains the last.
+   * Marks sent messages as unsent, and returns their number. It also ends the lease, so that a
+   * batch in flight is not marked as sent. That batch is then sent again after the older messages,
+   * and each key still ends with its newest message.
    */
   long replay(String topic, Instant since) {
     return database.transaction(
@@ -190,10 +191,10 @@ final class OutboxTables {
         });
   }
 
-  /** Deletes some messages that were sent before the retention time, and returns if more remain. */
+  /** Deletes some sent messages that are older than the retention; true if more may remain. */
   boolean purge(Duration retention) {
     long millis = retention.toMillis();
-    return database.update("delete old messages", PURGE, millis, PURGED_ROWS) == PURGED_ROWS;
+    return database.update("delete old messages", PURGE, millis, ROWS_PER_PURGE) == ROWS_PER_PURGE;
   }
 
   OutboxBacklog backlog(Instant now) {
@@ -230,7 +231,7 @@ final class OutboxTables {
   private int unblockKeys(@Nullable String id, @Nullable String discardedId) {
     String dead =
         " FROM ashlar_outbox_held WHERE failure IS NOT NULL AND id::text = coalesce(?, id::text)";
-    // Excludes a claim, which could otherwise set a message aside behind a key that is free again.
+    // Locks the leases. A concurrent claim could set a message aside behind a key that is now free.
     String lock = "UPDATE ashlar_outbox_lease SET token = token";
     // A waiting message can have the id of the discarded one, through its idempotency key.
     String requeue =

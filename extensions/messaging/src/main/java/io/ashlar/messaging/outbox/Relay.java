@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Relay {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
   private static final int SENDERS = 4;
-  private static final Duration SHUTDOWN = Duration.ofSeconds(10);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
 
@@ -53,7 +53,7 @@ final class Relay {
   private final LongAdder failures = new LongAdder();
 
   /** Whether rows are likely to appear soon. Set by any thread, cleared by the poller. */
-  private volatile boolean isBusy;
+  private volatile boolean isCommitExpected;
 
   private volatile boolean isStarted;
 
@@ -61,12 +61,12 @@ final class Relay {
   private long pauseNanos;
   private Deadline nextPurge = Waits.passed();
 
-  /** The state of a topic. The poller sets {@code isTaken}, and the sender clears it. */
+  /** The state of a topic. The poller sets {@code hasSender}; the sender clears it when done. */
   private final class Topic {
     final String name;
     final TopicRelay relay;
     final FailureLog failureLog;
-    volatile boolean isTaken;
+    volatile boolean hasSender;
     volatile Deadline backoff = Waits.passed();
     volatile Deadline idleTimeout = Waits.after(IDLE_TIMEOUT);
 
@@ -99,31 +99,31 @@ final class Relay {
 
   /** Makes the poller look again soon, and then at growing intervals. */
   void expectCommit() {
-    if (!isBusy) {
-      isBusy = true;
+    if (!isCommitExpected) {
+      isCommitExpected = true;
       poller.wake();
     }
   }
 
   private long poll() {
     poller.pause(lingerNanos); // Gives the writer time to commit, and lets batches form under load.
-    pauseNanos = isBusy ? 0 : Math.min(pollNanos, Math.max(lingerNanos, 2 * pauseNanos));
-    isBusy = false;
+    pauseNanos = isCommitExpected ? 0 : Math.min(pollNanos, Math.max(lingerNanos, 2 * pauseNanos));
+    isCommitExpected = false;
     List<String> withWork = new ArrayList<>(tables.topicsWithWork());
     Collections.shuffle(withWork);
     for (String found : withWork) {
       Topic topic = topics.computeIfAbsent(found, absent -> new Topic(found, name));
       topic.idleTimeout = Waits.after(IDLE_TIMEOUT);
-      if (topic.isTaken) {
+      if (topic.hasSender) {
         topic.relay.keepLease();
-      } else if (topic.backoff.hasPassed() && routes.has(found) && hasSenderFor(topic)) {
-        topic.isTaken = true;
+      } else if (topic.backoff.hasPassed() && routes.has(found) && mayTakeSender(topic)) {
+        topic.hasSender = true;
         waiting.add(topic);
         senders.forEach(Loop::wake);
       }
     }
     for (Topic topic : List.copyOf(topics.values())) {
-      if (topic.idleTimeout.hasPassed() && !topic.isTaken) {
+      if (topic.idleTimeout.hasPassed() && !topic.hasSender) {
         topics.remove(topic.name);
         topic.relay.release();
       }
@@ -135,10 +135,10 @@ final class Relay {
   }
 
   /** Failing topics share one sender, because each of their attempts can block for seconds. */
-  private boolean hasSenderFor(Topic topic) {
+  private boolean mayTakeSender(Topic topic) {
     return !topic.failureLog.isFailing()
         || topics.values().stream()
-            .noneMatch(other -> other.isTaken && other.failureLog.isFailing());
+            .noneMatch(other -> other.hasSender && other.failureLog.isFailing());
   }
 
   private long sendWaiting() {
@@ -157,7 +157,7 @@ final class Relay {
       failures.increment();
       topic.backoff = Waits.after(Duration.ofNanos(Loop.backoffNanos(topic.failureLog.failed(e))));
     }
-    topic.isTaken = false;
+    topic.hasSender = false;
     if (hasProgressed) {
       expectCommit();
     }
@@ -178,7 +178,7 @@ final class Relay {
         lines.add("topic " + topic.name + " has no route in this instance");
       } else if (topic.failureLog.isFailing()) {
         lines.add(topic.failureLog.toString());
-      } else if (topic.isTaken) {
+      } else if (topic.hasSender) {
         lines.add("topic " + topic.name + " is being sent");
       }
     }
@@ -186,7 +186,7 @@ final class Relay {
   }
 
   void stop() {
-    Loop.stop(Stream.concat(Stream.of(poller), senders.stream()).toList(), SHUTDOWN);
+    Loop.stop(Stream.concat(Stream.of(poller), senders.stream()).toList(), SHUTDOWN_TIMEOUT);
     // In a thread of its own, because a database that is down must not delay the shutdown.
     Thread releaser =
         Threads.daemon(

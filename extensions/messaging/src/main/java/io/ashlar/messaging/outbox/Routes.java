@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The destination of each topic. Thread-safe. */
 final class Routes {
-  /** Every broker takes this size, so the writer's transaction need not wait for its limit. */
+  /** Every broker accepts this size, so a writer need not ask the broker for its limit. */
   private static final int SMALL_BYTES = 2_048;
 
   private final Sender bus;

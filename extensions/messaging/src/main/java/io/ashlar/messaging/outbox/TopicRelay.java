@@ -93,7 +93,7 @@ final class TopicRelay {
     List<Claimed> claimed = tables.claim(held, successor, batchLimit);
     lease = successor;
     if (claimed.isEmpty() && !tables.renew(successor)) {
-      release();
+      release(); // The lease is lost. The next round tries to acquire it again.
       return true;
     }
     List<Claimed> batch = claimed.stream().filter(message -> message.envelope() != null).toList();

@@ -67,10 +67,10 @@ final class Lease {
     return finishBy;
   }
 
-  /** Unbinds the current thread, and returns whether it decides the outcome. */
+  /** Unbinds the current thread. Returns false if a timeout or an abort has come first. */
   synchronized boolean finish() {
     worker = null;
-    Thread.interrupted();
+    Thread.interrupted(); // A late interrupt must not reach the worker's next task.
     return abort();
   }
 
@@ -83,7 +83,8 @@ final class Lease {
   }
 
   /**
-   * Interrupts the handler if it is running, and returns whether the caller decides the outcome.
+   * Interrupts the handler if it is running. Returns true to the first caller only, which must then
+   * report the task's outcome.
    */
   synchronized boolean abort() {
     if (isDecided) {

@@ -36,11 +36,11 @@ final class QueueScript {
   /** The name in spans. */
   static final String SYSTEM = "redis";
 
-  private static final String TEXT = Resources.read(QueueScript.class, "queue.lua");
+  private static final String SOURCE = Resources.read(QueueScript.class, "queue.lua");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
-  private final String hash;
+  private final String sha1;
   private final String name;
   private final byte[][] keys;
 
@@ -53,8 +53,9 @@ final class QueueScript {
     this.name = name;
     StatefulRedisConnection<byte[], byte[]> first = connector.get();
     current = CompletableFuture.completedFuture(first);
-    hash = first.async().digest(TEXT);
+    sha1 = first.async().digest(SOURCE);
 
+    // 1 is the version of the format. The braces keep a queue's keys in one slot of a cluster.
     keys = new byte[][] {("ashlar:tasks:1:{" + name + "}").getBytes(UTF_8)};
   }
 
@@ -96,10 +97,10 @@ final class QueueScript {
             .toArray(byte[][]::new);
     String action = "run \"" + operation + "\" for the queue " + name + " in Redis";
     try {
-      return await(redis -> redis.evalsha(hash, ScriptOutputType.MULTI, keys, encoded), action);
+      return await(redis -> redis.evalsha(sha1, ScriptOutputType.MULTI, keys, encoded), action);
     } catch (MessagingException e) {
       if (e.getCause() instanceof RedisNoScriptException) { // The server is new or was restarted.
-        return await(redis -> redis.eval(TEXT, ScriptOutputType.MULTI, keys, encoded), action);
+        return await(redis -> redis.eval(SOURCE, ScriptOutputType.MULTI, keys, encoded), action);
       }
       throw e;
     }

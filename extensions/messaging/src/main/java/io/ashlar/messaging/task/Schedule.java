@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The times of a recurring task. Immutable. */
+/** The times at which a recurring task is due. Immutable. */
 public final class Schedule {
   private final String description;
   private final Function<Instant, @Nullable Instant> next;
@@ -55,20 +55,21 @@ public final class Schedule {
         .map(exact -> exact.minusNanos(1).truncatedTo(ChronoUnit.MILLIS).plusMillis(1));
   }
 
-  /** Returns the latest time after {@code last} and up to {@code now}. */
+  /** Returns the latest due time after {@code last} and up to {@code now}. */
   Optional<Instant> due(Instant last, Instant now) {
     Optional<Instant> due = next(last).filter(time -> !time.isAfter(now));
     if (due.isEmpty()) {
       return due;
     }
-    // Bisects, because an outage can span millions of times. None lies after "none" up to now.
+    // Bisects, because millions of runs can have been missed during an outage. The result is at
+    // least latest and at most upperBound.
     Instant latest = due.get();
-    Instant none = now;
-    while (latest.isBefore(none)) {
-      Instant middle = latest.plusMillis(Duration.between(latest, none).toMillis() / 2);
+    Instant upperBound = now;
+    while (latest.isBefore(upperBound)) {
+      Instant middle = latest.plusMillis(Duration.between(latest, upperBound).toMillis() / 2);
       Instant later = next(middle).filter(time -> !time.isAfter(now)).orElse(null);
       if (later == null) {
-        none = middle;
+        upperBound = middle;
       } else {
         latest = later;
       }

@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enqueues the times of schedules. Every instance has one, and no leader is needed.
+ * Submits a task whenever one of the recurring schedules is due. Every instance of the application
+ * runs a scheduler, and no leader is needed.
  *
- * <p>Redis keeps a watermark for each schedule: the last time that was enqueued. One script moves
- * it by compare-and-set and enqueues the task, so each time is enqueued once. The watermark only
- * grows, so a clock that is set back repeats nothing.
+ * <p>Redis keeps a watermark for each schedule: the due time of the last run that was submitted.
+ * One script moves the watermark by compare-and-set and submits the task, so each run is submitted
+ * once. The watermark only grows, so a clock that is set back repeats nothing.
  *
- * <p>While releases overlap, instances can have different expressions for one schedule. Only the
- * one that was registered last fires. Its instances renew it like a lease, so if they all stop, the
- * remaining expression takes over from their last renewal.
+ * <p>During a rolling deployment, old and new instances can have different cron expressions for one
+ * schedule. Only the expression that was registered last is active. Its instances renew it like a
+ * lease. If they all stop, the other expression takes over from the time of their last renewal.
  */
 final class Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
@@ -35,7 +36,7 @@ final class Scheduler {
   /** Bounds the effect of a jump of Redis's clock on a long wait. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
-  /** How long an expression stays valid without a renewal. */
+  /** How long an expression stays active without a renewal. It survives two missed ones. */
   private static final Duration EXPIRY = MAX_PAUSE.multipliedBy(3);
 
   private final QueueScript script;
@@ -50,15 +51,15 @@ final class Scheduler {
     final Schedule schedule;
     final byte[] payload;
     final TaskOptions options;
-    Deadline nextLook = Waits.passed();
+    Deadline nextCheck = Waits.passed();
 
-    /** Redis's time at the first look; empty before it. */
-    String registered = "";
+    /** Redis's time in microseconds when this instance first checked the schedule, or empty. */
+    String registeredAt = "";
 
     /** The expression of another instance that fires instead of this one. */
     volatile @Nullable String supersededBy;
 
-    /** Replaces the watermark if Redis has none, also after it has lost its data. */
+    /** The watermark as it was last read. It restores the one in Redis if Redis loses its data. */
     volatile @Nullable Instant watermark;
 
     Entry(Schedule schedule, byte[] payload, TaskOptions options) {
@@ -95,14 +96,14 @@ final class Scheduler {
     RuntimeException failure = null;
     for (Map.Entry<String, Entry> named : entries.entrySet()) {
       Entry entry = named.getValue();
-      if (entry.nextLook.hasPassed()) {
+      if (entry.nextCheck.hasPassed()) {
         try {
-          entry.nextLook = Waits.after(advance(named.getKey(), entry));
+          entry.nextCheck = Waits.after(submitIfDue(named.getKey(), entry));
         } catch (RuntimeException e) {
-          failure = e; // A function that throws must not stop the other schedules.
+          failure = e; // One schedule's failure must not stop the others.
         }
       }
-      pause = Math.min(pause, entry.nextLook.leftNanos());
+      pause = Math.min(pause, entry.nextCheck.leftNanos());
     }
     if (failure != null) {
       throw failure;
@@ -110,32 +111,33 @@ final class Scheduler {
     return pause;
   }
 
-  /** Enqueues a time if one is due, and returns when to look again. */
-  private Duration advance(String name, Entry entry) {
+  /** Submits a run if one is due, and returns the time until the next check. */
+  private Duration submitIfDue(String name, Entry entry) {
     String expression = entry.schedule.toString();
     Instant known = entry.watermark;
-    Object initial = known == null ? "" : known.toEpochMilli();
+    Object fallbackWatermark = known == null ? "" : known.toEpochMilli();
     QueueScript.Reply reply =
         script.run(
-            "watermark", List.of(name, expression, initial, entry.registered, EXPIRY.toMillis()));
+            "watermark",
+            List.of(name, expression, fallbackWatermark, entry.registeredAt, EXPIRY.toMillis()));
     Instant now = Instant.ofEpochMilli(reply.number());
-    Instant last = Instant.ofEpochMilli(reply.number());
-    entry.registered = reply.string();
-    String valid = reply.string();
-    entry.watermark = last;
+    Instant watermark = Instant.ofEpochMilli(reply.number());
+    entry.registeredAt = reply.string();
+    String active = reply.string();
+    entry.watermark = watermark;
 
-    if (!valid.equals(expression)) {
-      if (!valid.equals(entry.supersededBy)) {
+    if (!active.equals(expression)) {
+      if (!active.equals(entry.supersededBy)) {
         LOG.warn(
-            "schedule {}: {} is superseded by {} of another instance", name, expression, valid);
+            "schedule {}: {} is superseded by {} of another instance", name, expression, active);
       }
-      entry.supersededBy = valid;
-      return pause(entry.schedule.next(now), now);
+      entry.supersededBy = active;
+      return pauseUntil(entry.schedule.next(now), now);
     }
     entry.supersededBy = null;
-    Instant due = entry.schedule.due(last, now).orElse(null);
+    Instant due = entry.schedule.due(watermark, now).orElse(null);
     if (due == null) {
-      return pause(entry.schedule.next(last), now);
+      return pauseUntil(entry.schedule.next(watermark), now);
     }
     String id = name + "@" + due;
     List<Object> arguments =
@@ -143,19 +145,20 @@ final class Scheduler {
             List.of(
                 name,
                 expression,
-                last.toEpochMilli(),
+                watermark.toEpochMilli(),
                 due.toEpochMilli(),
                 entry.schedule.mayOverlap()));
     arguments.addAll(
         submitter.arguments(id, entry.payload, entry.options.withId(id).withTime(due)));
-    if (script.run("fire", arguments).hasNext()) {
-      return Collections.min(List.of(pollInterval, MAX_PAUSE)); // The previous run is unfinished.
+    boolean isPreviousRunUnfinished = script.run("fire", arguments).hasNext();
+    if (isPreviousRunUnfinished) {
+      return Collections.min(List.of(pollInterval, MAX_PAUSE));
     }
     onFired.run();
     return Duration.ZERO;
   }
 
-  private static Duration pause(Optional<Instant> next, Instant now) {
+  private static Duration pauseUntil(Optional<Instant> next, Instant now) {
     Duration wait = next.map(time -> Duration.between(now, time)).orElse(MAX_PAUSE);
     return Collections.min(List.of(wait, MAX_PAUSE));
   }

@@ -14,7 +14,10 @@ import java.util.UUID;
 
 /** Puts tasks into Redis, for the application and for the relay of an outbox. Thread-safe. */
 final class Submitter implements Sender {
-  /** Covers a command that Lettuce sends again after it has reconnected. */
+  /**
+   * How long Redis remembers an id that was generated here. The only duplicate of such a task is a
+   * command that Lettuce sends again after it has reconnected.
+   */
   private static final Duration GENERATED_ID_RETENTION = Duration.ofMinutes(1);
 
   /** Bounds the time for which one call blocks Redis. */
@@ -72,14 +75,14 @@ final class Submitter implements Sender {
   /** Returns what the function {@code submit} of the script reads. */
   List<Object> arguments(String id, byte[] payload, TaskOptions options) {
     Map<String, String> values = options.values();
-    Duration keep =
+    Duration idRetention =
         values.containsKey(TaskOptions.ID)
             ? retention
             : Collections.min(List.of(retention, GENERATED_ID_RETENTION));
     return List.of(
         id,
         payload,
-        keep.toMillis(),
+        idRetention.toMillis(),
         values.getOrDefault(TaskOptions.AT, ""),
         values.getOrDefault(TaskOptions.DELAY, "0"),
         TaskHeaders.encode(values));

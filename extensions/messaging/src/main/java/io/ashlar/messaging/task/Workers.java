@@ -43,20 +43,22 @@ import org.slf4j.MDC;
 final class Workers<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
+  /** The workers are kept supplied with tasks for this long. */
   private static final long PREFETCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private static final int MAX_PREFETCHED = 256;
   private static final int MAX_PREFETCHED_BYTES = 4 << 20;
   private static final Duration MAX_PREFETCH_WAIT = Duration.ofMillis(500);
   private static final int RENEWALS_PER_LEASE = 3;
 
-  /** The weight of the old mean is {@code 1 - 1/SMOOTHING}. */
+  /** Each task moves the mean by {@code 1/SMOOTHING} of the distance to its own duration. */
   private static final int SMOOTHING = 4;
 
   private final String name;
   private final QueueScript script;
   private final @Nullable TaskHandler<T> handler;
   private final QueueSettings<T> settings;
-  private final Duration renewal;
+  private final Duration renewalInterval;
   private final Loop dispatcher;
 
   /** Runs on its own thread, because the dispatcher can be waiting for an unreachable Redis. */
@@ -79,7 +81,10 @@ final class Workers<T> {
   private final LongAdder fenced = new LongAdder();
   private final LongAdder handlerNanos = new LongAdder();
 
-  /** Written by all workers; a lost update does no harm. */
+  /**
+   * The moving average of a task's duration. It starts high, so that nothing is prefetched at
+   * first. Written by all workers; a lost update does no harm.
+   */
   private volatile long meanNanos = TimeUnit.SECONDS.toNanos(1);
 
   private volatile boolean isStopping;
@@ -113,7 +118,7 @@ final class Workers<T> {
     this.handler = handler;
     name = "queue " + settings.name();
     this.settings = settings;
-    renewal = settings.lease().dividedBy(RENEWALS_PER_LEASE);
+    renewalInterval = settings.lease().dividedBy(RENEWALS_PER_LEASE);
     dispatcher = new Loop("dispatcher of " + name, new Dispatcher());
     leaseWatcher = new Loop("leases of " + name, this::giveUpExpiredLeases);
     for (int i = 0; handler != null && i < settings.concurrency(); i++) {
@@ -134,7 +139,7 @@ final class Workers<T> {
   }
 
   private long giveUpExpiredLeases() {
-    long pause = renewal.toNanos();
+    long pause = renewalInterval.toNanos();
     for (Lease task : running) {
       long left = task.validUntil.leftNanos();
       if (left <= 0) {
@@ -232,12 +237,12 @@ final class Workers<T> {
             .forEach(task -> reports.add(new Report(task, Action.RENEW)));
       }
       reports.addAll(unreported);
-      Deadline following = isRenewing ? Waits.after(renewal) : nextRenewal;
-      int wanted = wanted();
+      Deadline renewalAfterThis = isRenewing ? Waits.after(renewalInterval) : nextRenewal;
+      int wanted = countTasksToClaim();
       if (wanted > 0 || !reports.isEmpty()) {
         exchange(reports, wanted);
       }
-      nextRenewal = following;
+      nextRenewal = renewalAfterThis;
       return Math.min(settings.pollInterval().toNanos(), nextRenewal.leftNanos());
     }
 
@@ -255,7 +260,7 @@ final class Workers<T> {
       }
     }
 
-    private int wanted() {
+    private int countTasksToClaim() {
       if (isStopping
           || waiting.stream().mapToLong(task -> task.payload.length).sum() > MAX_PREFETCHED_BYTES) {
         return 0;
@@ -266,7 +271,8 @@ final class Workers<T> {
     }
 
     /**
-     * If this fails, the outcomes stay in {@link #unreported}. Their tokens make a repetition safe.
+     * Sends the reports and claims tasks in one call. If it fails, the outcomes stay in {@link
+     * #unreported}. Their tokens make a repetition safe.
      */
     private void exchange(List<Report> reports, int wanted) {
       List<Object> arguments =
@@ -278,19 +284,20 @@ final class Workers<T> {
             List.of(
                 task.id, task.token, report.action(), report.delayMillis(), report.description()));
       }
-      Deadline validUntil = Waits.after(settings.lease()); // Redis starts its clock later.
+      // Computed before the call, so that the lease ends here no later than it does in Redis.
+      Deadline validUntil = Waits.after(settings.lease());
       QueueScript.Reply reply = script.run("exchange", arguments);
       reports.forEach(report -> report.lease().validUntil = validUntil);
       while (reply.hasNext()) {
         switch (reply.string()) {
           case "claimed" ->
-              claimed(
+              onClaimed(
                   new Lease(
                       reply,
                       validUntil,
                       settings.timeout(),
-                      Collections.min(List.of(MAX_PREFETCH_WAIT, renewal))));
-          case "fenced" -> fenced(reply.string(), reply.number());
+                      Collections.min(List.of(MAX_PREFETCH_WAIT, renewalInterval))));
+          case "fenced" -> onFenced(reply.string(), reply.number());
           case "dead" -> {
             DeadLetter task = reply.deadTask();
             logDeadLetter(task.id(), task.attempts(), task.failure(), null);
@@ -302,20 +309,20 @@ final class Workers<T> {
                   reply.string());
         }
       }
-      unreported.forEach(this::recorded);
+      unreported.forEach(this::onRecorded);
       unreported.clear();
       if (!waiting.isEmpty()) {
         threads.forEach(Loop::wake);
       }
     }
 
-    private void claimed(Lease task) {
+    private void onClaimed(Lease task) {
       held.put(task.token, task);
       load.incrementAndGet();
       waiting.add(task);
     }
 
-    private void fenced(String id, long token) {
+    private void onFenced(String id, long token) {
       Lease lost = held.remove(token);
       if (lost != null) {
         lost.abort();
@@ -324,7 +331,7 @@ final class Workers<T> {
       }
     }
 
-    private void recorded(Report report) {
+    private void onRecorded(Report report) {
       Lease task = report.lease();
       if (held.remove(task.token) == null) {
         return;
@@ -333,11 +340,11 @@ final class Workers<T> {
         completed.increment();
       } else if (report.action() != Action.RELEASE) {
         failures.increment();
-        TraceParent.logIn(task.traceparent, () -> recordedFailure(report));
+        TraceParent.logIn(task.traceparent, () -> logFailure(report));
       }
     }
 
-    private void recordedFailure(Report report) {
+    private void logFailure(Report report) {
       Lease task = report.lease();
       if (report.action() == Action.RETRY) {
         LOG.warn(

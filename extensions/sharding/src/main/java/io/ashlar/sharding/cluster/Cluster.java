@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.schema.Catalog;
 import io.ashlar.sharding.schema.SchemaCheck;
 import io.ashlar.sharding.schema.Table;
@@ -97,7 +98,7 @@ public final class Cluster {
       throw Errors.invalid(
           "Shard %s is not among those of %s: %s. Add it to the builder of every instance."
               .formatted(shard, name, pools.keySet()),
-          "F0000");
+          SqlStates.CONFIG_FILE_ERROR);
     }
     return pool;
   }
@@ -137,7 +138,9 @@ public final class Cluster {
   /** Holds a bucket in a transaction that the caller controls. */
   public void hold(Connection connection, int bucket) throws SQLException {
     if (connection.getAutoCommit()) {
-      throw Errors.invalid("A key is held only in a transaction. Turn autoCommit off.", "25P01");
+      throw Errors.invalid(
+          "A key is held only in a transaction. Turn autoCommit off.",
+          SqlStates.NO_ACTIVE_SQL_TRANSACTION);
     }
     routed.increment();
     if (!tryHold(connection, bucket, map())) {
@@ -151,10 +154,11 @@ public final class Cluster {
     try {
       hold = Fence.hold(connection, bucket, used);
     } catch (SQLException e) {
-      if (!Errors.state(e).equals("40001")) {
+      if (!Errors.state(e).equals(SqlStates.SERIALIZATION_FAILURE)) {
         throw e;
       }
-      // Above READ COMMITTED, the bucket has changed since the snapshot. A new one shows its map.
+      // The bucket has changed since this transaction's snapshot, which is an error above READ
+      // COMMITTED. Only a new transaction can read the new map.
       connection.rollback();
       adopt(ShardMap.read(connection), connection);
       return false;
@@ -266,14 +270,14 @@ public final class Cluster {
       throw Errors.invalid(
           "None of the sharded tables %s exists with the declared key. Create them with migrate(...)."
               .formatted(declarations.keys().keySet()),
-          "42P01");
+          SqlStates.UNDEFINED_TABLE);
     }
     int bucket = table.bucketOf(key);
     if (bucket < 0) {
       throw Errors.invalid(
           "The %s %s is not a shard key of type %s."
               .formatted(key.getClass().getSimpleName(), key, table.keyType()),
-          "22023");
+          SqlStates.INVALID_PARAMETER_VALUE);
     }
     return bucket;
   }

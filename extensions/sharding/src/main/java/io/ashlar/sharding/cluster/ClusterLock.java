@@ -17,7 +17,6 @@ import java.util.TreeSet;
  * so no shard is special, and it is released when its process dies. Not thread-safe.
  */
 public final class ClusterLock implements AutoCloseable {
-  private static final long KEY = Jdbc.INSTALL_LOCK + 3;
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final List<Connection> connections = new ArrayList<>();
@@ -32,7 +31,8 @@ public final class ClusterLock implements AutoCloseable {
       for (String shard : new TreeSet<>(cluster.configured())) { // One order, so no deadlock.
         lock.take(cluster.borrow(shard), deadline);
       }
-      // This fails for a shard that is not configured, so any two holders share all current shards.
+      // Fails if the map has a shard that is not configured here. So every holder has locked all
+      // current shards, and two holders cannot overlook each other.
       cluster.refresh();
       return lock;
     } catch (SQLException | RuntimeException e) {
@@ -44,7 +44,7 @@ public final class ClusterLock implements AutoCloseable {
   /** Polls, because a waiting statement would block the holder's CREATE INDEX CONCURRENTLY. */
   private void take(Connection connection, Deadline deadline) throws SQLException {
     connections.add(connection);
-    while (!Jdbc.exists(connection, "SELECT WHERE pg_try_advisory_lock(?)", KEY)) {
+    while (!Jdbc.exists(connection, "SELECT WHERE pg_try_advisory_lock(?)", Jdbc.CLUSTER_LOCK)) {
       if (deadline.hasPassed()) {
         connections.remove(connections.size() - 1).close();
         throw Errors.unavailable(
@@ -57,7 +57,8 @@ public final class ClusterLock implements AutoCloseable {
   @Override
   public void close() {
     for (Connection connection : connections) {
-      Jdbc.closeQuietly(() -> Jdbc.update(connection, "SELECT pg_advisory_unlock(?)", KEY));
+      Jdbc.closeQuietly(
+          () -> Jdbc.update(connection, "SELECT pg_advisory_unlock(?)", Jdbc.CLUSTER_LOCK));
       Jdbc.closeQuietly(connection);
     }
   }

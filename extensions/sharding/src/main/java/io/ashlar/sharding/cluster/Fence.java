@@ -2,6 +2,7 @@ package io.ashlar.sharding.cluster;
 
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -62,7 +63,7 @@ public final class Fence {
 
   /** Returns whether a query has failed its {@link #VERSION_GUARD}. */
   public static boolean hasOtherVersion(SQLException failure) {
-    return Errors.state(failure).equals("AS002");
+    return Errors.state(failure).equals(SqlStates.OTHER_MAP_VERSION);
   }
 
   /**

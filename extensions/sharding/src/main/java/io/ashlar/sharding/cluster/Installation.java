@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -80,7 +81,7 @@ public final class Installation {
           if (row.getInt(3) > FORMAT) {
             throw Errors.invalid(
                 "Shard " + shard + " has the format " + row.getInt(3) + ". Upgrade Ashlar.",
-                "F0000");
+                SqlStates.CONFIG_FILE_ERROR);
           }
           if (!row.getString(1).equals(shard)) {
             throw mismatch("The database given as " + shard + " is the shard " + row.getString(1));
@@ -97,7 +98,7 @@ public final class Installation {
       throw Errors.invalid(
           "Shard %s has the encoding and locale %s. All shards need UTF8 and the same locale; the first has %s."
               .formatted(shard, actual, expected),
-          "F0000");
+          SqlStates.CONFIG_FILE_ERROR);
     }
     installBarrier(pool);
     Jdbc.install(pool, "marker", readScript());
@@ -120,7 +121,8 @@ public final class Installation {
   }
 
   private static SQLException mismatch(String problem) {
-    return Errors.invalid(problem + ". Check the names and URLs of the shards.", "F0000");
+    return Errors.invalid(
+        problem + ". Check the names and URLs of the shards.", SqlStates.CONFIG_FILE_ERROR);
   }
 
   /**

@@ -105,11 +105,11 @@ public record ShardMap(
     Move done = requireNonNull(move);
     List<String> next = new ArrayList<>(owners);
     done.buckets().stream().forEach(bucket -> next.set(bucket, done.copy()));
-    return new ShardMap(version + 1, shards, next, new Move(done.buckets(), mover(), false));
+    return new ShardMap(version + 1, shards, next, new Move(done.buckets(), moveSource(), false));
   }
 
   /** Returns the owner of the buckets that move. */
-  public String mover() {
+  public String moveSource() {
     return owners.get(requireNonNull(move).buckets().nextSetBit(0));
   }
 
@@ -133,8 +133,9 @@ public record ShardMap(
   }
 
   /**
-   * Reads the map that describes a shard's rows. That is its stored map, unless it was ready for a
-   * switch that has happened according to this map.
+   * Reads the map that describes the rows which a shard really has. Usually that is its stored map.
+   * But the target of a move learns of the switch after the source. If the target was ready for the
+   * switch, and this map shows that it has happened, the result includes it.
    */
   public ShardMap readActual(String shard, Connection connection) throws SQLException {
     return actual(shard, read(connection), connection);

@@ -18,26 +18,29 @@ import org.jspecify.annotations.Nullable;
  * frameworks translate them. Their cause tells a retry or a circuit breaker what they mean.
  */
 public final class Errors {
-  private static final String UNKNOWN_OUTCOME = "08007";
-
   private Errors() {}
 
   /** Returns the rejection of a statement, schema or move that is outside the contract. */
   public static SQLException rejected(String reason, String wayOut) {
     String message = reason + ". " + wayOut + ".";
     return new SQLFeatureNotSupportedException(
-        message, "0A000", new Classified(message, FailureKind.REJECTED, null));
+        message,
+        SqlStates.FEATURE_NOT_SUPPORTED,
+        new Classified(message, FailureKind.REJECTED, null));
   }
 
   /** Returns whether a connection was lost. */
   private static boolean isConnectionLost(SQLException failure) {
     String state = state(failure);
-    return (state.startsWith("08") || state.startsWith("57P")) && !state.equals(UNKNOWN_OUTCOME);
+    // Class 08 is a connection exception, and 57P is a shutdown of the server.
+    return (state.startsWith("08") || state.startsWith("57P"))
+        && !state.equals(SqlStates.TRANSACTION_RESOLUTION_UNKNOWN);
   }
 
   /** Returns whether a statement gave up waiting for a lock, or was chosen to end a deadlock. */
   public static boolean isLockFailure(SQLException failure) {
-    return Set.of("55P03", "40P01").contains(state(failure));
+    return Set.of(SqlStates.LOCK_NOT_AVAILABLE, SqlStates.DEADLOCK_DETECTED)
+        .contains(state(failure));
   }
 
   /** Returns an error that a retry does not cure. */
@@ -49,19 +52,25 @@ public final class Errors {
   /** Returns the failure of an operation that had no effect and may be retried. */
   public static SQLException unavailable(String message, @Nullable Throwable cause) {
     return new SQLTransientConnectionException(
-        message, "08001", new Classified(message, FailureKind.UNAVAILABLE, cause));
+        message,
+        SqlStates.UNABLE_TO_CONNECT,
+        new Classified(message, FailureKind.UNAVAILABLE, cause));
   }
 
   /** Returns the failure of a transaction that must be rolled back and may be retried. */
   public static SQLException conflict(String message) {
     return new SQLTransactionRollbackException(
-        message, "40001", new Classified(message, FailureKind.UNAVAILABLE, null));
+        message,
+        SqlStates.SERIALIZATION_FAILURE,
+        new Classified(message, FailureKind.UNAVAILABLE, null));
   }
 
   /** Returns the failure of a write that may have committed, and must not be retried blindly. */
   public static SQLException uncertain(String message, @Nullable Throwable cause) {
     return new SQLNonTransientException(
-        message, UNKNOWN_OUTCOME, new Classified(message, FailureKind.UNCERTAIN, cause));
+        message,
+        SqlStates.TRANSACTION_RESOLUTION_UNKNOWN,
+        new Classified(message, FailureKind.UNCERTAIN, cause));
   }
 
   /** Returns a failure of a commit, marked as uncertain if the connection was lost. */
@@ -79,8 +88,8 @@ public final class Errors {
   /** Returns the same failure with the name of its shard. */
   public static SQLException onShard(String shard, SQLException failure) {
     String message = "Shard " + shard + ": " + failure.getMessage();
-    return state(failure).equals("57014")
-        ? new SQLTimeoutException(message, "57014", failure)
+    return state(failure).equals(SqlStates.QUERY_CANCELED)
+        ? new SQLTimeoutException(message, SqlStates.QUERY_CANCELED, failure)
         : new SQLException(message, failure.getSQLState(), failure);
   }
 

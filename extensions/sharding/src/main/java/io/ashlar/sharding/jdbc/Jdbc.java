@@ -12,8 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs this module's internal statements and transactions. */
 public final class Jdbc {
-  /** The key of the advisory lock under which tables are created. */
+  // The keys of this module's advisory locks. Their first six bytes spell "ashlar".
+
+  /** Held while a shard is set up, and while its tables get their fences. */
   public static final long INSTALL_LOCK = 0x6173686c61720001L;
+
+  /** Held while this module's own tables are created. */
+  private static final long CREATE_TABLES_LOCK = 0x6173686c61720002L;
+
+  /** Held during a migration or a rebalancing. */
+  public static final long CLUSTER_LOCK = 0x6173686c61720004L;
 
   /** Makes the current transaction's commit wait for the disk, whatever the server's default is. */
   public static final String DURABLE =
@@ -143,7 +151,7 @@ public final class Jdbc {
           String find =
               "SELECT 1 FROM pg_tables WHERE schemaname = 'ashlar_sharding' AND tablename = ?";
           if (!exists(connection, find, lastTable)) {
-            update(connection, "SELECT pg_advisory_xact_lock(" + (INSTALL_LOCK + 1) + ")");
+            update(connection, "SELECT pg_advisory_xact_lock(" + CREATE_TABLES_LOCK + ")");
             execute(connection, "CREATE SCHEMA IF NOT EXISTS ashlar_sharding; " + ddl);
           }
           return true;

@@ -23,7 +23,7 @@ public final class SqlWaits {
   /** Restores the interrupt flag, and returns the exception to throw. */
   public static SQLException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
-    return new SQLException("Interrupted while waiting", "57014", cause);
+    return new SQLException("Interrupted while waiting", SqlStates.QUERY_CANCELED, cause);
   }
 
   /** Waits some seconds for a thread to end. */

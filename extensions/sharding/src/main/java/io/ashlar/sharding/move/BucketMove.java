@@ -10,6 +10,7 @@ import io.ashlar.sharding.cluster.Fence;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import io.ashlar.sharding.schema.Table;
 import java.sql.Connection;
@@ -47,6 +48,12 @@ public final class BucketMove {
   private static final Duration POLL = Duration.ofMillis(2);
   private static final Duration SLOW_POLL = Duration.ofMillis(20);
 
+  /** A pause begins only if the target catches up within this time, so that the pause is short. */
+  private static final Duration MAX_CATCH_UP = Duration.ofSeconds(1);
+
+  /** How long after the end of a pause the server frees the writers if this process has frozen. */
+  private static final Duration FREEZE_GRACE = Duration.ofSeconds(10);
+
   private final Cluster cluster;
   private final MoveRecovery recovery;
   private final SchemaDigest schema;
@@ -62,6 +69,7 @@ public final class BucketMove {
   /** What the move is waiting for, to explain a timeout. */
   private String activity = "";
 
+  /** Work that runs during a pause, on connections to the source and the target. */
   private interface Step {
     /** Returns whether the step has succeeded. */
     boolean run(Connection from, Connection to, Deadline endOfPause) throws SQLException;
@@ -100,7 +108,7 @@ public final class BucketMove {
       replicate(
           requireNonNull(settings.connectionInfo().apply(source), "connectionInfo of " + source));
       rows = compare(replicas);
-      paused(replicas, (from, to, end) -> switchTo(copying.switched(), from, to, replicas, end));
+      runPaused(replicas, (from, to, end) -> switchTo(copying.switched(), from, to, replicas, end));
     } catch (SQLException | RuntimeException e) {
       boolean interrupted = Thread.interrupted();
       try {
@@ -198,15 +206,18 @@ public final class BucketMove {
           to,
           "CREATE SUBSCRIPTION ashlar_move CONNECTION %s PUBLICATION ashlar_move WITH (create_slot = false, slot_name = %s, synchronous_commit = on, disable_on_error = true)"
               .formatted(Jdbc.literal(connectionInfo), slot));
-      String own = MoveRecovery.SUBSCRIPTION + " AND ";
+      String ownSubscription = MoveRecovery.SUBSCRIPTION + " AND ";
+      // State 'r' means that a table's initial copy is complete.
       while (Jdbc.exists(
-          to, own + "s.oid IN (SELECT srsubid FROM pg_subscription_rel WHERE srsubstate <> 'r')")) {
+          to,
+          ownSubscription
+              + "s.oid IN (SELECT srsubid FROM pg_subscription_rel WHERE srsubstate <> 'r')")) {
         requireReplication(to);
         activity = "copying to " + target + "; check its log and max_logical_replication_workers";
         requireTime();
         SqlWaits.sleep(SLOW_POLL);
         // A table is ready only when the stream has passed the end of its copy.
-        Jdbc.with(cluster.pool(source), BucketMove::mark);
+        Jdbc.with(cluster.pool(source), BucketMove::writeMarker);
       }
     }
   }
@@ -215,7 +226,8 @@ public final class BucketMove {
   private void requireReplication(Connection to) throws SQLException {
     if (Jdbc.exists(to, MoveRecovery.SUBSCRIPTION + " AND NOT subenabled")) {
       throw Errors.invalid(
-          "Shard " + target + " cannot apply the rows. Its log has the reason.", "55000");
+          "Shard " + target + " cannot apply the rows. Its log has the reason.",
+          SqlStates.OBJECT_NOT_IN_PREREQUISITE_STATE);
     }
   }
 
@@ -224,7 +236,7 @@ public final class BucketMove {
     try {
       Connection to = cluster.pool(target).getConnection();
       try {
-        paused(replicas, (pausing, other, end) -> snapshot(from) && snapshot(to));
+        runPaused(replicas, (pausing, other, end) -> snapshot(from) && snapshot(to));
         long rows = 0;
         for (Table table : tables) {
           String query = table.checksumSql(buckets);
@@ -234,7 +246,7 @@ public final class BucketMove {
             throw Errors.invalid(
                 "The count and checksum of %s are %s on %s, but %s on %s. The move is undone."
                     .formatted(table.name(), expected, source, actual, target),
-                "XX001");
+                SqlStates.DATA_CORRUPTED);
           }
           rows += Long.parseLong(expected.substring(0, expected.indexOf(' ')));
         }
@@ -254,12 +266,12 @@ public final class BucketMove {
   }
 
   /** Runs a step while the moving buckets are not written, and are equal on both shards. */
-  private void paused(int replicas, Step step) throws SQLException {
+  private void runPaused(int replicas, Step step) throws SQLException {
     // Both are borrowed before the pause, in which blocked writers may exhaust the pools.
     try (Connection marker = Jdbc.open(cluster.pool(source));
         Connection to = Jdbc.open(cluster.pool(target))) {
       while (true) {
-        Deadline soon = Deadline.after(Duration.ofSeconds(1));
+        Deadline soon = Deadline.after(MAX_CATCH_UP);
         if (awaitCatchUp(marker, to, soon)
             && awaitReplicas(to, replicas, soon)
             && tryPause(marker, to, step)) {
@@ -279,11 +291,10 @@ public final class BucketMove {
     Deadline end = Deadline.after(maxPause);
     try {
       from.setAutoCommit(false);
-      // The second limit frees the writers if this process freezes.
       Jdbc.update(
           from,
           "SET LOCAL statement_timeout = %s; SET LOCAL idle_in_transaction_session_timeout = %s; SET LOCAL synchronous_commit = on"
-              .formatted(maxPause.toMillis(), maxPause.toMillis() + 10_000));
+              .formatted(maxPause.toMillis(), maxPause.plus(FREEZE_GRACE).toMillis()));
       activity = "waiting for long transactions on " + source + " to end; raise maxPause";
       Fence.pause(from, buckets);
       if (!awaitCatchUp(marker, to, end) || !step.run(from, to, end)) {
@@ -293,7 +304,8 @@ public final class BucketMove {
       return true;
     } catch (SQLException e) {
       boolean isTimeout =
-          Errors.state(e).equals("57014") && !Thread.currentThread().isInterrupted();
+          Errors.state(e).equals(SqlStates.QUERY_CANCELED)
+              && !Thread.currentThread().isInterrupted();
       if (isTimeout || Errors.isLockFailure(e)) {
         return false;
       }
@@ -310,7 +322,7 @@ public final class BucketMove {
    */
   private boolean awaitCatchUp(Connection from, Connection to, Deadline end) throws SQLException {
     activity = "waiting for " + target + " to catch up; check its log";
-    UUID id = mark(from);
+    UUID id = writeMarker(from);
     while (!Jdbc.exists(to, "SELECT FROM ashlar_sharding.marker WHERE id = ?", id)) {
       if (end.hasPassed()) {
         return false;
@@ -320,7 +332,7 @@ public final class BucketMove {
     return true;
   }
 
-  private static UUID mark(Connection connection) throws SQLException {
+  private static UUID writeMarker(Connection connection) throws SQLException {
     UUID id = UUID.randomUUID();
     Jdbc.update(connection, "INSERT INTO ashlar_sharding.marker VALUES (?)", id);
     return id;
@@ -329,7 +341,7 @@ public final class BucketMove {
   private void requireTime() throws SQLTimeoutException {
     if (deadline.hasPassed()) {
       throw new SQLTimeoutException(
-          "The move is undone. It exceeded maxWait while " + activity, "57014");
+          "The move is undone. It exceeded maxWait while " + activity, SqlStates.QUERY_CANCELED);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ashlar.sharding.cluster.Cluster;
 import io.ashlar.sharding.cluster.ShardMap;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import io.ashlar.sharding.schema.Catalog;
 import io.ashlar.sharding.schema.KeyType;
@@ -38,7 +39,7 @@ public final class MoveRecovery {
           KeyType.INTEGER,
           null);
 
-  /** Slots are named for the whole server, which may hold several shards. */
+  /** A slot's name includes the database, because several shards may share one server. */
   static final String SLOT =
       "SELECT 'ashlar_move_' || oid FROM pg_database WHERE datname = current_database()";
 
@@ -60,12 +61,13 @@ public final class MoveRecovery {
     tables = Stream.concat(catalog.tables().stream(), Stream.of(BARRIER)).toList();
   }
 
+  /** Undoes a move that has not switched yet, or completes one that has. Can be repeated. */
   public void settle() throws SQLException {
     ShardMap map = learnNewest();
     ShardMap.Move move = map.move();
     if (move != null && move.incoming()) {
       // The switch competes for the same version on the same shard, so only one of them happens.
-      write(map.mover(), map.with(new ShardMap.Move(move.buckets(), move.copy(), false)));
+      write(map.moveSource(), map.with(new ShardMap.Move(move.buckets(), move.copy(), false)));
       map = learnNewest();
       move = map.move();
     }
@@ -145,7 +147,7 @@ public final class MoveRecovery {
           "Shard %s is behind: it lacks %s buckets that moved to it after version %s of the shard map."
                   .formatted(shard, missing.cardinality(), actual.version())
               + " Restore it to a time after that move, or restore all shards to one time.",
-          "55000");
+          SqlStates.OBJECT_NOT_IN_PREREQUISITE_STATE);
     }
   }
 

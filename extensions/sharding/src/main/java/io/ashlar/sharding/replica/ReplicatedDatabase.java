@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.LifeCycle;
+import io.ashlar.sharding.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -90,7 +91,9 @@ public final class ReplicatedDatabase implements AutoCloseable {
   public WalPosition positionOf(Connection connection) throws SQLException {
     Status status = Status.of(connection);
     if (!status.primary()) {
-      throw Errors.invalid("A replica has no commits. Pass a connection from primary().", "22023");
+      throw Errors.invalid(
+          "A replica has no commits. Pass a connection from primary().",
+          SqlStates.INVALID_PARAMETER_VALUE);
     }
     return new WalPosition(router.topology.system(), status.timeline(), status.lsn());
   }

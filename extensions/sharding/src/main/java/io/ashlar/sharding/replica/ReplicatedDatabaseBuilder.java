@@ -3,6 +3,7 @@ package io.ashlar.sharding.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -110,7 +111,8 @@ public final class ReplicatedDatabaseBuilder {
     try {
       router.topology.start(maxWait);
       for (Node node : router.topology.nodes()) {
-        if (node.lastFailure instanceof SQLException e && Errors.state(e).equals("F0000")) {
+        if (node.lastFailure instanceof SQLException e
+            && Errors.state(e).equals(SqlStates.CONFIG_FILE_ERROR)) {
           throw e;
         }
       }

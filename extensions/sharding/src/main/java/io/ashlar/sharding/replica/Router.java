@@ -6,6 +6,7 @@ import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Waits;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lends connections to the primary, or to a replica that is fresh enough. Thread-safe.
  *
- * <p>The monitors only nominate a node. Each borrowed connection is asked itself, because a pool
- * may still hold connections to a server that has died, been demoted, or lost its DNS name.
+ * <p>The monitors only suggest a node. The role and position of its server are checked again on
+ * each borrowed connection, because a pool may still hold connections to a server that has died,
+ * been demoted, or lost its DNS name.
  */
 final class Router {
   private static final Duration POLL = Duration.ofMillis(10);
@@ -71,7 +73,7 @@ final class Router {
       throw Errors.invalid(
           "The commit at %s may have been lost in a failover: timeline %s is not known to contain it. Check that write on the primary."
               .formatted(position, topology.timeline()),
-          "08007");
+          SqlStates.TRANSACTION_RESOLUTION_UNKNOWN);
     }
     (replica != null ? replicaReads : primaryReads).increment();
     return connection;

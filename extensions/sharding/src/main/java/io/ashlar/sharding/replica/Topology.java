@@ -3,6 +3,7 @@ package io.ashlar.sharding.replica;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,10 +40,11 @@ final class Topology {
   /**
    * The newest primary.
    *
-   * @param forks by older timeline, the position up to which this one contains it
+   * @param forks for each older timeline, the position at which this one branched off from it
    */
   record Primary(Node node, String server, int timeline, Map<Integer, Long> forks) {}
 
+  /** A position of the primary, and the time at which it was read. */
   private record Sample(int timeline, long lsn, long nanos) {}
 
   private final String name;
@@ -51,9 +53,12 @@ final class Topology {
   private final Duration maxLag;
   private final LongSupplier ticker;
   private final List<Thread> monitors = new ArrayList<>();
+
+  /** PostgreSQL's system identifier, which all nodes must share; 0 until it is known. */
   private final AtomicLong system = new AtomicLong();
+
   private final AtomicReference<@Nullable Primary> primary = new AtomicReference<>();
-  private final CountDownLatch checked;
+  private final CountDownLatch firstChecks;
   private volatile @Nullable Sample latest;
   private volatile boolean closed;
 
@@ -65,7 +70,7 @@ final class Topology {
     checkInterval = options.checkInterval;
     maxLag = options.maxLag;
     ticker = options.ticker;
-    checked = new CountDownLatch(nodes.size());
+    firstChecks = new CountDownLatch(nodes.size());
   }
 
   /** Waits until each node has responded or failed once, so that an old primary is not chosen. */
@@ -76,7 +81,7 @@ final class Topology {
     }
     monitors.forEach(Thread::start);
     try {
-      if (!checked.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!firstChecks.await(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
         LOG.warn("{} starts without knowing all nodes: {}", name, nodes);
       }
     } catch (InterruptedException e) {
@@ -111,7 +116,7 @@ final class Topology {
         connection = null;
       }
       if (first) {
-        checked.countDown();
+        firstChecks.countDown();
       }
       LockSupport.parkNanos(checkInterval.toNanos());
     }
@@ -123,11 +128,16 @@ final class Topology {
         Long.parseLong(
             Jdbc.string(connection, "SELECT system_identifier FROM pg_control_system()"));
     if (!system.compareAndSet(0, id) && system.get() != id) {
-      throw Errors.invalid("The nodes belong to different PostgreSQL clusters.", "F0000");
+      throw Errors.invalid(
+          "The nodes belong to different PostgreSQL clusters.", SqlStates.CONFIG_FILE_ERROR);
     }
   }
 
-  /** Returns the position of the primary that a replica has to replay next. */
+  /**
+   * Updates the state of a node, and returns its next goal: a position of the primary that proves
+   * the replica fresh once it has replayed it. A goal stays fixed until it is reached, because a
+   * replica under constant load may never reach the newest position.
+   */
   private @Nullable Sample check(Node node, Connection connection, @Nullable Sample goal)
       throws SQLException {
     long now = ticker.getAsLong();
@@ -232,8 +242,9 @@ final class Topology {
   }
 
   /**
-   * A restart changes the server's identity, and a cloud's writer and reader names change places.
-   * Either one alone, or a former node that now follows, still identifies the primary.
+   * Returns whether a node is the known primary. A restart keeps the node's name but changes the
+   * server's identity, and a cloud's failover can give the same server another name, so one match
+   * is enough. If both have changed, it is enough that the former node is now a replica.
    */
   private static boolean isSameServer(Primary known, Node node, Status status) {
     Status former = known.node().status;

@@ -3,6 +3,7 @@ package io.ashlar.sharding.sql;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.sharding.jdbc.Errors;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.sql.Select.Item;
 import io.ashlar.sharding.sql.Select.Operator;
 import io.ashlar.sharding.sql.Select.Order;
@@ -169,7 +170,7 @@ final class Parser {
       throw Errors.invalid(
           "The statement has %s placeholders, but %s parameters were given."
               .formatted(placeholders, parameters.size()),
-          "22023");
+          SqlStates.INVALID_PARAMETER_VALUE);
     }
   }
 

@@ -3,6 +3,7 @@ package io.ashlar.sharding.transaction;
 import io.ashlar.sharding.cluster.Installation;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -121,12 +122,15 @@ public final class Barrier {
 
   private static void requireTransaction(Connection connection) throws SQLException {
     if (connection.getAutoCommit()) {
-      throw Errors.invalid("A barrier must commit with the work. Turn autoCommit off.", "25P01");
+      throw Errors.invalid(
+          "A barrier must commit with the work. Turn autoCommit off.",
+          SqlStates.NO_ACTIVE_SQL_TRANSACTION);
     }
   }
 
   private static SQLException conflict(String branch, String wanted, String state) {
     return Errors.invalid(
-        "Branch " + branch + " cannot be " + wanted + ": it was " + state, "55000");
+        "Branch " + branch + " cannot be " + wanted + ": it was " + state,
+        SqlStates.OBJECT_NOT_IN_PREREQUISITE_STATE);
   }
 }

@@ -7,6 +7,7 @@ import io.ashlar.resilience.timeout.TimeLimiter;
 import io.ashlar.sharding.cluster.Installation;
 import io.ashlar.sharding.jdbc.Errors;
 import io.ashlar.sharding.jdbc.Jdbc;
+import io.ashlar.sharding.jdbc.SqlStates;
 import io.ashlar.sharding.transaction.SagaLog.Change;
 import io.ashlar.sharding.transaction.SagaLog.Failures;
 import io.ashlar.sharding.transaction.SagaLog.Row;
@@ -129,7 +130,9 @@ public final class Saga implements AutoCloseable {
     }
     SagaStatus known = existing(id).status();
     if (!known.payload().equals(payload)) {
-      throw Errors.invalid("Saga " + id + " of " + name + " exists with another payload.", "23505");
+      throw Errors.invalid(
+          "Saga " + id + " of " + name + " exists with another payload.",
+          SqlStates.UNIQUE_VIOLATION);
     }
     return known;
   }
@@ -217,7 +220,8 @@ public final class Saga implements AutoCloseable {
             : Optional.empty();
     if (resumed.isEmpty()) {
       throw Errors.invalid(
-          "Only a stuck saga with the steps of this instance resumes: " + row.status(), "55000");
+          "Only a stuck saga with the steps of this instance resumes: " + row.status(),
+          SqlStates.OBJECT_NOT_IN_PREREQUISITE_STATE);
     }
     return drive(resumed.get());
   }
@@ -282,9 +286,11 @@ public final class Saga implements AutoCloseable {
   }
 
   private Row existing(String id) throws SQLException {
-    return log.find(id).orElseThrow(() -> Errors.invalid(name + " has no saga " + id, "02000"));
+    return log.find(id)
+        .orElseThrow(() -> Errors.invalid(name + " has no saga " + id, SqlStates.NO_DATA));
   }
 
+  /** Runs one step after another, until the saga ends, is stuck or has to wait. */
   private SagaStatus drive(Row first) throws SQLException {
     Row row = first;
     while (true) {
@@ -298,7 +304,7 @@ public final class Saga implements AutoCloseable {
       switch (next.state()) {
         case COMPLETED -> completed.increment();
         case COMPENSATED -> compensated.increment();
-        case STUCK -> report(row.status());
+        case STUCK -> reportStuck(row.status());
         case RUNNING, COMPENSATING -> {
           if (hasMoved) {
             continue;
@@ -361,7 +367,7 @@ public final class Saga implements AutoCloseable {
     return new SagaCall(row.status().id(), row.status().payload(), row.run() + ":" + branch);
   }
 
-  private void report(SagaStatus status) {
+  private void reportStuck(SagaStatus status) {
     stuck.increment();
     String cause =
         status.compensationFailure().isEmpty()

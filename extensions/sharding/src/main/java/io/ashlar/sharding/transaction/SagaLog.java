@@ -24,7 +24,9 @@ final class SagaLog {
       """;
   private static final String COLUMNS =
       "id, payload, run, version, state, step, backward, attempts, failure, coalesce(steps[step + 1], ''), compensation_failure";
-  private static final String LATER = "now() + ? * interval '1 ms'";
+
+  /** The time that is a number of milliseconds from now, or in the past for a negative one. */
+  private static final String NOW_PLUS_MILLIS = "now() + ? * interval '1 ms'";
 
   private final DataSource database;
   private final String name;
@@ -50,7 +52,11 @@ final class SagaLog {
     }
   }
 
-  /** The next state of a row, which other instances leave alone for some time. */
+  /**
+   * The next state of a row.
+   *
+   * @param hold the time until the saga is due, during which no recovery claims it
+   */
   record Change(
       SagaState state,
       int step,
@@ -78,7 +84,7 @@ final class SagaLog {
       throws SQLException {
     String insert =
         "INSERT INTO ashlar_sharding.saga (name, id, payload, steps, due) VALUES (?, ?, ?, ?, %s) ON CONFLICT DO NOTHING RETURNING %s"
-            .formatted(LATER, COLUMNS);
+            .formatted(NOW_PLUS_MILLIS, COLUMNS);
     return Jdbc.list(
             connection,
             insert + ";" + Jdbc.DURABLE,
@@ -96,7 +102,7 @@ final class SagaLog {
   Optional<Row> claimNew(String id, Duration hold) throws SQLException {
     return one(
         "UPDATE ashlar_sharding.saga SET version = 1, due = %s WHERE name = ? AND id = ? AND version = 0 AND steps = ?::text[] RETURNING %s"
-            .formatted(LATER, COLUMNS),
+            .formatted(NOW_PLUS_MILLIS, COLUMNS),
         hold.toMillis(),
         name,
         id,
@@ -118,7 +124,7 @@ final class SagaLog {
           compensation_failure = ?, due = %s
         WHERE name = ? AND id = ? AND run = ?::uuid AND version = ? AND steps = ?::text[] RETURNING %s\
         """
-            .formatted(LATER, COLUMNS),
+            .formatted(NOW_PLUS_MILLIS, COLUMNS),
         next.state().name(),
         next.step(),
         next.backward(),
@@ -142,7 +148,7 @@ final class SagaLog {
           WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING') AND due <= now() AND steps = ?::text[] AND id <> ALL(?)
           ORDER BY due LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING %s\
         """
-            .formatted(LATER, COLUMNS),
+            .formatted(NOW_PLUS_MILLIS, COLUMNS),
         hold.toMillis(),
         name,
         steps,
@@ -164,7 +170,7 @@ final class SagaLog {
         SELECT count(*) FROM ashlar_sharding.saga WHERE name = ? AND state IN ('RUNNING', 'COMPENSATING', 'STUCK')
           AND (started < %1$s OR steps <> ?::text[] AND due < %1$s)
         """
-            .formatted(LATER);
+            .formatted(NOW_PLUS_MILLIS);
     return Long.parseLong(
         Jdbc.with(
             database, c -> Jdbc.string(c, count, name, -age.toMillis(), steps, -lease.toMillis())));
@@ -172,7 +178,7 @@ final class SagaLog {
 
   List<Row> endedBefore(Duration age) throws SQLException {
     return where(
-        "state IN ('COMPLETED', 'COMPENSATED') AND due < " + LATER + " LIMIT 1000",
+        "state IN ('COMPLETED', 'COMPENSATED') AND due < " + NOW_PLUS_MILLIS + " LIMIT 1000",
         -age.toMillis());
   }
 

@@ -50,8 +50,8 @@ record Step(
   }
 
   /** One of the checks of a {@link Barrier}, such as {@link Barrier#beginTry}. */
-  interface Question {
-    boolean ask(Connection connection, String branch) throws SQLException;
+  interface BarrierCheck {
+    boolean shouldRun(Connection connection, String branch) throws SQLException;
   }
 
   /** Runs a transaction in the database of a local step. */
@@ -84,13 +84,13 @@ record Step(
   }
 
   /** Returns work that commits together with its row in the barrier. */
-  static RemoteAction guarded(Location location, Question question, LocalAction work) {
+  static RemoteAction guarded(Location location, BarrierCheck check, LocalAction work) {
     requireNonNull(work, "action");
     return call ->
         location.transact(
             call,
             connection -> {
-              if (question.ask(connection, call.branch())) {
+              if (check.shouldRun(connection, call.branch())) {
                 String timeout =
                     Long.toString(SqlWaits.millisLeft(requireNonNull(Deadline.current())));
                 Jdbc.update(connection, BEFORE_WORK, timeout, timeout);

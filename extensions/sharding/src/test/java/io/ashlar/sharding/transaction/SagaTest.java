@@ -43,8 +43,8 @@ class SagaTest {
     BANK.close();
   }
 
-  private static boolean ask(Step.Question question, String branch) throws SQLException {
-    return Jdbc.transaction(BANK.east, connection -> question.ask(connection, branch));
+  private static boolean ask(Step.BarrierCheck check, String branch) throws SQLException {
+    return Jdbc.transaction(BANK.east, connection -> check.shouldRun(connection, branch));
   }
 
   private static SagaBuilder saga(String name) {
