@@ -3,8 +3,10 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.JsonTokens.Token;
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates a value directly from the tokens of a JSON document.
  *
- * <p>The methods descend through the reader's type and the document together. Each one is called
- * with the first token of a value, and returns after its last one. They also descend through the
- * {@code writer}, which is the type in the writer's version, or null if that is unknown. JSON alone
- * does not show, for example, whether a string stands for text or for bytes.
+ * <p>The reader descends through its own type and the document together. It also descends through
+ * the {@code writer}, which is the type in the writer's version, or null if that is unknown. JSON
+ * alone does not show, for example, whether a string stands for text or for bytes.
+ *
+ * <p>The unfinished values are kept on a stack of their own. A document can have 1,000 levels, and
+ * recursion through so many can overflow the thread's stack.
  *
  * <p>Every object is checked for duplicate members, even one that is skipped. Jackson's own check
  * would build a hash set for each record, whereas a flag for each field is enough.
@@ -30,8 +34,25 @@ final class JsonReader {
 
   private final JsonTokens tokens;
 
+  /** The values around the current token, with the innermost first. */
+  private final Deque<Container> open = new ArrayDeque<>();
+
   /** The number of records around the current token. */
   private int depth;
+
+  private @Nullable Object result;
+
+  /** A value that consists of other values, its parts, and is not complete yet. */
+  private abstract static class Container {
+    /** Begins to read the next part, or returns false if none is left. */
+    abstract boolean beginNextPart();
+
+    /** Receives the part that was begun last, once it is complete. */
+    abstract void add(@Nullable Object part);
+
+    /** Creates the value from its parts. */
+    abstract @Nullable Object build();
+  }
 
   /**
    * Names a value in messages, for example {@code Order.price}. Only an error needs the string.
@@ -55,38 +76,74 @@ final class JsonReader {
 
   /** Reads a document that consists of exactly one value. */
   static @Nullable Object read(JsonTokens tokens, TypeModel model, @Nullable Description writer) {
-    Place place = new Place(null, "the value");
-    Object value = new JsonReader(tokens).value(tokens.next(), model, writer, place);
+    JsonReader reader = new JsonReader(tokens);
+    reader.begin(tokens.next(), model, writer, new Place(null, "the value"));
+    reader.readOpenContainers();
     if (tokens.next() != Token.END_OF_INPUT) {
       throw new CodecException("JSON: the text continues after the end of the value");
     }
-    return value;
+    return reader.result;
   }
 
-  private @Nullable Object value(
-      Token first, TypeModel model, @Nullable Description writer, Place place) {
+  private void readOpenContainers() {
+    while (!open.isEmpty()) {
+      if (!open.getFirst().beginNextPart()) {
+        complete(open.pop().build());
+      }
+    }
+  }
+
+  /** Handles the first token of a value: completes a simple value, or opens a container. */
+  private void begin(Token first, TypeModel model, @Nullable Description writer, Place place) {
     // Most values are scalars, and a test for a class is much cheaper than one for an interface.
     if (model instanceof ScalarShape scalar) {
       requireSameType(scalar, writer, place);
-      return first == Token.NULL
-          ? nullValue(!scalar.isPrimitive(), place)
-          : scalar(first, scalar, writer, place);
+      complete(
+          first == Token.NULL
+              ? nullValue(!scalar.isPrimitive(), place)
+              : scalar(first, scalar, writer, place));
     } else if (model instanceof TypeModel.Adapter adapter) {
-      return adapter.fromSubstitute(value(first, adapter.substitute(), writer, place));
+      open.push(new OpenAdapter(first, adapter, writer, place));
+    } else {
+      requireSameType((Shape) model, writer, place);
+      beginShape(first, model, writer, place);
     }
-    requireSameType((Shape) model, writer, place);
+  }
+
+  private void beginShape(Token first, TypeModel model, @Nullable Description writer, Place place) {
     if (first == Token.NULL) {
-      return nullValue(!(model instanceof ParametersShape), place);
+      complete(nullValue(!(model instanceof ParametersShape), place));
     } else if (model instanceof TypeModel.Struct struct) {
-      return struct(first, struct, writer, place);
+      require(first == Token.START_OBJECT, place, "be an object");
+      open.push(new OpenStruct(struct, writer));
     } else if (model instanceof TypeModel.Sequence sequence) {
-      return sequence(first, sequence, writer, place);
+      require(first == Token.START_ARRAY, place, "be an array");
+      open.push(new OpenSequence(sequence, writer, place));
     } else if (model instanceof TypeModel.Mapping mapping) {
-      return map(first, mapping, writer, place);
+      require(first == Token.START_OBJECT || first == Token.START_ARRAY, place, MAP_RULE);
+      open.push(new OpenMap(first == Token.START_OBJECT, mapping, writer, place));
     } else if (model instanceof TypeModel.Union union) {
-      return union(first, union, writer, place);
+      require(first == Token.START_OBJECT, place, UNION_RULE);
+      open.push(new OpenUnion(union, writer, place));
+    } else {
+      complete(((TypeModel.Enumeration) model).constant(string(first, place)));
     }
-    return ((TypeModel.Enumeration) model).constant(string(first, place));
+  }
+
+  /** Handles the first token of a value that the reader has no field for. */
+  private void beginToSkip(Token first) {
+    if (first == Token.START_ARRAY || first == Token.START_OBJECT) {
+      open.push(new Skipped(first == Token.START_OBJECT));
+    }
+  }
+
+  /** Hands a value to the container around it. */
+  private void complete(@Nullable Object value) {
+    if (open.isEmpty()) {
+      result = value;
+    } else {
+      open.getFirst().add(value);
+    }
   }
 
   private static void requireSameType(Shape shape, @Nullable Description writer, Place place) {
@@ -103,39 +160,66 @@ final class JsonReader {
     return null;
   }
 
-  private Object struct(
-      Token first, TypeModel.Struct struct, @Nullable Description writer, Place place) {
-    require(first == Token.START_OBJECT, place, "be an object");
-    int outerDepth = depth;
-    depth = JsonTreeWriter.depthWithin(struct, depth);
-    List<? extends TypeModel.Member> members = struct.members();
-    @Nullable Object[] values = new @Nullable Object[members.size()];
-    boolean[] isPresent = new boolean[values.length];
-    Set<String> unknownNames = null;
-    int expected = 0;
-    while (tokens.next() != Token.END) {
+  /** A record, or the parameters of a method. */
+  private final class OpenStruct extends Container {
+    private final TypeModel.Struct struct;
+    private final @Nullable Description writer;
+    private final List<? extends TypeModel.Member> members;
+    private final @Nullable Object[] values;
+    private final boolean[] isPresent;
+    private final int outerDepth = depth;
+    private @Nullable Set<String> unknownNames;
+
+    /** The index of the member that is being read, or -1 if it is skipped. */
+    private int index = -1;
+
+    OpenStruct(TypeModel.Struct struct, @Nullable Description writer) {
+      this.struct = struct;
+      this.writer = writer;
+      members = struct.members();
+      values = new @Nullable Object[members.size()];
+      isPresent = new boolean[values.length];
+      depth = JsonTreeWriter.depthWithin(struct, depth);
+    }
+
+    @Override
+    boolean beginNextPart() {
+      if (tokens.next() == Token.END) {
+        depth = outerDepth;
+        return false;
+      }
       String name = tokens.string();
-      int index = indexOf(name, members, expected);
+      index = indexOf(name, members, index + 1);
       if (index < 0) {
         unknownNames = unknownNames == null ? new HashSet<>() : unknownNames;
         requireNew(unknownNames.add(name), name);
-        skip(tokens.next());
+        beginToSkip(tokens.next());
       } else {
         requireNew(!isPresent[index], name);
-        TypeModel model = members.get(index).model();
-        values[index] = value(tokens.next(), model, partOf(writer, name), new Place(struct, name));
         isPresent[index] = true;
-        expected = index + 1;
+        TypeModel model = members.get(index).model();
+        begin(tokens.next(), model, partOf(writer, name), new Place(struct, name));
+      }
+      return true;
+    }
+
+    @Override
+    void add(@Nullable Object part) {
+      if (index >= 0) {
+        values[index] = part;
       }
     }
-    depth = outerDepth;
-    for (int i = 0; i < values.length; i++) {
-      if (!isPresent[i]) {
-        TypeModel.Member member = members.get(i);
-        values[i] = member.defaultValue(new Place(struct, member.name()).toString());
+
+    @Override
+    Object build() {
+      for (int i = 0; i < values.length; i++) {
+        if (!isPresent[i]) {
+          TypeModel.Member member = members.get(i);
+          values[i] = member.defaultValue(new Place(struct, member.name()).toString());
+        }
       }
+      return struct.fromValues(values);
     }
-    return struct.fromValues(values);
   }
 
   /**
@@ -153,74 +237,217 @@ final class JsonReader {
     return -1;
   }
 
-  /** Skips a value that the reader has no field for. The parser limits its depth. */
-  private void skip(Token first) {
-    if (first == Token.START_ARRAY) {
-      for (Token token = tokens.next(); token != Token.END; token = tokens.next()) {
-        skip(token);
+  /** An array or an object that the reader has no field for. The parser limits its depth. */
+  private final class Skipped extends Container {
+    /** The names of an object's members so far; null for an array. */
+    private final @Nullable Set<String> names;
+
+    Skipped(boolean isObject) {
+      names = isObject ? new HashSet<>() : null;
+    }
+
+    @Override
+    boolean beginNextPart() {
+      Token token = tokens.next();
+      if (token == Token.END) {
+        return false;
       }
-    } else if (first == Token.START_OBJECT) {
-      Set<String> names = new HashSet<>();
-      while (tokens.next() != Token.END) {
+      if (names != null) {
         requireNew(names.add(tokens.string()), tokens.string());
-        skip(tokens.next());
+        token = tokens.next();
       }
+      beginToSkip(token);
+      return true;
+    }
+
+    @Override
+    void add(@Nullable Object part) {}
+
+    @Override
+    @Nullable Object build() {
+      return null;
     }
   }
 
-  private Object sequence(
-      Token first, TypeModel.Sequence sequence, @Nullable Description writer, Place place) {
-    require(first == Token.START_ARRAY, place, "be an array");
-    List<@Nullable Object> elements = new ArrayList<>();
-    for (Token token = tokens.next(); token != Token.END; token = tokens.next()) {
-      elements.add(value(token, sequence.element(), partOf(writer, 0), place));
+  /** An array or a collection. */
+  private final class OpenSequence extends Container {
+    private final TypeModel.Sequence sequence;
+    private final @Nullable Description writer;
+    private final Place place;
+    private final List<@Nullable Object> elements = new ArrayList<>();
+
+    OpenSequence(TypeModel.Sequence sequence, @Nullable Description writer, Place place) {
+      this.sequence = sequence;
+      this.writer = writer;
+      this.place = place;
     }
-    return sequence.fromElements(elements);
+
+    @Override
+    boolean beginNextPart() {
+      Token token = tokens.next();
+      if (token == Token.END) {
+        return false;
+      }
+      begin(token, sequence.element(), partOf(writer, 0), place);
+      return true;
+    }
+
+    @Override
+    void add(@Nullable Object part) {
+      elements.add(part);
+    }
+
+    @Override
+    Object build() {
+      return sequence.fromElements(elements);
+    }
   }
 
-  private Object map(
-      Token first, TypeModel.Mapping mapping, @Nullable Description writer, Place place) {
-    List<@Nullable Object> keys = new ArrayList<>();
-    List<@Nullable Object> values = new ArrayList<>();
-    if (first == Token.START_OBJECT) {
-      // The map alone would miss the duplicates among keys that have no equals, such as arrays.
-      Set<String> names = new HashSet<>();
-      while (tokens.next() != Token.END) {
+  /** A map, written as an object or as an array of pairs. Its keys and values alternate. */
+  private final class OpenMap extends Container {
+    private final TypeModel.Mapping mapping;
+    private final @Nullable Description writer;
+    private final Place place;
+    private final List<@Nullable Object> keys = new ArrayList<>();
+    private final List<@Nullable Object> values = new ArrayList<>();
+
+    /**
+     * The names of an object's members so far; null for an array. The map alone would miss the
+     * duplicates among keys that have no equals, such as arrays.
+     */
+    private final @Nullable Set<String> names;
+
+    OpenMap(
+        boolean isObject, TypeModel.Mapping mapping, @Nullable Description writer, Place place) {
+      this.mapping = mapping;
+      this.writer = writer;
+      this.place = place;
+      names = isObject ? new HashSet<>() : null;
+    }
+
+    @Override
+    boolean beginNextPart() {
+      if (isValueNext()) {
+        begin(nextInEntry(), mapping.value(), partOf(writer, 1), place);
+        return true;
+      }
+      if (names == null && !keys.isEmpty()) {
+        require(tokens.next() == Token.END, place, MAP_RULE); // The previous pair ends here.
+      }
+      Token token = tokens.next();
+      if (token == Token.END) {
+        return false;
+      }
+      if (names == null) {
+        require(token == Token.START_ARRAY, place, MAP_RULE);
+        token = nextInEntry();
+      } else {
         requireNew(names.add(tokens.string()), tokens.string());
-        keys.add(value(Token.STRING, mapping.key(), partOf(writer, 0), place));
-        values.add(value(tokens.next(), mapping.value(), partOf(writer, 1), place));
       }
-    } else {
-      require(first == Token.START_ARRAY, place, MAP_RULE);
-      for (Token pair = tokens.next(); pair != Token.END; pair = tokens.next()) {
-        require(pair == Token.START_ARRAY, place, MAP_RULE);
-        keys.add(value(nextInPair(place), mapping.key(), partOf(writer, 0), place));
-        values.add(value(nextInPair(place), mapping.value(), partOf(writer, 1), place));
-        require(tokens.next() == Token.END, place, MAP_RULE);
-      }
+      begin(token, mapping.key(), partOf(writer, 0), place);
+      return true;
     }
-    return mapping.fromEntries(keys, values);
+
+    private boolean isValueNext() {
+      return values.size() < keys.size();
+    }
+
+    private Token nextInEntry() {
+      Token token = tokens.next();
+      require(token != Token.END, place, MAP_RULE);
+      return token;
+    }
+
+    @Override
+    void add(@Nullable Object part) {
+      (isValueNext() ? values : keys).add(part);
+    }
+
+    @Override
+    Object build() {
+      return mapping.fromEntries(keys, values);
+    }
   }
 
-  private Token nextInPair(Place place) {
-    Token token = tokens.next();
-    require(token != Token.END, place, MAP_RULE);
-    return token;
+  /** A sealed type, whose only part is the value of one variant. */
+  private final class OpenUnion extends Container {
+    private final TypeModel.Union union;
+    private final @Nullable Description writer;
+    private final Place place;
+    private boolean hasValue;
+    private @Nullable Object value;
+
+    OpenUnion(TypeModel.Union union, @Nullable Description writer, Place place) {
+      this.union = union;
+      this.writer = writer;
+      this.place = place;
+    }
+
+    @Override
+    boolean beginNextPart() {
+      if (hasValue) {
+        require(tokens.next() == Token.END, place, UNION_RULE);
+        return false;
+      }
+      require(tokens.next() != Token.END, place, UNION_RULE);
+      String name = tokens.string();
+      int index = indexOf(name, union.variants(), 0);
+      if (index < 0) {
+        throw new CodecException(
+            union.type().getSimpleName() + " has no variant " + name + " in the reader's version");
+      }
+      TypeModel variant = union.variants().get(index).model();
+      begin(tokens.next(), variant, partOf(writer, name), new Place(null, name));
+      return true;
+    }
+
+    @Override
+    void add(@Nullable Object part) {
+      value = part;
+      hasValue = true;
+    }
+
+    @Override
+    @Nullable Object build() {
+      return value;
+    }
   }
 
-  private @Nullable Object union(
-      Token first, TypeModel.Union union, @Nullable Description writer, Place place) {
-    require(first == Token.START_OBJECT && tokens.next() != Token.END, place, UNION_RULE);
-    String name = tokens.string();
-    int index = indexOf(name, union.variants(), 0);
-    if (index < 0) {
-      throw new CodecException(
-          union.type().getSimpleName() + " has no variant " + name + " in the reader's version");
+  /** A type that is written as another one. Its only part is that substitute. */
+  private final class OpenAdapter extends Container {
+    private final Token first;
+    private final TypeModel.Adapter adapter;
+    private final @Nullable Description writer;
+    private final Place place;
+    private boolean hasSubstitute;
+    private @Nullable Object substitute;
+
+    OpenAdapter(Token first, TypeModel.Adapter adapter, @Nullable Description writer, Place place) {
+      this.first = first;
+      this.adapter = adapter;
+      this.writer = writer;
+      this.place = place;
     }
-    TypeModel variant = union.variants().get(index).model();
-    Object value = value(tokens.next(), variant, partOf(writer, name), new Place(null, name));
-    require(tokens.next() == Token.END, place, UNION_RULE);
-    return value;
+
+    @Override
+    boolean beginNextPart() {
+      if (hasSubstitute) {
+        return false;
+      }
+      begin(first, adapter.substitute(), writer, place);
+      return true;
+    }
+
+    @Override
+    void add(@Nullable Object part) {
+      substitute = part;
+      hasSubstitute = true;
+    }
+
+    @Override
+    @Nullable Object build() {
+      return adapter.fromSubstitute(substitute);
+    }
   }
 
   private Object scalar(

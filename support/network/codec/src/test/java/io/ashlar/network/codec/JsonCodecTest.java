@@ -8,6 +8,7 @@ import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,13 @@ class JsonCodecTest {
   record Line(int price, @Default("1") int count) {}
 
   record Link(Link next) {}
+
+  /** Records the depth of the call stack at which it is created. */
+  record Probe(List<Probe> inner, @Default("0") long frames) {
+    Probe {
+      frames = StackWalker.getInstance().walk(Stream::count);
+    }
+  }
 
   enum NewColor {
     RED,
@@ -117,6 +125,14 @@ class JsonCodecTest {
           .isInstanceOf(CodecException.class)
           .hasMessageStartingWith("JSON: ");
     }
+  }
+
+  @Test
+  void nestedValuesNeedNoDeeperCallStack() {
+    Probe outermost = (Probe) decode(Probe.class, "{'inner':[{'inner':[{'inner':[]}]}]}");
+    Probe innermost = outermost.inner().get(0).inner().get(0);
+
+    assertThat(innermost.frames()).isEqualTo(outermost.frames());
   }
 
   @Test
