@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a store needs on the disk and on the heap besides its data. */
 class FootprintTest extends InMemoryStoreFixture {
@@ -23,30 +23,35 @@ class FootprintTest extends InMemoryStoreFixture {
 
   /** Fails if the log allocates its segments ahead although it has never had a record. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aStoreThatNeverLogsHasOnlyTinyLogFiles(boolean isUnloggedByDefault) throws IOException {
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aStoreThatNeverLogsHasOnlyTinyLogFiles(boolean isUnloggedByDefault, boolean isMapped)
+      throws IOException {
+    CrashFileSystem fileSystem = isMapped ? CrashFileSystem.builder().mapping().build() : disk;
+    Path folder = fileSystem.getPath("/db");
+    // With system calls, the file grows only when a record exceeds its first block.
+    byte[] value = isMapped ? VALUE : noise(1, 4096);
     WriteOptions defaults = isUnloggedByDefault ? UNLOGGED : WriteOptions.ofDefaults();
     try (LsmStore store =
-        LsmStore.open(directory, options().memoryBytes(64 << 20).writeOptions(defaults).build())) {
+        LsmStore.open(folder, options().memoryBytes(64 << 20).writeOptions(defaults).build())) {
       for (int i = 0; i < 5; i++) {
         store.write(new WriteBatch().put(key(i), VALUE), UNLOGGED);
         store.flush();
       }
 
-      assertThat(logBytes()).isLessThanOrEqualTo(3 * 4096);
+      assertThat(logBytes(folder)).isLessThanOrEqualTo(3 * 4096);
 
-      store.write(new WriteBatch().put(key(5), VALUE), WriteOptions.sync());
-      assertThat(logBytes()).as("after the first record").isGreaterThan(1 << 20);
-      CrashFileSystem after = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
+      store.write(new WriteBatch().put(key(5), value), WriteOptions.sync());
+      assertThat(logBytes(folder)).as("after the first record").isGreaterThan(1 << 20);
+      CrashFileSystem after = fileSystem.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
       try (LsmStore recovered = LsmStore.open(after.getPath("/db"), options().build())) {
-        assertThat(recovered.get(key(5))).isEqualTo(VALUE);
+        assertThat(recovered.get(key(5))).isEqualTo(value);
       }
     }
   }
 
-  private long logBytes() throws IOException {
+  private static long logBytes(Path folder) throws IOException {
     long bytes = 0;
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory)) {
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder)) {
       for (Path file : logs) {
         boolean isLog = file.toString().endsWith(".log") || file.toString().endsWith(".spare");
         bytes += isLog ? Files.size(file) : 0;
