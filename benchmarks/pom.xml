@@ -340,6 +340,34 @@
                         <Multi-Release>true</Multi-Release>
                       </manifestEntries>
                     </transformer>
+                    <!-- Several libraries use the same names for their licenses and notices. Keep all of them. -->
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>COPYRIGHT.txt</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>LICENSE</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>LICENSE.txt</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>NOTICE</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>META-INF/FastDoubleParser-LICENSE</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>META-INF/LICENSE</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>META-INF/LICENSE.txt</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>META-INF/NOTICE</resource>
+                    </transformer>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                      <resource>META-INF/NOTICE.txt</resource>
+                    </transformer>
                   </transformers>
                   <filters>
                     <filter>
@@ -351,6 +379,11 @@
                         <exclude>META-INF/*.RSA</exclude>
                         <exclude>META-INF/MANIFEST.MF</exclude>
                         <exclude>META-INF/maven/**</exclude>
+                        <exclude>META-INF/io.netty.versions.properties</exclude>
+                        <!-- Only Spring's container and IDEs read these, and no benchmark starts a container. -->
+                        <exclude>META-INF/spring.*</exclude>
+                        <exclude>META-INF/spring/**</exclude>
+                        <exclude>META-INF/*spring-*-metadata.*</exclude>
                       </excludes>
                     </filter>
                   </filters>
