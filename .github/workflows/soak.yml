@@ -9,10 +9,24 @@ permissions:
   contents: read
 
 jobs:
-  all-checks:
-    name: The long tests of every module, and other library versions
+  parts:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    outputs:
+      list: ${{ steps.find.outputs.list }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: find
+        name: Find the parts of the full check
+        run: echo "list=$(.ci/run --list-parts | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  full-check:
+    needs: parts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.list) }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -25,7 +39,9 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
       - name: Free the ports that the examples use
         run: sudo systemctl stop redis-server nginx prometheus
-      - run: .ci/run --all
+      - run: .ci/run --part "$PART"
+        env:
+          PART: ${{ matrix.part }}
 
   modules:
     runs-on: ubuntu-24.04
