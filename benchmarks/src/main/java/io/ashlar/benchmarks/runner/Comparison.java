@@ -80,6 +80,19 @@ record Comparison(
     return hasPeer() && !peer.endsWith("(physical limit)") && !peer.endsWith("(baseline)");
   }
 
+  /** Returns the peer's title without the remark that it is no competitor. */
+  String peerName() {
+    return peer.replaceFirst(" \\((physical limit|baseline)\\)$", "");
+  }
+
+  /**
+   * Returns the name by which a README refers to this case and variant, such as {@code cache/hit},
+   * {@code kv/get:p50} or {@code rpc/size:bytes=1024:p50}.
+   */
+  String reference() {
+    return (name + " " + variant.replace("(closed loop)", "")).strip().replace(' ', ':');
+  }
+
   /** Returns whether this is a high percentile or a maximum, which a few slow calls decide. */
   boolean isTailLatency() {
     return variant.contains("p99") || variant.contains("maximum");
@@ -92,6 +105,11 @@ record Comparison(
   /** Returns whether each side has won at least one round. */
   boolean isInconclusive() {
     return lowestRatio <= 1 && highestRatio >= 1;
+  }
+
+  /** Returns whether a competitor has won every round. */
+  boolean isConclusiveLoss() {
+    return hasCompetitor() && highestRatio < 1;
   }
 
   boolean isNoisy() {

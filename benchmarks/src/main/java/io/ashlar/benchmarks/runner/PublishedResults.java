@@ -8,28 +8,40 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The data file in {@code docs/benchmarks}, and the tables and charts that are made from it. */
+/**
+ * The data file in {@code docs/benchmarks}, and what is made from it: the results page, its charts,
+ * the front page's losses and the speed table of each library's README.
+ */
 final class PublishedResults {
   private static final String HEADER =
       "# case | label | variant | peer | unit | Ashlar | peer's result | lowest ratio"
           + " | highest ratio | noise | origin\n";
   private static final String TABLE_END = "<!-- end of results -->";
 
+  private final Path root;
   private final Path folder;
   private final Path data;
   private final List<String> caseNames;
 
   PublishedResults(Path root) throws IOException {
+    this.root = root;
     this.folder = root.resolve("docs/benchmarks");
     this.data = folder.resolve("results.txt");
     this.caseNames =
         BenchmarkCase.readAll(root.resolve("benchmarks/cases.txt")).stream()
             .map(BenchmarkCase::name)
             .toList();
+  }
+
+  /** Writes the pages of the given repository again, for {@code ./bench --tables}. */
+  public static void main(String[] arguments) throws IOException {
+    new PublishedResults(Path.of(arguments[0])).writePages();
   }
 
   /** Replaces the rows of one case, and writes the tables and the charts again. */
@@ -40,9 +52,24 @@ final class PublishedResults {
     all.sort(comparingInt(row -> caseNames.indexOf(row.name())));
     Files.writeString(
         data, all.stream().map(PublishedResults::format).collect(joining("", HEADER, "")));
+    writePages();
+  }
+
+  void writePages() throws IOException {
     for (Map.Entry<Path, String> file : generatedFiles().entrySet()) {
       Files.writeString(file.getKey(), file.getValue());
     }
+  }
+
+  /** Returns the generated files that disagree with the data file. */
+  List<Path> outdatedFiles() throws IOException {
+    List<Path> outdated = new ArrayList<>();
+    for (Map.Entry<Path, String> file : generatedFiles().entrySet()) {
+      if (!Files.readString(file.getKey()).equals(file.getValue())) {
+        outdated.add(file.getKey());
+      }
+    }
+    return outdated;
   }
 
   /** Returns the content that each generated file should have. */
@@ -54,10 +81,26 @@ final class PublishedResults {
       List<Comparison> ofSuite = rows.stream().filter(row -> row.suite().equals(suite)).toList();
       text = withTable(text, suite, ResultTable.of(ofSuite));
     }
-    return Map.ofEntries(
-        Map.entry(page, text),
-        Map.entry(folder.resolve("overview.svg"), Charts.overview(LibrarySummary.of(rows))),
-        Map.entry(folder.resolve("curves.svg"), Charts.curves(rows)));
+    List<LibrarySummary> libraries = LibrarySummary.of(rows);
+    Map<Path, String> files = new LinkedHashMap<>();
+    files.put(page, text);
+    files.put(folder.resolve("overview.svg"), Charts.overview(libraries));
+    files.put(folder.resolve("curves.svg"), Charts.curves(rows));
+    Path frontPage = root.resolve("README.md");
+    files.put(frontPage, rewritten(frontPage, old -> LossTable.fillIn(old, rows)));
+    for (LibrarySummary library : libraries) {
+      Path readme = root.resolve(library.folder()).resolve("README.md");
+      files.put(readme, rewritten(readme, old -> SpeedTable.fillIn(old, rows)));
+    }
+    return files;
+  }
+
+  private static String rewritten(Path readme, UnaryOperator<String> change) throws IOException {
+    try {
+      return change.apply(Files.readString(readme));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(readme + ": " + e.getMessage(), e);
+    }
   }
 
   private static String withTable(String page, String suite, String table) throws IOException {

@@ -54,10 +54,10 @@ class CasesTest {
   }
 
   @Test
-  void publishedTableAndChartsShowThePublishedData() throws IOException {
-    new PublishedResults(Path.of(".."))
-        .generatedFiles()
-        .forEach((file, content) -> assertThat(file).content(UTF_8).isEqualTo(content));
+  void tablesAndChartsShowThePublishedData() throws IOException {
+    assertThat(new PublishedResults(Path.of("..")).outdatedFiles())
+        .as("the files that ./bench --tables must write again")
+        .isEmpty();
   }
 
   @Test
