@@ -15,8 +15,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
+/** The checker shows only the first failures, so the tests that name a mistake run first. */
+@TestMethodOrder(OrderAnnotation.class)
 class HashRingTest {
   private static final List<String> NODES =
       IntStream.range(0, 100).mapToObj(node -> "node-" + node).toList();
@@ -61,6 +66,7 @@ class HashRingTest {
   }
 
   @Test
+  @Order(1)
   void wrapsAroundAfterTheLastPoint() {
     assertThat(yours(NODES).ownerIndex(Long.MAX_VALUE))
         .withFailMessage("A hash beyond the last point belongs to the first point of the ring.")
@@ -82,6 +88,7 @@ class HashRingTest {
   }
 
   @Test
+  @Order(2)
   void keyGoesToTheNextAvailableNodeOnTheRing() {
     Placement<String> ring = new SimpleRing(NODES.subList(0, 8), 1);
     List<Integer> byPosition =
