@@ -124,16 +124,21 @@ final class BTreeShape {
   /** A key of a leaf may equal either bound, because the learner chooses the side of equal keys. */
   private static void checkSeparators(Node node, int low, int high) {
     for (int key : node.keys) {
-      boolean mayBeEqual = node.children.isEmpty();
       require(
-          key > low || (mayBeEqual && key == low),
+          node.children.isEmpty() || (key != low && key != high),
+          Rule.SEPARATORS,
+          "The inner node %s repeats the separator %s of an ancestor. Only a leaf may do that.",
+          node,
+          key);
+      require(
+          key >= low,
           Rule.SEPARATORS,
           "The node %s is to the right of the separator %s, but has the key %s.",
           node,
           low,
           key);
       require(
-          key < high || (mayBeEqual && key == high),
+          key <= high,
           Rule.SEPARATORS,
           "The node %s is to the left of the separator %s, but has the key %s.",
           node,

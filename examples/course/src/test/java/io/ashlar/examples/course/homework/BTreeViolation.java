@@ -53,8 +53,8 @@ final class BTreeViolation extends AssertionError {
         "When two leaves merge, keep the left one, and let it take over the link of the right one."
             + " Otherwise a leaf of another parent may still link to the node that you dropped."),
     GET(
-        "The search must go to the side of a separator on which a split leaves an equal key. Use"
-            + " only the sign of compareTo, replace the value of a key that exists, and move each"
+        "Both get and put must go to the side of a separator on which a split leaves an equal key."
+            + " Use only the sign of compareTo, replace the value of a key that exists, and move each"
             + " value together with its key.",
         "Remove, borrow and merge each value together with its key. A new separator must leave an"
             + " equal key on the side where the search looks for it."),

@@ -45,7 +45,8 @@ public final class QuorumNode {
    *
    * @param client the name of the writer, which makes one call at a time
    * @param context the client's knowledge of this key: the contexts that its earlier gets and puts
-   *     have returned, merged. After a failed put, a client starts again under a new name
+   *     have returned, merged. It is empty as long as your node returns empty ones, which it may
+   *     until phase 3. After a failed put, a client starts again under a new name
    * @return the vector clock of the new version
    */
   public CompletableFuture<VectorClock> put(
