@@ -196,6 +196,8 @@ sealed interface Credentials {
      */
     private static byte[] toPkcs8(byte[] key, PublicKey certified) {
       byte[] info = certified.getEncoded();
+      // Skip the outer DER header: a tag, a length byte and, if that byte's high bit is set, as
+      // many further length bytes as its other bits say.
       int start = info[1] >= 0 ? 2 : 2 + (info[1] & 0x7F);
       byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + (info[start + 1] & 0xFF));
       return der(SEQUENCE, VERSION_ZERO, algorithm, der(OCTET_STRING, key));
@@ -205,6 +207,7 @@ sealed interface Credentials {
       int length = Arrays.stream(contents).mapToInt(part -> part.length).sum();
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       out.write(tag);
+      // In DER, 0x81 and 0x82 announce a length of one and two bytes. A short length needs neither.
       if (length > 0xFF) {
         out.write(0x82);
         out.write(length >>> 8);

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
  * Otherwise anyone who can reach the port could starve the open connections.
  *
  * <p>The threads use at most half of the processors, and take the newest step first. A handshake
- * has several steps, so in the order of arrival, an overload would delay every handshake until it
- * timed out. Newest first, some of them still finish quickly, and a peer that retries gets through.
- * A full queue drops its oldest step.
+ * has several steps, so with a FIFO queue, an overload would delay every handshake until it timed
+ * out. In LIFO order, some of them still finish quickly, and a peer that retries gets through. A
+ * full queue drops its oldest step.
  *
  * <p>Thread-safe.
  */
@@ -30,8 +30,8 @@ final class HandshakeExecutor {
   }
 
   HandshakeExecutor(ThreadFactory factory) {
-    // A closed transport has no use for a step, because it abandons the connections that are not
-    // open.
+    // Steps that arrive after close are discarded, because a closed transport abandons the
+    // connections that are still in their handshake.
     threads =
         new ThreadPoolExecutor(
             MAX_THREADS,

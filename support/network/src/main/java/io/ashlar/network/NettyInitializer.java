@@ -44,7 +44,8 @@ final class NettyInitializer {
   }
 
   /**
-   * Up to JDK 23, a thread inherits its creator's callers, which the flight recorder then keeps.
+   * Creates the thread in a privileged action. Up to JDK 23, a thread otherwise inherits the access
+   * control context of its creator's call stack, which the flight recorder then retains.
    */
   @SuppressWarnings("removal")
   private static Thread newThreadWithoutCallers() {

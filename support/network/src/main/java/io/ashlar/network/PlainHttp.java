@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * timeout of the TLS handshake bounds its duration.
  */
 final class PlainHttp extends ChannelInboundHandlerAdapter {
-  private static final int MAX_REQUEST = 16_384;
+  private static final int MAX_REQUEST_BYTES = 16_384;
 
   private final HandlerFactory.HttpResponder responder;
   private @Nullable ByteBuffer request;
@@ -31,12 +31,13 @@ final class PlainHttp extends ChannelInboundHandlerAdapter {
     ByteBuf bytes = (ByteBuf) message;
     if (request == null) {
       int first = bytes.isReadable() ? bytes.getByte(bytes.readerIndex()) : 0;
+      // Only GET and HEAD are served. A TLS record never begins with either letter.
       if (first != 'G' && first != 'H') {
         context.pipeline().remove(this);
         context.fireChannelRead(message);
         return;
       }
-      request = ByteBuffer.allocate(MAX_REQUEST);
+      request = ByteBuffer.allocate(MAX_REQUEST_BYTES);
     }
     request.put(
         ByteBufUtil.getBytes(

@@ -62,7 +62,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private static final int MAX_COPIED_BYTES = 1 << 12;
 
   /**
-   * After a large message, only this many bytes are parsed before the next one can be recognized.
+   * After a large message, only this many bytes are copied to the thread's buffer at first. If
+   * another large message follows, most of it can then go directly into the handler's buffer.
    */
   private static final int PEEK_SIZE = 512;
 
@@ -323,7 +324,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   private void endLinger(ChannelFuture sent) {
     if (sent.isDone()) {
       abort(context());
-    } else { // A normal end would make both sides believe that everything has arrived.
+    } else { // Reset, because a graceful close would hide the lost bytes.
       cause =
           new IOException(
               remoteAddress
@@ -579,7 +580,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     }
   }
 
-  /** Returns whether the bytes of an encrypted connection have ended without the end of TLS. */
+  /** Returns whether an encrypted connection has ended without a TLS close_notify. */
   private static boolean isCutOff(ChannelHandlerContext ctx) {
     SslHandler ssl = ctx.pipeline().get(SslHandler.class);
     return ssl != null && !ssl.sslCloseFuture().isSuccess();

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsContext {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
-  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private static final Pattern CIPHER_SUITES =
@@ -167,7 +167,7 @@ public final class TlsContext {
   @GuardedBy("this")
   private void refresh() {
     long now = System.nanoTime();
-    if (now - lastCheck < CHECK_NANOS) {
+    if (now - lastCheck < CHECK_INTERVAL_NANOS) {
       return;
     }
     lastCheck = now;

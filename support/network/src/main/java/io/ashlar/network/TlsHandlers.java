@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the TLS handlers of new connections, from certificates that may be replaced. */
 final class TlsHandlers {
 
-  private static final long LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long LOG_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 32;
 
   private final Tls options;
@@ -58,7 +58,7 @@ final class TlsHandlers {
    */
   synchronized void logFailure(String failure) {
     long now = System.nanoTime();
-    if (now - loggedSince > LOG_NANOS) {
+    if (now - loggedSince > LOG_PERIOD_NANOS) {
       loggedSince = now;
       log.startPeriod();
     }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 public final class UnreadBytes {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
-  /** Allocated here, so its array begins with its first byte. */
+  /** The leftover bytes. This class allocates the buffer, so its array offset is always zero. */
   private ByteBuffer rest = NONE;
 
   /** Creates an empty buffer. */

@@ -12,8 +12,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThrottledLog {
 
-  /** A minute with the default timeout. */
-  private static final int PERIOD_CHECKS = 240;
+  /**
+   * The calls of {@link #check} in one period, which is a minute with the peers' default timeout.
+   */
+  private static final int CHECKS_PER_PERIOD = 240;
 
   private final Logger logger;
   private final String self;
@@ -47,9 +49,9 @@ public final class ThrottledLog {
     }
   }
 
-  /** Called at regular intervals. */
+  /** Starts a new period when one is due. The owner calls this at regular intervals. */
   public void check() {
-    if (++checks % PERIOD_CHECKS == 0) {
+    if (++checks % CHECKS_PER_PERIOD == 0) {
       startPeriod();
     }
   }

@@ -42,8 +42,8 @@ final class ClusterClient implements Connector {
   private static final int SEED_GRACE_CHECKS = 3;
 
   /**
-   * How often a client without members redials its seeds, so that a load balancer picks another
-   * node.
+   * A client that is connected to no member redials its seeds after this many checks, so that a
+   * load balancer can pick another node.
    */
   private static final int REDIAL_CHECKS = 8;
 
@@ -89,7 +89,7 @@ final class ClusterClient implements Connector {
   /** By address, with the seeds first. */
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
 
-  /** The links that carry the channels. Replaced, so that callbacks can change it. */
+  /** The links that carry the channels. Copied on write, because callbacks change the list. */
   private List<Link> active = List.of();
 
   private ClusterView newest = ClusterView.NONE;

@@ -32,7 +32,7 @@ final class FrameFormat {
   /** Longer messages are split, so that those of other channels can pass between the parts. */
   static final int MAX_BODY = 1 << 17;
 
-  /** The limit while the sender is unknown. */
+  /** The maximum body length until the handshake has identified the sender. */
   static final int MAX_HANDSHAKE_BODY = 1 << 12;
 
   static final int MAX_MESSAGE = 64 << 20;

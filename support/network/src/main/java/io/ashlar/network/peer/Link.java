@@ -288,7 +288,7 @@ final class Link implements ConnectionHandler, Session.Carrier {
   @Override
   public boolean checkCapacity() {
     if (isOverCapacity()) {
-      outbox.flush(); // The peer is not to blame for a batch that it has not been offered yet.
+      outbox.flush(); // Flush first, because the peer cannot read what has not been sent.
     }
     if (isOverCapacity()) {
       resetLater("reads too slowly: more than " + maxUnsentBytes + " bytes are unsent");

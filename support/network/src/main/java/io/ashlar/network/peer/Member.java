@@ -16,7 +16,7 @@ final class Member {
   private static final long MAX_PAUSE_MILLIS = 1_000;
   private static final int MAX_LOG_LINES = 8;
 
-  /** With the backoff, these attempts take two to four seconds. */
+  /** This many failures go unreported. With the backoff, they take two to four seconds. */
   private static final int UNREPORTED_FAILURES = 9;
 
   final String name;
@@ -66,7 +66,10 @@ final class Member {
     pauseMillis = MIN_PAUSE_MILLIS;
   }
 
-  /** Returns whether the member has been away for longer than a group needs to start or to stop. */
+  /**
+   * Returns whether the member has been unreachable for longer than a cluster's start or stop
+   * takes.
+   */
   boolean isOverdue() {
     return failures > UNREPORTED_FAILURES;
   }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Session {
   private static final int MAX_HANDSHAKE = 1 << 15;
 
+  /** Stands for an absent channel. The ids of real channels are positive. */
+  private static final int NO_ID = 0;
+
   /** The connection of a session. */
   interface Carrier {
     /** Returns whether the peer belongs to an audience. */
@@ -44,6 +47,7 @@ final class Session {
     void warn(String text, @Nullable Throwable failure);
   }
 
+  /** One side's decision whether to admit the other side to the channel. */
   private enum Verdict {
     NONE,
     PENDING,
@@ -56,24 +60,27 @@ final class Session {
   private final Carrier carrier;
   private final Outbox outbox;
 
-  /** This side's channel, or null. */
+  /** This side's channel, or null if this side has not registered it or has closed it. */
   private @Nullable Channel channel;
 
-  /** Its id on this connection. */
+  /** The id of this side's channel on this connection. */
   private int localId;
 
-  /** Whether its handler has failed, and it waits for the next {@link #retry}. */
+  /**
+   * Whether the handler of this side's channel has thrown. The channel then stays closed on this
+   * connection until the next {@link #retry}.
+   */
   private boolean failed;
 
-  /** The id of the other side's channel, or 0. */
+  /** The id of the other side's channel, or {@link #NO_ID} if the other side has not opened it. */
   private int remoteId;
 
   private byte[] remoteHandshake = {};
-  private Pairing pairing = new Pairing(0);
+  private Pairing pairing = new Pairing(NO_ID);
 
   /**
-   * The state of the handshake between one registration on each side. It is replaced if either
-   * closes.
+   * The state of the handshake between this side's channel and the other side's channel. A new
+   * pairing replaces this one when either side closes its channel.
    */
   private final class Pairing implements PeerHandler.Admission {
     final Outbox.Lane ordinary;
@@ -124,7 +131,7 @@ final class Session {
   }
 
   boolean hasRemoteId(int id) {
-    return remoteId == id && id != 0;
+    return remoteId == id && id != NO_ID;
   }
 
   boolean hasLocalId(int id) {
@@ -137,7 +144,7 @@ final class Session {
 
   /** Returns whether neither side has the channel. */
   boolean isUnused() {
-    return channel == null && remoteId == 0;
+    return channel == null && remoteId == NO_ID;
   }
 
   private @Nullable Channel active() {
@@ -175,7 +182,7 @@ final class Session {
     outbox.control(FrameFormat.OPEN, localId, body);
   }
 
-  /** Repeats a handshake that has failed or was rejected. Its reason may have passed. */
+  /** Repeats a handshake that has failed or was rejected. The cause may have been temporary. */
   void retry() {
     if (failed) {
       begin(carrier.spareId());
@@ -191,7 +198,7 @@ final class Session {
 
   private void admit() {
     Channel local = active();
-    if (local == null || remoteId == 0) {
+    if (local == null || remoteId == NO_ID) {
       return;
     }
     pairing.own = Verdict.PENDING;
@@ -202,7 +209,9 @@ final class Session {
     } else if (peer.isClient()) {
       pairing.reject(FrameFormat.NOT_AN_ADMINISTRATOR);
     } else {
-      pairing.own = Verdict.NONE; // Another member that serves administrators, too.
+      // The channel is for administrators, and the peer is another member that offers the same
+      // channel. The two members neither accept nor reject each other.
+      pairing.own = Verdict.NONE;
     }
   }
 
@@ -224,7 +233,7 @@ final class Session {
     }
   }
 
-  /** This side has closed its channel. */
+  /** Tells the peer that this side has closed its channel, and ends the pairing. */
   void close() {
     sendClose();
     restart();
@@ -246,14 +255,14 @@ final class Session {
   }
 
   private void fail(Throwable failure) {
-    String state = "has made the handler of the channel " + name + " fail: " + failure;
-    carrier.warn(state, failure);
+    String statusText = "has made the handler of the channel " + name + " fail: " + failure;
+    carrier.warn(statusText, failure);
     if (active() != null) {
       failed = true;
       sendClose();
       respond(FrameFormat.REJECT, "its handler has thrown " + failure.getClass().getName());
       restart();
-      setState(Reason.REJECTED, state);
+      setState(Reason.REJECTED, statusText);
       outbox.flush();
     }
   }
@@ -291,9 +300,9 @@ final class Session {
   // The other side
 
   void onOpen(int id, byte @Nullable [] handshake) {
-    if (id == 0 || handshake == null || handshake.length > MAX_HANDSHAKE) {
+    if (id == NO_ID || handshake == null || handshake.length > MAX_HANDSHAKE) {
       throw new CodecException("the handshake of the channel " + name + " is malformed");
-    } else if (remoteId != 0 && remoteId != id) {
+    } else if (remoteId != NO_ID && remoteId != id) {
       throw new CodecException("the channel " + name + " is opened twice");
     }
     remoteId = id;
@@ -320,7 +329,7 @@ final class Session {
 
   /** The other side has closed its channel, or the connection has ended. */
   void onClose() {
-    remoteId = 0;
+    remoteId = NO_ID;
     remoteHandshake = new byte[0];
     restart();
   }
@@ -383,20 +392,25 @@ final class Session {
     }
   }
 
-  private void report(Reason reason, String state) {
-    setState(reason, state);
-    carrier.warn(state, null);
+  private void report(Reason reason, String statusText) {
+    setState(reason, statusText);
+    carrier.warn(statusText, null);
   }
 
-  private void setStateIfNone(String state) {
+  private void setStateIfNone(String statusText) {
     if (channel != null && !channel.states.containsKey(peer.name())) {
-      setState(Reason.PENDING, state);
+      setState(Reason.PENDING, statusText);
     }
   }
 
-  private void setState(Reason reason, String state) {
+  /**
+   * Records the peer's status on this channel, unless the peer is a client.
+   *
+   * @param statusText completes a sentence that begins with the peer's name
+   */
+  private void setState(Reason reason, String statusText) {
     if (channel != null && !peer.isClient()) {
-      channel.states.put(peer.name(), new Channel.State(reason, state));
+      channel.states.put(peer.name(), new Channel.State(reason, statusText));
     }
   }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Watchdog {
   private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
-  private static final int INTERVALS = 4;
+  private static final int INTERVALS_PER_TIMEOUT = 4;
   private static final long MIN_TIMEOUT_MILLIS = 1_000;
 
   private final String name;
@@ -64,7 +64,7 @@ final class Watchdog {
         waited = 0;
         blocked = false;
         probe();
-      } else if (++waited == INTERVALS) {
+      } else if (++waited == INTERVALS_PER_TIMEOUT) {
         blocked = true;
         LOG.warn(
             "{}: the event loop has been blocked for {} ms, and serves no peer. Handlers and"
@@ -79,7 +79,7 @@ final class Watchdog {
   /** Waits for an interval, and returns whether to continue. */
   private boolean pause() {
     try {
-      return !stopped.await(timeoutMillis / INTERVALS, TimeUnit.MILLISECONDS);
+      return !stopped.await(timeoutMillis / INTERVALS_PER_TIMEOUT, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       return false;
     }

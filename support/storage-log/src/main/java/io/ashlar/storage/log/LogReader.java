@@ -35,13 +35,19 @@ public final class LogReader implements AutoCloseable {
   /** The end of the last record returned, or the position at which the reader began. */
   private long returned;
 
-  /** Where the next record is looked for: {@link #returned}, or after notes that follow it. */
+  /**
+   * The position at which to look for the next record: {@link #returned}, or the end of any notes
+   * (fragments that are not records) after it.
+   */
   private long position;
 
   /** The segment of {@link #position}, null until it is opened. */
   private @Nullable ReadableFile file;
 
-  /** Reads {@link #file}, or null if it has to be read again. It keeps a block in memory. */
+  /**
+   * The reader of {@link #file}, which buffers one block. Null if the file has to be read again
+   * from {@link #position}.
+   */
   private @Nullable RecordReader reader;
 
   /**
@@ -82,7 +88,9 @@ public final class LogReader implements AutoCloseable {
       } catch (StorageException e) {
         logEnd.requireOpen(); // Closing truncates the segments, which looks like corruption.
         if (position >= releases.get().start()) {
-          throw e; // Otherwise the segment was released meanwhile, which looks like corruption.
+          // The failure is real. If the segment had been released meanwhile, it would only look
+          // like corruption, and the loop would try again.
+          throw e;
         }
       }
     }
@@ -148,7 +156,7 @@ public final class LogReader implements AutoCloseable {
     boolean found = from.advance();
     long end = Positions.of(LogPosition.segment(position), from.end());
     if (end <= limit) {
-      position = end; // without a record, the end of a note
+      position = end; // If no record was found, this skips the notes that were read.
     }
     if (!found || end > limit) {
       reader = null;

@@ -121,8 +121,8 @@ public interface StorageCodec<T> {
    * @return the codec
    */
   static <T> StorageCodec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
-    // Codecs of the same functions are equal, so a store checks strings() against its keys only
-    // once.
+    // As records, codecs with the same functions are equal. A store that is passed a new strings()
+    // codec each time therefore checks it against the stored keys only once.
     record FunctionCodec<T>(Function<T, byte[]> encoder, Function<byte[], T> decoder)
         implements StorageCodec<T> {
       @Override
@@ -187,9 +187,9 @@ public interface StorageCodec<T> {
   }
 
   /**
-   * {@return a codec that encodes a {@code double} in eight bytes} The order is that of {@link
-   * Double#compare}: -0.0 is a different key from 0.0 and comes before it, and NaN comes last.
-   * Decoding throws an {@link IllegalArgumentException} if the input has a different length.
+   * {@return a codec that encodes a {@code double} in eight bytes} The order is the same as in
+   * {@link Double#compare}: -0.0 is a different key from 0.0 and comes before it, and NaN comes
+   * last. Decoding throws an {@link IllegalArgumentException} if the input has a different length.
    */
   static StorageCodec<Double> doubles() {
     return of(
@@ -197,7 +197,10 @@ public interface StorageCodec<T> {
         bytes -> Double.longBitsToDouble(reverseIfNegative(longs().decode(bytes))));
   }
 
-  /** The bits of a double hold its magnitude, which grows as a negative number gets smaller. */
+  /**
+   * Inverts the magnitude bits of a negative double, so that the bits sort like a signed long. A
+   * larger magnitude means a smaller number when the sign is negative.
+   */
   private static long reverseIfNegative(long bits) {
     return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
   }

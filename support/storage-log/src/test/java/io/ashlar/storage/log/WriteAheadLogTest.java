@@ -438,7 +438,7 @@ class WriteAheadLogTest {
     }
   }
 
-  /** Fails if {@code putInOrder} leaves the torn segment as it is, and the new one says so. */
+  /** Fails if {@code syncAndTruncate} leaves the torn segment as it is, and the new one says so. */
   @Test
   void appendingAfterATornTailLosesNothing() throws IOException {
     try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {

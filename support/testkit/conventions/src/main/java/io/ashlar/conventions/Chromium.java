@@ -39,6 +39,7 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
 
   /** Skips the test unless the browser and axe-core are installed. */
   public static void assumeInstalled() {
+    // Each lookup aborts the test if its file is missing.
     List.of(program(), axe());
   }
 

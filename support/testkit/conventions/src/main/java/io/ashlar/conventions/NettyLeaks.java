@@ -40,7 +40,8 @@ public final class NettyLeaks implements BeforeAllCallback, AfterAllCallback {
   }
 
   /**
-   * Returns when the JVM has enqueued a reference to a lost object, as it does for lost buffers.
+   * Runs the garbage collector until it has enqueued a reference to an unreachable object. Netty
+   * detects leaked buffers through such references.
    */
   private static void collectGarbage() {
     ReferenceQueue<Object> lost = new ReferenceQueue<>();

@@ -17,7 +17,7 @@ import java.util.Arrays;
 final class Content {
   static final int PAGE_BYTES = 1024;
 
-  /** A pebibyte, which no test fills and no arithmetic on positions overflows. */
+  /** One pebibyte: more than any test writes, and small enough that positions cannot overflow. */
   static final long LARGEST_SIZE = 1L << 50;
 
   private RadixTree<Page> pages;
@@ -82,7 +82,7 @@ final class Content {
     while (left > 0) {
       int offset = (int) (at % PAGE_BYTES);
       int part = Math.min(PAGE_BYTES - offset, left);
-      System.arraycopy(source, next, own(at / PAGE_BYTES), offset, part);
+      System.arraycopy(source, next, writablePage(at / PAGE_BYTES), offset, part);
       at += part;
       next += part;
       left -= part;
@@ -90,24 +90,24 @@ final class Content {
     size = Math.max(size, at);
   }
 
-  /** Turns one bit, 0 to 7, of a byte within the file. */
+  /** Flips one bit, 0 to 7, of a byte within the file. */
   void flip(long position, int bit) {
-    own(position / PAGE_BYTES)[(int) (position % PAGE_BYTES)] ^= (byte) (1 << bit);
+    writablePage(position / PAGE_BYTES)[(int) (position % PAGE_BYTES)] ^= (byte) (1 << bit);
   }
 
-  /** Cuts the file, or lengthens it by zeros. */
+  /** Truncates the file, or extends it with zeros. */
   void resize(long newSize) {
     if (newSize < size) {
       pages = pages.first((newSize + PAGE_BYTES - 1) / PAGE_BYTES);
       int tail = (int) (newSize % PAGE_BYTES);
       if (tail != 0 && pages.get(newSize / PAGE_BYTES) != null) {
-        Arrays.fill(own(newSize / PAGE_BYTES), tail, PAGE_BYTES, (byte) 0);
+        Arrays.fill(writablePage(newSize / PAGE_BYTES), tail, PAGE_BYTES, (byte) 0);
       }
     }
     size = newSize;
   }
 
-  private byte[] own(long index) {
+  private byte[] writablePage(long index) {
     Page page = pages.get(index);
     if (page == null || page.owner != owner) {
       page = new Page(page == null ? new byte[PAGE_BYTES] : page.bytes.clone(), owner);

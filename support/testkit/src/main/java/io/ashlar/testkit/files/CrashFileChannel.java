@@ -45,7 +45,7 @@ final class CrashFileChannel extends FileChannel {
     this.mode = mode;
   }
 
-  /** An operation under the file system's lock; its result says how far it came. */
+  /** An operation that runs under the file system's lock and returns a byte count or a position. */
   private interface Action {
     long run() throws IOException;
   }
@@ -73,7 +73,7 @@ final class CrashFileChannel extends FileChannel {
     return result;
   }
 
-  private FaultPlan.Outcome met(FaultPlan.Outcome outcome) throws IOException {
+  private FaultPlan.Outcome applyOutcome(FaultPlan.Outcome outcome) throws IOException {
     if (outcome.interrupts()) {
       interruptHere();
     }
@@ -87,10 +87,9 @@ final class CrashFileChannel extends FileChannel {
   }
 
   /**
-   * Interrupts the current thread in its operation. A thread that interrupts itself closes no
-   * channel, but {@code begin()} does when it finds the thread interrupted. That takes the
-   * channel's own lock, under which others wait for the file system's: so not while holding that
-   * one.
+   * Simulates an interrupt during the current operation. A thread that interrupts itself does not
+   * close the channel, so we call {@code begin()} again, which does. Closing takes the channel's
+   * lock, whose holder may be waiting for the file system's lock, so we release that lock first.
    */
   private void interruptHere() {
     fileSystem.unlock();
@@ -103,7 +102,7 @@ final class CrashFileChannel extends FileChannel {
   }
 
   private FaultPlan.Outcome announce(OperationKind kind, long at, long length) throws IOException {
-    return met(fileSystem.announce(kind, path, null, at, length));
+    return applyOutcome(fileSystem.announce(kind, path, null, at, length));
   }
 
   private Inode.OfFile file() throws IOException {
@@ -236,7 +235,7 @@ final class CrashFileChannel extends FileChannel {
       throw new IOException("File too large");
     }
     FaultPlan.Outcome outcome =
-        met(fileSystem.announceWrite(path, file.number, offset.getAsLong(), bytes));
+        applyOutcome(fileSystem.announceWrite(path, file.number, offset.getAsLong(), bytes));
     // During an injected delay, other threads may have moved the position or the end of the file.
     long to = offset.getAsLong();
     int count = fitting(file, to, Math.min(bytes.length, outcome.transferLimit()));
@@ -323,7 +322,7 @@ final class CrashFileChannel extends FileChannel {
       if (outcome.fails()) {
         fileSystem.disk().failForce(inode);
       }
-      met(outcome);
+      applyOutcome(outcome);
       if (inode instanceof Inode.OfFile file) {
         fileSystem.disk().force(file, metaData);
       } else {

@@ -19,7 +19,10 @@ final class CrashFileStore extends FileStore {
     return "crash";
   }
 
-  /** Code that maps only where overwriting needs no space recognizes the type of a RAM disk. */
+  /**
+   * Returns {@code tmpfs} if mapping is allowed, because some code maps files only on known file
+   * systems that overwrite in place.
+   */
   @Override
   public String type() {
     return fileSystem.allowsMapping() ? "tmpfs" : "crash";

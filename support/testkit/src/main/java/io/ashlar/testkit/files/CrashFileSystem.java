@@ -245,14 +245,14 @@ public final class CrashFileSystem extends FileSystem {
    */
   public CrashFileSystem crash(CrashPolicy policy, RandomGenerator random) {
     Objects.requireNonNull(policy, "policy");
-    RandomChoices chance = new RandomChoices(Objects.requireNonNull(random, "random"));
+    RandomChoices choices = new RandomChoices(Objects.requireNonNull(random, "random"));
     lock.lock();
     try {
       collectMappedStores();
       Disk after =
           policy == CrashPolicy.PROCESS_KILL
-              ? disk.processKill(inFlight, chance, time.instant())
-              : disk.powerLoss(policy, chance);
+              ? disk.processKill(inFlight, choices, time.instant())
+              : disk.powerLoss(policy, choices);
       return new CrashFileSystem(after, time, sleeper, allowsMapping);
     } finally {
       lock.unlock();
@@ -285,10 +285,10 @@ public final class CrashFileSystem extends FileSystem {
    * @return false if there is no stored byte to corrupt
    */
   public boolean decay(RandomGenerator random) {
-    RandomChoices chance = new RandomChoices(Objects.requireNonNull(random, "random"));
+    RandomChoices choices = new RandomChoices(Objects.requireNonNull(random, "random"));
     lock.lock();
     try {
-      return disk.decay(chance);
+      return disk.decay(choices);
     } finally {
       lock.unlock();
     }
@@ -309,7 +309,7 @@ public final class CrashFileSystem extends FileSystem {
     Objects.requireNonNull(listener, "listener");
     lock.lock();
     try {
-      interceptor.tell(listener);
+      interceptor.addListener(listener);
     } finally {
       lock.unlock();
     }
@@ -588,7 +588,7 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
-  /** Announces an operation on a path, and fails if it is to fail. */
+  /** Announces an operation on a path, and throws if an error is injected into it. */
   void announce(OperationKind kind, CrashPath path, @Nullable CrashPath target)
       throws FileSystemException {
     String other = target == null ? null : target.toAbsolutePath().toString();
@@ -601,7 +601,7 @@ public final class CrashFileSystem extends FileSystem {
     }
   }
 
-  /** Removes a name that stands for {@code inode}; the lock is held. */
+  /** Removes a path if it still refers to {@code inode}. The lock must be held. */
   void unlinkIfStill(CrashPath path, Inode inode) {
     provider.unlinkIfStill(path, inode);
   }

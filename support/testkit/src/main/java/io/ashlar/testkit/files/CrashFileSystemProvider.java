@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * one to the other.
  */
 final class CrashFileSystemProvider extends FileSystemProvider {
-  /** Of the bytes of a name in UTF-8, as on ext4, XFS and APFS. */
-  private static final int MAX_NAME = 255;
+  /** The maximum length of a file name in UTF-8, as on ext4, XFS and APFS. */
+  private static final int MAX_NAME_BYTES = 255;
 
   static final String SCHEME = "crash";
 
@@ -60,7 +60,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     void run(Disk disk) throws IOException;
   }
 
-  private <T> T ask(Query<T> query) throws IOException {
+  private <T> T lockedQuery(Query<T> query) throws IOException {
     fileSystem.lock();
     try {
       fileSystem.requireOpen();
@@ -80,7 +80,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     }
   }
 
-  private CrashPath own(Path path) {
+  private CrashPath requireOwnPath(Path path) {
     CrashPath crashPath = CrashPath.of(path);
     if (crashPath.getFileSystem() != fileSystem) {
       throw new ProviderMismatchException(path + " is a path of another CrashFileSystem");
@@ -108,13 +108,13 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   Inode existing(CrashPath path) throws FileSystemException {
     Inode inode = find(path);
     if (inode == null) {
-      throw absent(path);
+      throw notFoundError(path);
     }
     return inode;
   }
 
-  /** Why there is nothing at a path: a name is missing, or a file where a directory should be. */
-  private FileSystemException absent(CrashPath path) throws FileSystemException {
+  /** Returns the error for a missing path: either a name is absent, or a parent is a file. */
+  private FileSystemException notFoundError(CrashPath path) throws FileSystemException {
     requireShort(path);
     List<String> names = path.absoluteNames();
     for (int i = 1; i < names.size(); i++) {
@@ -135,22 +135,24 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     }
     int last = names.size() - 1;
     if (!(find(names.subList(0, last)) instanceof Inode.OfDirectory directory)) {
-      throw absent(path);
+      throw notFoundError(path);
     }
     requireShort(path);
     return new Place(path, directory, names.get(last));
   }
 
-  /** Rejects names that no common file system takes. */
+  /** Rejects a path with a name that is too long for common file systems. */
   private static void requireShort(CrashPath path) throws FileSystemException {
     for (String name : path.absoluteNames()) {
-      if (name.length() > MAX_NAME / 4 && name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME) {
+      // A character takes at most four bytes, so short names need not be encoded.
+      if (name.length() > MAX_NAME_BYTES / 4
+          && name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
         throw new FileSystemException(path.toString(), null, "File name too long");
       }
     }
   }
 
-  private Place vacant(CrashPath path) throws FileSystemException {
+  private Place requireVacant(CrashPath path) throws FileSystemException {
     if (find(path) != null) {
       throw new FileAlreadyExistsException(path.toString());
     }
@@ -181,13 +183,13 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   public FileChannel newFileChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    CrashPath file = own(path);
+    CrashPath file = requireOwnPath(path);
     ChannelMode mode = ChannelMode.of(options);
     CrashFileChannel channel =
-        ask(disk -> {
+        lockedQuery(disk -> {
           Inode inode = find(file);
           if (inode == null) {
-            inode = created(disk, file, mode);
+            inode = createFile(disk, file, mode);
           } else {
             requireOpenable(inode, file, mode);
             fileSystem.announce(OperationKind.OPEN, file, null);
@@ -196,12 +198,12 @@ final class CrashFileSystemProvider extends FileSystemProvider {
           return fileSystem.register(new CrashFileChannel(fileSystem, inode, file, mode));
         });
     if (mode.truncates()) {
-      empty(channel);
+      truncateToZero(channel);
     }
     return channel;
   }
 
-  private static void empty(FileChannel channel) throws IOException {
+  private static void truncateToZero(FileChannel channel) throws IOException {
     try {
       if (channel.size() > 0) {
         channel.truncate(0);
@@ -212,13 +214,13 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     }
   }
 
-  private Inode created(Disk disk, CrashPath file, ChannelMode mode) throws IOException {
+  private Inode createFile(Disk disk, CrashPath file, ChannelMode mode) throws IOException {
     if (!mode.creates()) {
-      throw absent(file);
+      throw notFoundError(file);
     }
     place(file);
     fileSystem.announce(OperationKind.CREATE, file, null);
-    Place place = vacant(file);
+    Place place = requireVacant(file);
     return disk.createFile(place.parent, place.name, fileSystem.now());
   }
 
@@ -235,7 +237,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   @Override
   public DirectoryStream<Path> newDirectoryStream(
       Path dir, DirectoryStream.Filter<? super Path> filter) throws IOException {
-    CrashPath path = own(dir);
+    CrashPath path = requireOwnPath(dir);
     List<Path> entries = new ArrayList<>();
     locked(disk -> {
       if (!(existing(path) instanceof Inode.OfDirectory)) {
@@ -253,31 +255,34 @@ final class CrashFileSystemProvider extends FileSystemProvider {
 
   @Override
   public void createDirectory(Path dir, FileAttribute<?>... attributes) throws IOException {
-    CrashPath path = own(dir);
+    CrashPath path = requireOwnPath(dir);
     locked(disk -> {
-      vacant(path);
+      requireVacant(path);
       fileSystem.announce(OperationKind.CREATE_DIRECTORY, path, null);
-      Place place = vacant(path);
+      Place place = requireVacant(path);
       disk.createDirectory(place.parent, place.name, fileSystem.now());
     });
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    CrashPath doomed = own(path);
-    locked(disk -> unlink(disk, doomed));
+    CrashPath target = requireOwnPath(path);
+    locked(disk -> unlink(disk, target));
   }
 
-  private void unlink(Disk disk, CrashPath doomed) throws IOException {
-    requireEmpty(existing(doomed), doomed);
-    place(doomed);
-    fileSystem.announce(OperationKind.DELETE, doomed, null);
-    requireEmpty(existing(doomed), doomed);
-    Place place = place(doomed);
+  private void unlink(Disk disk, CrashPath target) throws IOException {
+    requireEmpty(existing(target), target);
+    place(target);
+    fileSystem.announce(OperationKind.DELETE, target, null);
+    requireEmpty(existing(target), target);
+    Place place = place(target);
     disk.unlink(place.parent, place.name, fileSystem.now());
   }
 
-  /** Removes a name that stands for {@code inode}, without announcing it; the lock must be held. */
+  /**
+   * Removes a path if it still refers to {@code inode}, without announcing the operation. The lock
+   * must be held.
+   */
   void unlinkIfStill(CrashPath path, Inode inode) {
     List<String> names = path.absoluteNames();
     int last = names.size() - 1;
@@ -288,13 +293,13 @@ final class CrashFileSystemProvider extends FileSystemProvider {
 
   @Override
   public void createLink(Path link, Path existing) throws IOException {
-    CrashPath added = own(link);
-    CrashPath present = own(existing);
+    CrashPath added = requireOwnPath(link);
+    CrashPath present = requireOwnPath(existing);
     locked(disk -> {
       requireFile(existing(present), present);
-      vacant(added);
+      requireVacant(added);
       fileSystem.announce(OperationKind.LINK, present, added);
-      Place place = vacant(added);
+      Place place = requireVacant(added);
       disk.link(place.parent, place.name, existing(present), fileSystem.now());
     });
   }
@@ -311,8 +316,8 @@ final class CrashFileSystemProvider extends FileSystemProvider {
    */
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    CrashPath from = own(source);
-    CrashPath to = own(target);
+    CrashPath from = requireOwnPath(source);
+    CrashPath to = requireOwnPath(target);
     boolean atomic = List.of(options).contains(StandardCopyOption.ATOMIC_MOVE);
     boolean replaces = List.of(options).contains(StandardCopyOption.REPLACE_EXISTING);
     locked(disk -> {
@@ -351,11 +356,11 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     }
   }
 
-  /** Copies a file through two channels, so that a crash or fault may come between any of them. */
+  /** Copies a file through two channels, so that a crash or a fault can interrupt the copy. */
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
-    CrashPath from = own(source);
-    CrashPath to = own(target);
+    CrashPath from = requireOwnPath(source);
+    CrashPath to = requireOwnPath(target);
     boolean replaces = List.of(options).contains(StandardCopyOption.REPLACE_EXISTING);
     CrashFileAttributes attributes = fileSystem.attributes(from);
     if (isSameFileIfExists(from, to)) {
@@ -375,7 +380,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   }
 
   private boolean isSameFileIfExists(CrashPath one, CrashPath other) throws IOException {
-    return ask(disk -> find(one) == find(other));
+    return lockedQuery(disk -> find(one) == find(other));
   }
 
   private void copyBytes(CrashPath from, CrashPath to) throws IOException {
@@ -401,8 +406,8 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     if (!(other instanceof CrashPath path) || path.getFileSystem() != fileSystem) {
       return false;
     }
-    CrashPath first = own(one);
-    return ask(disk -> existing(first) == existing(path));
+    CrashPath first = requireOwnPath(one);
+    return lockedQuery(disk -> existing(first) == existing(path));
   }
 
   @Override
@@ -413,19 +418,19 @@ final class CrashFileSystemProvider extends FileSystemProvider {
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
-    fileSystem.attributes(own(path));
+    fileSystem.attributes(requireOwnPath(path));
     return fileSystem.store();
   }
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
-    fileSystem.attributes(own(path));
+    fileSystem.attributes(requireOwnPath(path));
   }
 
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    CrashPath file = own(path);
+    CrashPath file = requireOwnPath(path);
     if (type != BasicFileAttributeView.class) {
       return null;
     }
@@ -462,25 +467,26 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     if (type != BasicFileAttributes.class) {
       throw new UnsupportedOperationException("no attributes of type " + type.getName());
     }
-    return type.cast(fileSystem.attributes(own(path)));
+    return type.cast(fileSystem.attributes(requireOwnPath(path)));
   }
 
   @Override
   public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options)
       throws IOException {
-    return fileSystem.attributes(own(path)).named(attributes);
+    return fileSystem.attributes(requireOwnPath(path)).named(attributes);
   }
 
   @Override
   public void setAttribute(Path path, String attribute, Object value, LinkOption... options)
       throws IOException {
     switch (attribute) {
-      case "lastModifiedTime", "basic:lastModifiedTime" -> setModified(own(path), (FileTime) value);
+      case "lastModifiedTime", "basic:lastModifiedTime" ->
+          setModified(requireOwnPath(path), (FileTime) value);
       default -> throw new UnsupportedOperationException("cannot set " + attribute);
     }
   }
 
-  // Not by URI: a file system in memory belongs to who created it
+  // Lookup by URI is unsupported: only its creator has a reference to an in-memory file system.
 
   @Override
   public String getScheme() {

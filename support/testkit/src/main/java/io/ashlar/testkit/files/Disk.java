@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Inode}s hold what the running system sees, the {@link DurableState} what is stored. An
  * inode for which the two differ is <em>unsettled</em>; the unsettled ones are kept in a map of
  * their own, so that the cost of a crash image depends only on the changes since the last {@code
- * force}, whatever the size of the disk. An inode is forgotten when no name, handle or unsynced
- * change mentions it.
+ * force}, whatever the size of the disk. An inode is freed when no name, handle or unsynced change
+ * refers to it.
  *
  * <p>Not thread-safe: the file system's lock guards it.
  */
@@ -46,7 +46,7 @@ final class Disk {
     return (Inode.OfDirectory) Objects.requireNonNull(inode(ROOT));
   }
 
-  /** What {@code name} stands for, or null. */
+  /** Returns the inode with this name in a directory, or null. */
   @Nullable Inode child(Inode.OfDirectory directory, String name) {
     long number = directory.entries.get(name);
     return number == 0 ? null : inode(number);
@@ -192,7 +192,7 @@ final class Disk {
     file.modified = now;
   }
 
-  /** Sets the time of the last modification; a change without a place among the others. */
+  /** Sets the modification time. Unlike other changes, this one has no sequence number. */
   void touch(Inode inode, Instant modified) {
     inode.modified = modified;
     inode.touched = true;
@@ -201,7 +201,10 @@ final class Disk {
 
   // Durability
 
-  /** Makes a file's bytes durable, and with {@code metadata} its growth against any policy. */
+  /**
+   * Makes a file's bytes durable. With {@code metadata}, its new size also survives {@link
+   * CrashPolicy#GROWTH_LOST}.
+   */
   void force(Inode.OfFile file, boolean metadata) {
     force(file, metadata, List.of());
   }
@@ -245,7 +248,7 @@ final class Disk {
     }
     file.unsynced = new ArrayList<>(remaining);
     file.touched = false;
-    review(file.number);
+    releaseIfPossible(file.number);
   }
 
   private static Content.Image replayed(Stored.OfFile before, Inode.OfFile file) {
@@ -254,7 +257,7 @@ final class Disk {
     return content.image();
   }
 
-  /** Makes the names of a directory durable, and when it was modified. */
+  /** Makes a directory's entries and its modification time durable. */
   void force(Inode.OfDirectory directory) {
     Stored.OfDirectory before = durableState.directory(directory.number);
     if (!before.modified().equals(directory.modified) && isReachable(directory)) {
@@ -265,33 +268,36 @@ final class Disk {
   }
 
   /**
-   * Stores a directory's changes up to {@code sequence}. A rename out of or into another directory
-   * is one transaction of both, as in a journal: what that directory changed before it goes first,
-   * and whatever else it takes for what has moved to be found again.
+   * Makes a directory's changes durable up to {@code sequence}. As in a journaling file system, a
+   * rename between two directories is one transaction on both. The other directory's earlier
+   * changes are therefore committed first, as are the changes that make the destination reachable.
    */
   private void commitThrough(Inode.OfDirectory directory, long sequence) {
     Deque<Change.Entry> changes = directory.unsynced;
     while (!changes.isEmpty() && changes.getFirst().sequence() <= sequence) {
       Change.Entry change = changes.getFirst();
       if (change.crossesDirectories()) {
-        commitNeedsOf(change);
+        commitPrerequisites(change);
         Inode.OfDirectory other = other(change, directory);
         commitThrough(other, change.sequence() - 1);
         other.unsynced.removeFirst();
         changes.removeFirst();
         commit(change);
-        review(other.number);
+        releaseIfPossible(other.number);
       } else {
         changes.removeFirst();
         commit(change);
       }
     }
-    review(directory.number);
+    releaseIfPossible(directory.number);
   }
 
-  /** Stores the directory a move leads to, and earlier moves of directories if it is one. */
-  private void commitNeedsOf(Change.Entry move) {
-    commitMaking(Objects.requireNonNull(move.added()).directory());
+  /**
+   * Commits the creation of a move's destination directory. If a directory is moved, also commits
+   * all earlier directory moves.
+   */
+  private void commitPrerequisites(Change.Entry move) {
+    commitCreation(Objects.requireNonNull(move.added()).directory());
     if (move.movesDirectory()) {
       for (Inode inode : List.copyOf(unsettled.values())) {
         if (inode instanceof Inode.OfDirectory directory) {
@@ -309,8 +315,8 @@ final class Disk {
     }
   }
 
-  /** Stores that a directory was made, if that is not durable yet, and those it is within. */
-  private void commitMaking(long number) {
+  /** Commits the creation of a directory and of its ancestors, unless it is already durable. */
+  private void commitCreation(long number) {
     if (durableState.links(number) > 0) {
       return;
     }
@@ -318,7 +324,7 @@ final class Disk {
       if (inode instanceof Inode.OfDirectory parent) {
         for (Change.Entry change : List.copyOf(parent.unsynced)) {
           if (change.inode() == number && change.removed() == null) {
-            commitMaking(parent.number);
+            commitCreation(parent.number);
             commitThrough(parent, change.sequence());
           }
         }
@@ -335,7 +341,7 @@ final class Disk {
     long displaced = durableState.apply(change);
     unpin(change);
     if (displaced != 0) {
-      review(displaced);
+      releaseIfPossible(displaced);
     }
   }
 
@@ -349,21 +355,21 @@ final class Disk {
   private void unpin(long number) {
     Inode inode = Objects.requireNonNull(inodes.get(number));
     inode.pins--;
-    review(number);
+    releaseIfPossible(number);
   }
 
-  /** A {@code force} that fails: what it should have made durable never will be by itself. */
+  /** Simulates a failed {@code force}, which drops unsynced changes instead of storing them. */
   void failForce(Inode inode) {
     if (inode instanceof Inode.OfFile file) {
-      // The pages are lost. A cut is not among them: were it lost, the next fsync would bring back
-      // bytes behind an end that programs had already seen.
+      // Writes are dropped, but truncations are kept. Otherwise, the next fsync would bring back
+      // bytes beyond an end of file that programs have already seen.
       file.diverged |= file.unsynced.removeIf(Change.Write.class::isInstance);
-      review(file.number);
+      releaseIfPossible(file.number);
     } else if (inode instanceof Inode.OfDirectory directory) {
       while (!directory.unsynced.isEmpty()) {
         drop(directory, directory.unsynced.removeFirst());
       }
-      review(directory.number);
+      releaseIfPossible(directory.number);
     }
   }
 
@@ -394,15 +400,15 @@ final class Disk {
 
   void release(Inode inode) {
     inode.handles--;
-    review(inode.number);
+    releaseIfPossible(inode.number);
   }
 
   private boolean isReachable(Inode inode) {
     return inode.links > 0 || inode.pins > 0 || durableState.links(inode.number) > 0;
   }
 
-  /** Forgets an inode nothing leads to, or that it was unsettled if it no longer is. */
-  private void review(long number) {
+  /** Frees an inode that is unreachable, or stops tracking it as unsettled once it is durable. */
+  private void releaseIfPossible(long number) {
     Inode inode = inodes.get(number);
     if (inode == null) {
       if (durableState.get(number) != null && durableState.links(number) == 0) {
@@ -425,7 +431,7 @@ final class Disk {
 
   private void free(long number) {
     for (long child : durableState.remove(number)) {
-      review(child);
+      releaseIfPossible(child);
     }
   }
 
@@ -442,18 +448,18 @@ final class Disk {
 
   // Decay
 
-  /** Turns one bit of a stored byte, each of them with the same chance; false if there is none. */
-  boolean decay(RandomChoices chance) {
+  /** Flips one uniformly chosen bit of the stored data. Returns false if no data is stored. */
+  boolean decay(RandomChoices choices) {
     SortedMap<Long, Stored.OfFile> files = durableState.files();
     long bytes = files.values().stream().mapToLong(file -> file.image().size()).sum();
     if (bytes == 0) {
       return false;
     }
-    long at = chance.below(bytes);
+    long at = choices.below(bytes);
     for (Map.Entry<Long, Stored.OfFile> file : files.entrySet()) {
       long size = file.getValue().image().size();
       if (at < size) {
-        decay(file.getKey(), file.getValue(), at, chance.below(Byte.SIZE));
+        decay(file.getKey(), file.getValue(), at, choices.below(Byte.SIZE));
         break;
       }
       at -= size;
@@ -465,7 +471,7 @@ final class Disk {
     Content content = new Content(stored.image());
     content.flip(position, bit);
     durableState.put(number, stored.withImage(content.image()));
-    // What differs from the durable state is in memory, where nothing decays.
+    // Reads see the flipped bit too, unless the byte comes from a change that is only in memory.
     if (inodes.get(number) instanceof Inode.OfFile file
         && !file.diverged
         && file.unsynced.stream().noneMatch(change -> change.covers(position))) {
@@ -475,18 +481,19 @@ final class Disk {
 
   // Images
 
-  /** The disk after the machine lost power now. */
-  Disk powerLoss(CrashPolicy policy, RandomChoices chance) {
+  /** Returns the disk as a power loss at this moment would leave it. */
+  Disk powerLoss(CrashPolicy policy, RandomChoices choices) {
     return new Disk(
-        PowerLoss.after(durableState, List.copyOf(unsettled.values()), policy, chance), lastInode);
+        PowerLoss.after(durableState, List.copyOf(unsettled.values()), policy, choices), lastInode);
   }
 
   /**
-   * The disk after the process was killed now: the page cache lives on, with all that is unsynced.
+   * Returns the disk as a process kill at this moment would leave it. The page cache survives,
+   * including all unsynced changes.
    *
    * @param torn the write that was in progress, or null
    */
-  Disk processKill(@Nullable WriteInFlight torn, RandomChoices chance, Instant now) {
+  Disk processKill(@Nullable WriteInFlight torn, RandomChoices choices, Instant now) {
     Disk copy = new Disk(durableState.copy(), lastInode);
     copy.lastSequence = lastSequence;
     for (Inode inode : unsettled.values()) {
@@ -497,7 +504,7 @@ final class Disk {
       }
     }
     if (torn != null && copy.inode(torn.file()) instanceof Inode.OfFile file) {
-      byte[] written = new byte[chance.below(torn.bytes().remaining() + 1)];
+      byte[] written = new byte[choices.below(torn.bytes().remaining() + 1)];
       torn.bytes().duplicate().get(written);
       copy.write(file, torn.position(), written, now);
     }

@@ -47,7 +47,7 @@ final class DurableState {
         : Stored.OfDirectory.EMPTY;
   }
 
-  /** The files that a name leads to and that hold bytes, by number. */
+  /** Returns the reachable files that are not empty, by inode number. */
   SortedMap<Long, Stored.OfFile> files() {
     SortedMap<Long, Stored.OfFile> found = new TreeMap<>();
     Deque<Long> directories = new ArrayDeque<>();
@@ -74,10 +74,10 @@ final class DurableState {
   }
 
   /**
-   * Makes one change of names. A name to be removed that is not there, or stands for something
-   * else, is left alone: the change before it may have been lost.
+   * Applies a directory change. A removal is skipped if the name is absent or refers to another
+   * inode, because an earlier change may have been lost.
    *
-   * @return the inode that lost the added name, or 0
+   * @return the inode that the added name referred to before, or 0
    */
   long apply(Change.Entry change) {
     Change.Slot from = change.removed();
@@ -115,7 +115,7 @@ final class DurableState {
   /**
    * Frees an inode.
    *
-   * @return the inodes its names stood for, each with one link less
+   * @return the children of a directory, whose link counts have been decremented
    */
   List<Long> remove(long inode) {
     List<Long> children = new ArrayList<>(directory(inode).entries().inodes());
@@ -126,7 +126,7 @@ final class DurableState {
     return children;
   }
 
-  /** Frees {@code inode} if no name stands for it, and all that was reachable only through it. */
+  /** Frees {@code inode} if it has no links, together with everything that only it referred to. */
   void reclaim(long inode) {
     if (inodes.get(inode) != null && links(inode) == 0) {
       for (long child : remove(inode)) {

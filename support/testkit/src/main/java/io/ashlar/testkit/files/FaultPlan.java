@@ -48,7 +48,7 @@ final class FaultPlan {
     rules.clear();
   }
 
-  /** Returns the faults that {@code operation} meets. */
+  /** Returns the combined effect of the faults that apply to {@code operation}. */
   Outcome decide(FileOperation operation) {
     if (rules.isEmpty()) {
       return Outcome.NORMAL;

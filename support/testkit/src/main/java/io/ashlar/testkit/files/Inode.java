@@ -11,21 +11,21 @@ abstract sealed class Inode {
   final long number;
   Instant modified;
 
-  /** Names the running system sees for this inode. */
+  /** The number of directory entries for this inode that the running system sees. */
   int links;
 
-  /** Whether the time was set by itself, and is not durable yet. */
+  /** Whether the modification time was set explicitly and is not durable yet. */
   boolean touched;
 
-  /** Open channels. */
+  /** The number of open channels. */
   int handles;
 
-  /** Unsynced entry changes that mention this inode. */
+  /** The number of unsynced directory changes that refer to this inode. */
   int pins;
 
   /**
-   * Whether a failed {@code force} dropped changes: what one reads then differs from the durable
-   * state permanently in ways that no list of changes tells.
+   * Whether a failed {@code force} has dropped changes. The visible state can then no longer be
+   * derived from the durable state and the unsynced changes.
    */
   boolean diverged;
 
@@ -38,7 +38,7 @@ abstract sealed class Inode {
   /** The same state for another disk, without the handles of this one. */
   abstract Inode copy();
 
-  <T extends Inode> T stateTo(T copy) {
+  <T extends Inode> T copyStateTo(T copy) {
     copy.pins = pins;
     copy.diverged = diverged;
     copy.touched = touched;
@@ -58,7 +58,7 @@ abstract sealed class Inode {
 
     @Override
     Inode copy() {
-      OfFile copy = stateTo(new OfFile(number, content.image(), links, modified));
+      OfFile copy = copyStateTo(new OfFile(number, content.image(), links, modified));
       copy.unsynced.addAll(unsynced);
       return copy;
     }
@@ -76,7 +76,7 @@ abstract sealed class Inode {
 
     @Override
     Inode copy() {
-      OfDirectory copy = stateTo(new OfDirectory(number, entries, links, modified));
+      OfDirectory copy = copyStateTo(new OfDirectory(number, entries, links, modified));
       copy.unsynced.addAll(unsynced);
       return copy;
     }

@@ -55,7 +55,7 @@ final class NameTree {
     return new NameTree(remove(root, name));
   }
 
-  /** The names in the order of a hash, as ext4 lists them: the same on every JVM, not sorted. */
+  /** Returns the names in hash order, as ext4 lists them. The order is the same on every JVM. */
   List<String> names() {
     List<Node> nodes = new ArrayList<>();
     walk(root, nodes::add);

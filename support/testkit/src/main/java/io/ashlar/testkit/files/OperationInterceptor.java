@@ -32,7 +32,7 @@ final class OperationInterceptor {
     return faults;
   }
 
-  void tell(Consumer<? super FileOperation> listener) {
+  void addListener(Consumer<? super FileOperation> listener) {
     listeners.add(listener);
   }
 
@@ -52,9 +52,9 @@ final class OperationInterceptor {
   }
 
   /**
-   * Counts an operation, tells the listeners and says what faults it meets. The lock is given up
-   * while the operation is delayed. Failing and being interrupted is left to the caller, which
-   * knows how.
+   * Counts an operation, notifies the listeners and returns the faults to inject. The lock is
+   * released during an injected delay. The caller applies errors and interrupts, because their
+   * effect depends on the operation.
    */
   FaultPlan.Outcome announce(
       OperationKind kind, String path, @Nullable String target, long position, long length) {

@@ -72,9 +72,9 @@ final class PowerLoss {
 
   /** Returns the durable state after a power loss, given the inodes that differ from it. */
   static DurableState after(
-      DurableState before, Collection<Inode> unsettled, CrashPolicy policy, RandomChoices chance) {
+      DurableState before, Collection<Inode> unsettled, CrashPolicy policy, RandomChoices choices) {
     List<Change> changes = inOrder(unsettled);
-    PowerLoss loss = new PowerLoss(before.copy(), Survivors.draw(policy, changes, chance), policy);
+    PowerLoss loss = new PowerLoss(before.copy(), Survivors.draw(policy, changes, choices), policy);
     for (Inode inode : unsettled) {
       if (inode instanceof Inode.OfFile file) {
         loss.restore(file);
@@ -93,7 +93,7 @@ final class PowerLoss {
       } else if (inode instanceof Inode.OfDirectory directory) {
         for (Change.Entry change : directory.unsynced) {
           Change.Slot from = change.removed();
-          // A rename between directories waits in both: count it where the name came from.
+          // Both directories list a rename between them, so take it only from the source.
           if (from == null || from.directory() == directory.number) {
             changes.add(change);
           }
@@ -114,7 +114,7 @@ final class PowerLoss {
     displaced.forEach(durableState::reclaim);
   }
 
-  /** Whatever size the crash leaves a file is its durable one: the next crash cannot take it. */
+  /** Stores what survives of a file. Its new size is durable, so a later crash cannot undo it. */
   private void restore(Inode.OfFile file) {
     Stored.OfFile before = durableState.file(file.number);
     boolean mayBeFound = before.links() > 0 || file.pins > 0;
@@ -131,7 +131,8 @@ final class PowerLoss {
   }
 
   private Content rebuilt(Stored.OfFile before, List<Change.OfFile> changes) {
-    Map<Long, Integer> reached = new HashMap<>();
+    // For each sector, find the index of the newest change that reached the disk.
+    Map<Long, Integer> survivingVersions = new HashMap<>();
     int newest = -1;
     int newestTruncation = -1;
     long lastByte = 0;
@@ -139,7 +140,7 @@ final class PowerLoss {
       if (changes.get(i) instanceof Change.Write write) {
         for (long sector = write.firstSector(); sector <= write.lastSector(); sector++) {
           if (survivors.contains(write, sector)) {
-            reached.put(sector, i);
+            survivingVersions.put(sector, i);
             newest = i;
             lastByte = write.endIn(sector);
           }
@@ -149,8 +150,9 @@ final class PowerLoss {
         newestTruncation = i;
       }
     }
+    // Choose the surviving size, and then replay the changes on the stored content.
     int version = survivors.sizeVersion(newest, changes.size());
-    boolean partly =
+    boolean endsInTornWrite =
         version == newest && newest >= 0 && changes.get(newest) instanceof Change.Write;
     Content content = new Content(before.image());
     long size = before.image().size();
@@ -159,14 +161,17 @@ final class PowerLoss {
       if (version == newest
           && i > newestTruncation
           && changes.get(i) instanceof Change.Truncate lost) {
-        clearSectors(content, lost, i, reached);
+        clearSectors(content, lost, i, survivingVersions);
         continue;
       }
       if (i <= version) {
-        size = partly && i == newest ? Math.max(size, lastByte) : changes.get(i).sizeAfter(size);
+        size =
+            endsInTornWrite && i == newest
+                ? Math.max(size, lastByte)
+                : changes.get(i).sizeAfter(size);
       }
       if (changes.get(i) instanceof Change.Write write) {
-        writeSectors(content, write, i, reached);
+        writeSectors(content, write, i, survivingVersions);
       } else if (i <= version) {
         changes.get(i).applyTo(content);
       }
@@ -177,8 +182,11 @@ final class PowerLoss {
 
   /** Applies a lost truncation to the sectors that reached the disk in a later version. */
   private static void clearSectors(
-      Content content, Change.Truncate truncation, int index, Map<Long, Integer> reached) {
-    reached.forEach((sector, version) -> {
+      Content content,
+      Change.Truncate truncation,
+      int index,
+      Map<Long, Integer> survivingVersions) {
+    survivingVersions.forEach((sector, version) -> {
       long start = Math.max(truncation.size(), sector * Change.Write.SECTOR_BYTES);
       long length = (sector + 1) * Change.Write.SECTOR_BYTES - start;
       if (version > index && length > 0) {
@@ -188,9 +196,9 @@ final class PowerLoss {
   }
 
   private static void writeSectors(
-      Content content, Change.Write write, int index, Map<Long, Integer> reached) {
+      Content content, Change.Write write, int index, Map<Long, Integer> survivingVersions) {
     for (long sector = write.firstSector(); sector <= write.lastSector(); sector++) {
-      if (reached.getOrDefault(sector, -1) >= index) {
+      if (survivingVersions.getOrDefault(sector, -1) >= index) {
         long start = write.startIn(sector);
         int from = (int) (start - write.position());
         content.write(start, write.bytes(), from, (int) (write.endIn(sector) - start));

@@ -12,27 +12,28 @@ import java.util.Set;
  */
 final class Survivors {
   private final CrashPolicy policy;
-  private final RandomChoices chance;
+  private final RandomChoices choices;
 
   /** Sequence numbers of the changes that are lost whole. */
   private final Set<Long> lost = new HashSet<>();
 
+  // For PREFIX: the write that is torn, and its first lost sector.
   private long cutSequence;
   private long cutSector;
 
-  private Survivors(CrashPolicy policy, RandomChoices chance) {
+  private Survivors(CrashPolicy policy, RandomChoices choices) {
     this.policy = policy;
-    this.chance = chance;
+    this.choices = choices;
   }
 
-  /** Draws for {@code changes}, which must be in the order they were made. */
-  static Survivors draw(CrashPolicy policy, List<Change> changes, RandomChoices chance) {
-    Survivors survivors = new Survivors(policy, chance);
+  /** Samples the survivors among {@code changes}, which must be in the order they were made. */
+  static Survivors draw(CrashPolicy policy, List<Change> changes, RandomChoices choices) {
+    Survivors survivors = new Survivors(policy, choices);
     switch (policy) {
       case LOSE_UNSYNCED -> survivors.lose(changes);
       case RANDOM_SUBSET, TORN_SECTORS -> survivors.tossCoins(changes);
-      case PREFIX -> survivors.cut(changes);
-      case REORDERED -> survivors.delay(changes);
+      case PREFIX -> survivors.keepPrefix(changes);
+      case REORDERED -> survivors.loseConsecutiveRun(changes);
       case GROWTH_LOST, PROCESS_KILL -> {}
       case ENTRIES_LOST ->
           survivors.lose(changes.stream().filter(Change.Entry.class::isInstance).toList());
@@ -48,29 +49,29 @@ final class Survivors {
   private void tossCoins(List<Change> changes) {
     for (Change change : changes) {
       boolean tornLater = policy == CrashPolicy.TORN_SECTORS && change instanceof Change.Write;
-      if (!tornLater && chance.coin()) {
+      if (!tornLater && choices.coin()) {
         lost.add(change.sequence());
       }
     }
   }
 
-  private void cut(List<Change> changes) {
-    int kept = chance.below(changes.size() + 1);
+  private void keepPrefix(List<Change> changes) {
+    int kept = choices.below(changes.size() + 1);
     if (kept < changes.size() && changes.get(kept) instanceof Change.Write write) {
       cutSequence = write.sequence();
       cutSector =
-          write.firstSector() + chance.below((int) (write.lastSector() - write.firstSector() + 1));
+          write.firstSector() + choices.below((int) (write.lastSector() - write.firstSector() + 1));
       kept++;
     }
     lose(changes.subList(kept, changes.size()));
   }
 
-  private void delay(List<Change> changes) {
+  private void loseConsecutiveRun(List<Change> changes) {
     if (changes.size() > 1) {
-      int from = chance.below(changes.size() - 1);
-      int to = chance.between(from + 1, changes.size());
+      int from = choices.below(changes.size() - 1);
+      int to = choices.between(from + 1, changes.size());
       lose(changes.subList(from, to));
-    } else if (chance.coin()) {
+    } else if (choices.coin()) {
       lose(changes);
     }
   }
@@ -90,24 +91,28 @@ final class Survivors {
     return !lost.contains(change.sequence());
   }
 
-  /** Whether the part of a write that lies in {@code sector} survives; ask once for each. */
+  /**
+   * Returns whether the part of a write in {@code sector} survives. The result may be random, so
+   * call this only once for each write and sector.
+   */
   boolean contains(Change.Write write, long sector) {
     if (policy == CrashPolicy.TORN_SECTORS) {
-      return chance.coin();
+      return choices.coin();
     }
     return contains(write) && (write.sequence() != cutSequence || sector < cutSector);
   }
 
   /**
-   * Which version of a file's size survives: the index of the change it is as of, -1 for the stored
-   * size. At least {@code newest}, the newest change of which something survives. Where writes are
-   * lost at random the size may be newer than that: the inode was written, the data not.
+   * Returns the index of the change that determines the file's size after the crash, or -1 for the
+   * stored size. The result is at least {@code newest}, the newest change that survives at least in
+   * part. If the policy loses writes at random, it may be greater, because the inode can reach the
+   * disk without the data.
    */
   int sizeVersion(int newest, int changes) {
     boolean inodeMayRunAhead =
         policy == CrashPolicy.RANDOM_SUBSET || policy == CrashPolicy.TORN_SECTORS;
-    return inodeMayRunAhead && newest < changes - 1 && chance.coin()
-        ? chance.between(newest, changes)
+    return inodeMayRunAhead && newest < changes - 1 && choices.coin()
+        ? choices.between(newest, changes)
         : newest;
   }
 }

@@ -22,8 +22,10 @@ import java.util.Arrays;
  * correct, but may repeat work.
  */
 final class ConfigurationSet {
-  // An entry: its hash; the offset of the next of its chain and the number of left-out operations;
-  // the last operation and the state; the left-out ones, two a word; the unknown ones used.
+  // An entry consists of three header words, the indices of the left-out operations (two in each
+  // word), and the bitset of the unknown operations used. The header holds the hash, then the
+  // offset of the next entry in the bucket with the left-out count, and then the last operation
+  // with the state.
   private static final int HASH = 0;
   private static final int NEXT_AND_COUNT = 1;
   private static final int LAST_AND_STATE = 2;
@@ -33,7 +35,10 @@ final class ConfigurationSet {
   private final int maximumWords;
 
   private long[] words = new long[256];
+
+  /** The offset of the first free word. Offset 0 is reserved to mean "no entry". */
   private int end = 1;
+
   private int[] heads = new int[64];
   private int entries;
 
@@ -56,9 +61,9 @@ final class ConfigurationSet {
    * @param last the index of the last operation with a response that took effect, or -1
    * @param state the state's number
    * @param leftOut the indices below {@code last} that did not take effect, ascending
-   * @param leftOutCount how many of {@code leftOut} count
+   * @param leftOutCount the number of valid elements in {@code leftOut}
    * @param unknownUsed the bitset of unknown operations used
-   * @return whether the search has to look into this configuration
+   * @return whether the search has to explore this configuration
    */
   boolean add(long hash, int last, int state, int[] leftOut, int leftOutCount, long[] unknownUsed) {
     int slot = slotOf(hash);

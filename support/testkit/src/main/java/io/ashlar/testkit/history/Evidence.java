@@ -23,11 +23,11 @@ final class Evidence<S, I, O> {
   }
 
   /**
-   * Tells a violation.
+   * Returns the description of a violation.
    *
    * @param partition the partition
-   * @param moves the most operations that some order explains, in that order
-   * @param steps what the search has spent
+   * @param moves the longest linearizable prefix that the search has found
+   * @param steps the number of search steps
    */
   Verdict.Violation<S, I, O> violation(Object partition, int[] moves, long steps) {
     S initial = model.initialState();

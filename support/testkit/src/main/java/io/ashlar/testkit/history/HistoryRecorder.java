@@ -87,10 +87,10 @@ public final class HistoryRecorder<I, O> {
     private final LongSupplier clock;
 
     @GuardedBy("this")
-    private long latest = Long.MIN_VALUE;
+    private long previousReading = Long.MIN_VALUE;
 
     @GuardedBy("this")
-    private long last = Long.MIN_VALUE;
+    private long previousTimestamp = Long.MIN_VALUE;
 
     @GuardedBy("this")
     private long latestInvocation = Long.MIN_VALUE;
@@ -117,9 +117,9 @@ public final class HistoryRecorder<I, O> {
     private long next() {
       long now = clock.getAsLong();
       // Simulated time is ahead while an event waits for its disk, and goes back after it.
-      last = now >= latest ? Math.max(last + 1, now) : now;
-      latest = now;
-      return last;
+      previousTimestamp = now >= previousReading ? Math.max(previousTimestamp + 1, now) : now;
+      previousReading = now;
+      return previousTimestamp;
     }
   }
 

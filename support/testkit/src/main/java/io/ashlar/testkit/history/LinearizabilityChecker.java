@@ -158,8 +158,8 @@ public final class LinearizabilityChecker<S, I, O> {
   }
 
   /**
-   * Returns the evidence of a violation. A search that abandons orders early knows that there is a
-   * violation, but not how much of the history can be explained; another one finds that out.
+   * Returns the evidence of a violation. A search with pruning proves the violation, but may miss
+   * the longest linearizable prefix, so a second search without pruning looks for that prefix.
    */
   private Verdict<S, I, O> evidence(
       Object partition, List<Operation<I, O>> operations, Search<S, I, O> search) {

@@ -112,12 +112,12 @@ public record Operation<I, O>(
    */
   @Override
   public String toString() {
-    String told =
+    String result =
         switch (outcome) {
           case OK -> String.valueOf(output);
           case FAILED -> "failed";
           case UNKNOWN -> "?";
         };
-    return "process " + process + ": " + input + " -> " + told;
+    return "process " + process + ": " + input + " -> " + result;
   }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Operations with a response ("completed") and operations of unknown outcome ("unknown") are
  * numbered separately, each by time of invocation. A move, one operation taking effect, is written
- * as the number of a completed operation or the complement of an unknown one's.
+ * as the index of a completed operation, or as the bitwise complement of an unknown operation's
+ * index. A chain is a sequence of unknown operations that take effect between two completed ones.
  */
 final class Search<S, I, O> {
   /** How a search ended. */
@@ -29,7 +30,7 @@ final class Search<S, I, O> {
   /** Memory for configurations: 16 Mi words of 8 bytes. */
   private static final int MAXIMUM_WORDS = 1 << 24;
 
-  /** States are kept to the end of the search; more would rather be a shortage of memory. */
+  /** Limits the memory for states, all of which are kept until the search ends. */
   private static final int MAXIMUM_STATES = 1 << 20;
 
   /** The limit of the sum of {@link Model#stateBytes} in one partition. */
@@ -44,11 +45,11 @@ final class Search<S, I, O> {
 
   private final EventList events;
   private final boolean[] isRead;
-  private final int[] twinBefore;
+  private final int[] previousWithSameInput;
 
   private ConfigurationSet seen;
   private int maximumChain;
-  private boolean chainWasCut;
+  private boolean hitChainLimit;
 
   private final List<S> states = new ArrayList<>();
   private final Map<S, Integer> numberOfState = new HashMap<>();
@@ -70,13 +71,14 @@ final class Search<S, I, O> {
 
   private final Deque<Chains> chainsUnderWay = new ArrayDeque<>();
 
-  // The most operations explained so far; a prefix it shares with the moves is not copied again.
+  // The longest prefix explained so far. Its first sharedWithBest moves equal the current ones, and
+  // need not be copied again.
   private int[] bestMoves = new int[0];
   private int bestDepth;
   private int bestExplained = NONE;
   private int sharedWithBest;
 
-  /** Whether the model can contradict a later response; false if every operation replaces state. */
+  /** Whether to prune states that contradict a later read. That needs a write such as an append. */
   private final boolean prunes;
 
   /** For each completed operation, the next one at or after it that does not build on the state. */
@@ -96,7 +98,7 @@ final class Search<S, I, O> {
    * Prepares a search.
    *
    * @param model the specification
-   * @param operations the operations by time of invocation; failed ones are passed over
+   * @param operations the operations by time of invocation; failed ones are ignored
    * @param budget what the search may spend
    */
   Search(Model<S, I, O> model, List<Operation<I, O>> operations, SearchBudget budget) {
@@ -131,12 +133,12 @@ final class Search<S, I, O> {
     prunes = mayPrune && hasWriteThatBuildsOnState();
     nextReplacing = new int[prunes ? completed.size() + 1 : 0];
     nextRead = new int[nextReplacing.length];
-    findNext();
+    indexNextReadsAndReplacements();
     replacingUnknown =
         IntStream.range(0, unknown.size())
             .filter(i -> !model.buildsOnState(unknown.get(i).input()))
             .toArray();
-    twinBefore = twinsBefore(unknown);
+    previousWithSameInput = findPreviousWithSameInput(unknown);
     unknownUsed = new long[(unknown.size() + 63) / 64];
     seen = newConfigurationSet();
     int longest = completed.size() + unknown.size();
@@ -147,7 +149,7 @@ final class Search<S, I, O> {
     state = numberOf(model.initialState());
   }
 
-  /** Without one, such as an append, no state is the beginning of a later one. */
+  /** Returns whether some write builds on the state, as an append does. Pruning needs one. */
   private boolean hasWriteThatBuildsOnState() {
     for (int i = 0; i < isRead.length; i++) {
       if (!isRead[i] && model.buildsOnState(completed.get(i).input())) {
@@ -157,7 +159,7 @@ final class Search<S, I, O> {
     return unknown.stream().anyMatch(operation -> model.buildsOnState(operation.input()));
   }
 
-  private void findNext() {
+  private void indexNextReadsAndReplacements() {
     if (!prunes) {
       return;
     }
@@ -233,31 +235,31 @@ final class Search<S, I, O> {
   }
 
   /** For each operation the one before it with an equal input, or {@link #NONE}. */
-  private static <I> int[] twinsBefore(List<? extends Operation<I, ?>> operations) {
-    int[] twins = new int[operations.size()];
+  private static <I> int[] findPreviousWithSameInput(List<? extends Operation<I, ?>> operations) {
+    int[] previous = new int[operations.size()];
     Map<I, Integer> latest = new HashMap<>();
-    for (int i = 0; i < twins.length; i++) {
-      Integer twin = latest.put(operations.get(i).input(), i);
-      twins[i] = twin == null ? NONE : twin;
+    for (int i = 0; i < previous.length; i++) {
+      Integer sameInput = latest.put(operations.get(i).input(), i);
+      previous[i] = sameInput == null ? NONE : sameInput;
     }
-    return twins;
+    return previous;
   }
 
   End run() {
     End end = runWithin(1);
-    for (int limit = 2; end == End.REFUTED && chainWasCut; limit *= 2) {
+    for (int limit = 2; end == End.REFUTED && hitChainLimit; limit *= 2) {
       end = runWithin(limit);
     }
     return end;
   }
 
   /**
-   * Searches with chains of unknown operations up to a length. A short chain at an earlier place is
-   * more often what has happened than a long one here, of which there are exponentially many.
+   * Searches with chains of at most the given length. The caller deepens the limit iteratively,
+   * because short chains usually suffice and the number of long ones grows exponentially.
    */
   private End runWithin(int maximumChain) {
     this.maximumChain = maximumChain;
-    chainWasCut = false;
+    hitChainLimit = false;
     seen = newConfigurationSet();
     boolean entered = true;
     while (entered) {
@@ -266,7 +268,7 @@ final class Search<S, I, O> {
       if (explained == completed.size()) {
         return End.EXPLAINED;
       }
-      // Where a chain has led and no read was taken, the chains have seen to it that it is new.
+      // Chains.extend has already added the configuration at a chain's end to the visited set.
       boolean isNew = (depth == depthAtEntry && isAtChainEnd()) || isNew();
       entered = isNew && !contradictsResponse() && tryFirst(choice);
       if (!entered) {
@@ -281,10 +283,10 @@ final class Search<S, I, O> {
   }
 
   /**
-   * Takes every read that fits here. Wherever a read comes in an order, it can come here instead,
-   * so there is nothing to decide.
+   * Applies every read that fits the current state. Such a read can be moved here from any later
+   * position, so the search never has to backtrack over it.
    *
-   * @return the first operation that fits and is no read, which then leads to {@link
+   * @return the first operation that fits and is not a read, which then leads to {@link
    *     #stateAfterChoice}; or {@link #NONE}
    */
   private int takeReads() {
@@ -353,7 +355,7 @@ final class Search<S, I, O> {
     return depth > 0 && moves[depth - 1] < 0;
   }
 
-  /** Goes back to the last decision that can be taken otherwise, and takes it. */
+  /** Undoes moves up to the latest one with an untried alternative, and makes that move instead. */
   private boolean backtrack() {
     while (!isExhausted()) {
       while (depth > 0 && forced[depth - 1]) {
@@ -411,7 +413,7 @@ final class Search<S, I, O> {
     return after == before ? stateBefore : numberOf(after);
   }
 
-  /** The first operation to return of those that have not taken effect, of which there is one. */
+  /** Returns the remaining operation that returns first. At least one must remain. */
   private int firstToReturn() {
     int event = events.first();
     while (events.isCall(event)) {
@@ -469,7 +471,10 @@ final class Search<S, I, O> {
     return seen.add(operationsHash ^ mix(~state), last, state, leftOut, count, unknownUsed);
   }
 
-  /** Lists in {@link #leftOut} what has not taken effect before the last that has. */
+  /**
+   * Fills {@link #leftOut} with the operations before {@link #last} that have not taken effect, and
+   * returns their number.
+   */
   private int listLeftOut() {
     int count = 0;
     for (int event = events.first(); event != events.end(); event = events.after(event)) {
@@ -489,7 +494,8 @@ final class Search<S, I, O> {
   }
 
   /**
-   * A hash whose sum by exclusive or over a set is the set's (Zobrist 1970); SplitMix64's mixer.
+   * Hashes a number with SplitMix64's mixer. The hash of a set is the XOR of its elements' hashes,
+   * so it can be updated incrementally (Zobrist 1970).
    */
   private static long mix(int number) {
     long z = (number + 1) * 0x9e3779b97f4a7c15L;
@@ -537,9 +543,10 @@ final class Search<S, I, O> {
     private final int[] leftOutAtBase;
     private final int candidates;
 
-    // A chain is the one it extends and one operation more; the first is empty.
+    // The breadth-first queue. It begins with the empty chain, and each later chain extends an
+    // earlier one by one operation.
     private final List<Chain> chains = new ArrayList<>();
-    private int looked;
+    private int nextChain;
 
     Chains() {
       leftOutAtBase = Arrays.copyOf(leftOut, listLeftOut());
@@ -550,17 +557,17 @@ final class Search<S, I, O> {
       }
       candidates = count;
       chains.add(new Chain(null, 0, NONE, base, unknownUsed.clone()));
-      extend(chains.get(looked++));
+      extend(chains.get(nextChain++));
     }
 
     /**
      * Makes the moves of the next chain after which a completed operation fits, if there is one.
      */
     boolean makeNext() {
-      while (looked < chains.size() && !isExhausted()) {
-        Chain chain = chains.get(looked++);
+      while (nextChain < chains.size() && !isExhausted()) {
+        Chain chain = chains.get(nextChain++);
         extend(chain);
-        if (leadsOn(chain)) {
+        if (enablesCompletedOperation(chain)) {
           makeAll(chain);
           return true;
         }
@@ -570,12 +577,12 @@ final class Search<S, I, O> {
 
     private void extend(Chain chain) {
       if (chain.length == maximumChain) {
-        chainWasCut = true;
+        hitChainLimit = true;
         return;
       }
       for (int i = 0; i < candidates && !isExhausted(); i++) {
-        int twin = twinBefore[i];
-        if (isIn(chain.used, i) || (twin != NONE && !isIn(chain.used, twin))) {
+        int sameInput = previousWithSameInput[i];
+        if (isIn(chain.used, i) || (sameInput != NONE && !isIn(chain.used, sameInput))) {
           continue;
         }
         budget.spendStep();
@@ -597,7 +604,7 @@ final class Search<S, I, O> {
       return (set[i >> 6] & (1L << i)) != 0;
     }
 
-    private boolean leadsOn(Chain chain) {
+    private boolean enablesCompletedOperation(Chain chain) {
       for (int event = events.first(); events.isCall(event); event = events.after(event)) {
         if (stateAfter(chain.state, events.operationAt(event)) != NONE) {
           return true;

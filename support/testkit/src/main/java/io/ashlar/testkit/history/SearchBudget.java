@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 
 /** The steps and the time that a check has left. Not thread-safe: one for each check. */
 final class SearchBudget {
-  /** Steps between two looks at the clock, which costs more than a step; a power of two. */
-  private static final int STEPS_PER_LOOK = 1024;
+  /** Reading the clock costs more than a step, so it is done rarely. Must be a power of two. */
+  private static final int STEPS_PER_CLOCK_CHECK = 1024;
 
   private final long maximumSteps;
   private final Duration timeLimit;
@@ -28,7 +28,7 @@ final class SearchBudget {
 
   void spendStep() {
     steps++;
-    if ((steps & (STEPS_PER_LOOK - 1)) == 0 && !outOfTime) {
+    if ((steps & (STEPS_PER_CLOCK_CHECK - 1)) == 0 && !outOfTime) {
       outOfTime = nanoTicker.getAsLong() - startNanos >= timeLimitNanos;
     }
   }

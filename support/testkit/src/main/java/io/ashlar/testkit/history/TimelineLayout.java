@@ -51,7 +51,7 @@ record TimelineLayout(
     return new Planner<>(violation).plan();
   }
 
-  /** Shortens a text in its middle, since the end of a long value tells most. */
+  /** Shortens a string in the middle, because the end of a long value is the most informative. */
   static String shorten(String text, int longest) {
     int end = longest / 2;
     return text.length() <= longest
@@ -59,7 +59,7 @@ record TimelineLayout(
         : text.substring(0, longest - end - 1) + "…" + text.substring(text.length() - end);
   }
 
-  /** A value as text, where that is empty as {@code ""}. */
+  /** Formats a value, and shows an empty string as {@code ""}. */
   static String visible(@Nullable Object value) {
     String text = String.valueOf(value);
     return text.isEmpty() ? "\"\"" : text;
@@ -102,14 +102,16 @@ record TimelineLayout(
       int from = Math.max(0, invokedInTime - SHOWN_BEFORE_THE_END);
       int to = Math.min(all.size(), invokedInTime + SHOWN_AFTER_THE_END);
       for (int i = 0; i < to; i++) {
-        if (i >= from || candidates.contains(all.get(i)) || isUsedLate(all.get(i))) {
+        if (i >= from || candidates.contains(all.get(i)) || isNearEndOfPrefix(all.get(i))) {
           shown.add(all.get(i));
         }
       }
       return startSuchThatAllAreSeen(all.get(from).invoked());
     }
 
-    /** An operation shown although it is far back may have returned before the others begin. */
+    /**
+     * Moves the start back to include shown operations that returned at or before {@code wanted}.
+     */
     private long startSuchThatAllAreSeen(long wanted) {
       long earliest = wanted;
       for (Operation<I, O> operation : shown) {
@@ -120,7 +122,7 @@ record TimelineLayout(
       return earliest;
     }
 
-    private boolean isUsedLate(Operation<I, O> operation) {
+    private boolean isNearEndOfPrefix(Operation<I, O> operation) {
       Integer number = numbers.get(operation);
       return number != null && number > violation.prefix().size() - SHOWN_BEFORE_THE_END / 2;
     }
@@ -152,10 +154,10 @@ record TimelineLayout(
     }
 
     private String label(Operation<I, O> operation) {
-      String told = operation.output() == null ? "?" : visible(operation.output());
+      String result = operation.output() == null ? "?" : visible(operation.output());
       String text = shorten(operation.input().toString(), MAX_LABEL);
       String mark = candidates.contains(operation) ? "✗ " : "";
-      return mark + text + " → " + shorten(told, MAX_LABEL);
+      return mark + text + " → " + shorten(result, MAX_LABEL);
     }
 
     TimelineLayout plan() {
@@ -214,9 +216,9 @@ record TimelineLayout(
     }
 
     /**
-     * Each point as early as its operation and the points before it allow: it then lies between the
-     * operation's ends, because the order breaks no real-time order. Points between the same two
-     * events share that space.
+     * Places each linearization point as early as its operation and the previous points allow. The
+     * point lies within its operation, because the prefix respects real-time order. Points between
+     * the same two events are spaced evenly.
      */
     private List<Point> points(Map<Operation<I, O>, Integer> laneOf) {
       Map<Integer, List<Operation<I, O>>> byGap = new TreeMap<>();

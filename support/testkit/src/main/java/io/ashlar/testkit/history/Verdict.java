@@ -82,8 +82,8 @@ public sealed interface Verdict<S, I, O> {
       List<Candidate<I, O>> candidates,
       long steps)
       implements Verdict<S, I, O> {
-    private static final int STEPS_TOLD = 8;
-    private static final int MAX_STATE = 200;
+    private static final int MAX_STEPS_SHOWN = 8;
+    private static final int MAX_STATE_LENGTH = 200;
 
     @Override
     public Kind kind() {
@@ -98,33 +98,29 @@ public sealed interface Verdict<S, I, O> {
     /** Returns a short explanation of the violation. */
     @Override
     public String toString() {
-      StringBuilder story = new StringBuilder("not linearizable: ");
-      story.append(partition.equals("") ? "the history" : "partition " + partition);
-      story
-          .append(" of ")
-          .append(operations.size())
-          .append(" operations; the longest prefix that ");
-      story.append("some order explains has ").append(prefix.size()).append('\n');
-      int omitted = Math.max(0, prefix.size() - STEPS_TOLD);
+      StringBuilder text = new StringBuilder("not linearizable: ");
+      text.append(partition.equals("") ? "the history" : "partition " + partition);
+      text.append(" of ").append(operations.size()).append(" operations; the longest prefix that ");
+      text.append("some order explains has ").append(prefix.size()).append('\n');
+      int omitted = Math.max(0, prefix.size() - MAX_STEPS_SHOWN);
       if (omitted > 0) {
-        story.append("  ... ").append(omitted).append(" operations, then\n");
+        text.append("  ... ").append(omitted).append(" operations, then\n");
       }
       for (Step<S, I, O> step : prefix.subList(omitted, prefix.size())) {
-        story.append("  ").append(step.operation());
-        story.append("   [state ").append(shortened(step.state())).append("]\n");
+        text.append("  ").append(step.operation());
+        text.append("   [state ").append(shortened(step.state())).append("]\n");
       }
-      story
-          .append("in state ")
+      text.append("in state ")
           .append(shortened(stateAtEnd()))
           .append(" no operation can come next:\n");
       for (Candidate<I, O> candidate : candidates) {
-        story.append("  ").append(candidate).append('\n');
+        text.append("  ").append(candidate).append('\n');
       }
-      return story.append("yet by now this one had returned\n  ").append(deadline).toString();
+      return text.append("yet by now this one had returned\n  ").append(deadline).toString();
     }
 
     private static String shortened(Object state) {
-      return TimelineLayout.shorten(state.toString(), MAX_STATE);
+      return TimelineLayout.shorten(state.toString(), MAX_STATE_LENGTH);
     }
   }
 

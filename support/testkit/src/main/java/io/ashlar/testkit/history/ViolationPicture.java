@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * violation is shown.
  */
 public final class ViolationPicture {
-  private static final int STEPS_TOLD = 24;
+  private static final int MAX_STEPS_SHOWN = 24;
 
   private ViolationPicture() {}
 
@@ -94,7 +94,7 @@ public final class ViolationPicture {
   private static <S, I, O> void appendSteps(
       StringBuilder page, Verdict.Violation<S, I, O> violation) {
     List<Verdict.Step<S, I, O>> prefix = violation.prefix();
-    int from = Math.max(0, prefix.size() - STEPS_TOLD);
+    int from = Math.max(0, prefix.size() - MAX_STEPS_SHOWN);
     page.append("<h2>How the prefix is explained</h2>\n<table>\n");
     page.append("<tr><th>#<th>process<th>operation<th>returned<th>state after</tr>\n");
     S before = from == 0 ? violation.initialState() : prefix.get(from - 1).state();

@@ -47,6 +47,7 @@ public final class PostgresServer implements AutoCloseable {
   /** The maximum time to wait for a server to respond or exit. */
   public static final Duration TIME_LIMIT = Duration.ofSeconds(90);
 
+  /** The user and group id of {@code nobody}. */
   private static final int NOBODY = 65_534;
 
   /** Lies in the data folder, which only its owner can read and which replicas copy. */
@@ -65,7 +66,7 @@ public final class PostgresServer implements AutoCloseable {
   private volatile String password;
 
   /** Fills the data folder of a new server. */
-  private interface Origin {
+  private interface DataInitializer {
     void fill(Path programs, List<String> launcher, Path data) throws IOException;
   }
 
@@ -125,7 +126,7 @@ public final class PostgresServer implements AutoCloseable {
    * @throws ChildProcessException as {@link #start}
    */
   public static PostgresServer startIn(Path directory, String... settings) {
-    Origin unlessPresent =
+    DataInitializer unlessPresent =
         (programs, launcher, data) -> {
           if (!Files.exists(data)) {
             // A start that is interrupted must not leave half a database. The folder is deleted
@@ -179,7 +180,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static PostgresServer start(
-      @Nullable Path directory, Origin origin, List<String> settings) {
+      @Nullable Path directory, DataInitializer initializer, List<String> settings) {
     URL archive =
         PostgresBinaries.archive()
             .orElseThrow(() -> new IllegalStateException(missing().orElse("")));
@@ -187,7 +188,7 @@ public final class PostgresServer implements AutoCloseable {
     Path folder = unchecked(() -> Files.createTempDirectory("postgres-" + port + "-"));
     Path home = directory == null ? folder : directory.toAbsolutePath();
     ServerProcess.Launch launch =
-        unchecked(() -> initialize(archive, port, folder, home, origin, settings));
+        unchecked(() -> initialize(archive, port, folder, home, initializer, settings));
     return new PostgresServer(port, ServerProcess.start(launch), home.resolve("data"), settings);
   }
 
@@ -259,7 +260,12 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private static ServerProcess.Launch initialize(
-      URL archive, int port, Path folder, Path home, Origin origin, List<String> settings)
+      URL archive,
+      int port,
+      Path folder,
+      Path home,
+      DataInitializer initializer,
+      List<String> settings)
       throws IOException {
     Path cache = PostgresBinaries.privateCache(folder);
     Path programs = PostgresBinaries.unpack(archive, cache);
@@ -269,7 +275,7 @@ public final class PostgresServer implements AutoCloseable {
       Files.setAttribute(home, "unix:uid", NOBODY);
       cache.toFile().setExecutable(true, false);
     }
-    origin.fill(programs, launcher, Path.of(data));
+    initializer.fill(programs, launcher, Path.of(data));
 
     List<String> command = new ArrayList<>(launcher);
     command.addAll(List.of(programs.resolve("postgres").toString(), "-D", data));

@@ -68,7 +68,7 @@ public final class ChildJvm implements AutoCloseable {
   private final @Nullable Path log;
   private final boolean terminatesOnShutdown;
   private final OutputStream input;
-  private final Executor feeder;
+  private final Executor inputWriter;
   private final LineCollector output;
   private final LineCollector errors;
 
@@ -81,7 +81,7 @@ public final class ChildJvm implements AutoCloseable {
     timeLimitNanos = TimeUnit.NANOSECONDS.convert(timeLimit);
     input = process.getOutputStream();
     String name = "child JVM " + process.pid();
-    feeder = oneThread(name + " input");
+    inputWriter = oneThread(name + " input");
     output =
         new LineCollector(
             process.getInputStream(), name + " output", Integer.MAX_VALUE, System::nanoTime);
@@ -187,20 +187,20 @@ public final class ChildJvm implements AutoCloseable {
     feed("did not let its input be closed", input::close);
   }
 
-  /** Does what may block for as long as the child likes, and waits for it no longer than that. */
-  private void feed(String complaint, Feed feed) {
+  /** Runs a blocking operation on the child's input in another thread, up to the time limit. */
+  private void feed(String failureMessage, Feed feed) {
     FutureTask<Boolean> task =
         new FutureTask<>(() -> {
           feed.run();
           return true;
         });
-    feeder.execute(task);
+    inputWriter.execute(task);
     try {
       task.get(timeLimitNanos, TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      throw new ChildProcessException(describe(complaint), e);
+      throw new ChildProcessException(describe(failureMessage), e);
     } catch (TimeoutException e) {
-      ChildProcessException tooLate = new ChildProcessException(describe(complaint), e);
+      ChildProcessException tooLate = new ChildProcessException(describe(failureMessage), e);
       process.destroyForcibly();
       throw tooLate;
     } catch (InterruptedException e) {
@@ -271,7 +271,7 @@ public final class ChildJvm implements AutoCloseable {
    * @throws ChildProcessException if it is not dead within the time limit
    */
   public int kill() {
-    // By its handle: Process.destroyForcibly() closes our end of the pipes, with what is in them.
+    // Use the handle, because Process.destroyForcibly() closes the pipes and loses unread output.
     process.toHandle().destroyForcibly();
     return awaitExit();
   }
@@ -542,7 +542,7 @@ public final class ChildJvm implements AutoCloseable {
       }
       builder.environment().putAll(environment);
       JvmEnvironment.removeConflictingCollector(builder);
-      // Not as an argument: it may be long, and would drown the command in messages.
+      // The class path is not an argument, because it would make error messages very long.
       builder.environment().put("CLASSPATH", classPath);
       try {
         ChildJvm child = new ChildJvm(builder.start(), command, this);

@@ -13,7 +13,9 @@ final class ChildMain {
   /** The system property that makes an orphaned child run its shutdown hooks. */
   static final String GRACEFUL = "ashlar.child.graceful";
 
+  /** The exit code of an orphaned child. */
   private static final int PARENT_IS_GONE = 86;
+
   private static final long POLL_NANOS = 200_000_000;
 
   private ChildMain() {}
@@ -35,7 +37,10 @@ final class ChildMain {
     }
   }
 
-  /** The parent may have died while this JVM started, and then the child is another's already. */
+  /**
+   * Stops this JVM when its parent exits. The first check runs immediately, because the parent may
+   * have died while this JVM was starting.
+   */
   private static void dieWith(long parentPid) {
     Runnable check =
         () -> {

@@ -20,15 +20,15 @@ import java.util.random.RandomGenerator;
 public final class KillCycles {
   private final ChildJvm.Builder child;
   private final int cycles;
-  private final int fewestAcknowledgements;
-  private final int mostAcknowledgements;
+  private final int minAcknowledgements;
+  private final int maxAcknowledgements;
   private final RandomGenerator random;
 
   private KillCycles(Builder builder) {
     child = builder.child;
     cycles = builder.cycles;
-    fewestAcknowledgements = builder.fewestAcknowledgements;
-    mostAcknowledgements = builder.mostAcknowledgements;
+    minAcknowledgements = builder.minAcknowledgements;
+    maxAcknowledgements = builder.maxAcknowledgements;
     random = builder.random;
   }
 
@@ -54,7 +54,7 @@ public final class KillCycles {
   public List<String> run(Check check) {
     List<String> acknowledged = new ArrayList<>();
     for (int cycle = 1; cycle <= cycles; cycle++) {
-      int enough = random.nextInt(fewestAcknowledgements, mostAcknowledgements + 1);
+      int enough = random.nextInt(minAcknowledgements, maxAcknowledgements + 1);
       try (ChildJvm writer = child.start()) {
         writer.awaitAcknowledged(enough);
         writer.killWhileItRuns();
@@ -95,8 +95,8 @@ public final class KillCycles {
     private final ChildJvm.Builder child;
     private final RandomGenerator random;
     private int cycles = 10;
-    private int fewestAcknowledgements = 100;
-    private int mostAcknowledgements = 300;
+    private int minAcknowledgements = 100;
+    private int maxAcknowledgements = 300;
 
     private Builder(ChildJvm.Builder child, RandomGenerator random) {
       this.child = Objects.requireNonNull(child, "child");
@@ -129,8 +129,8 @@ public final class KillCycles {
         throw new IllegalArgumentException(
             "min=" + min + ", max=" + max + ", must be 0 <= min <= max < 2^31 - 1");
       }
-      this.fewestAcknowledgements = min;
-      this.mostAcknowledgements = max;
+      this.minAcknowledgements = min;
+      this.maxAcknowledgements = max;
       return this;
     }
 

@@ -21,7 +21,7 @@ final class LineCollector {
 
   private final InputStream stream;
   private final LongSupplier ticker;
-  private final int mostLines;
+  private final int maxLines;
   private final Thread thread;
 
   /** Its monitor also notifies waiting threads of each change. */
@@ -36,13 +36,13 @@ final class LineCollector {
    *
    * @param stream what to read, in UTF-8
    * @param name of the thread
-   * @param mostLines how many lines to keep; the oldest half is dropped when there are more
+   * @param maxLines how many lines to keep; the oldest half is dropped when there are more
    * @param ticker the monotonic time in nanoseconds
    */
-  LineCollector(InputStream stream, String name, int mostLines, LongSupplier ticker) {
+  LineCollector(InputStream stream, String name, int maxLines, LongSupplier ticker) {
     this.ticker = ticker;
     this.stream = stream;
-    this.mostLines = mostLines;
+    this.maxLines = maxLines;
     thread = new Thread(this::read, name);
     thread.setDaemon(true);
     thread.start();
@@ -56,7 +56,7 @@ final class LineCollector {
         split(buffer, count, partial);
       }
     } catch (IOException e) {
-      // A killed process's pipe may break instead of ending: what was read stands.
+      // A killed process's pipe may break instead of ending. The complete lines are kept.
       partial.reset();
     } finally {
       synchronized (lines) {
@@ -81,8 +81,8 @@ final class LineCollector {
 
   private void add(String line) {
     synchronized (lines) {
-      if (lines.size() == mostLines) {
-        lines.subList(0, mostLines / 2).clear();
+      if (lines.size() == maxLines) {
+        lines.subList(0, maxLines / 2).clear();
       }
       lines.add(line.endsWith("\r") ? line.substring(0, line.length() - 1) : line);
       lines.notifyAll();

@@ -46,7 +46,7 @@ final class Draws {
     return z ^ (z >>> 31);
   }
 
-  /** FNV-1a over the UTF-16 units, mixed: {@code String.hashCode} at the width seeds need. */
+  /** Returns a 64-bit hash of a string for use in seeds: FNV-1a over its chars, then mixed. */
   static long hash(String text) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < text.length(); i++) {

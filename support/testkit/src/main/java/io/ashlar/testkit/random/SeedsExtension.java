@@ -35,13 +35,14 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
   }
 
   private static LongStream seeds(Seeds seeds, String test) {
-    int most = Tier.select(seeds.quick(), seeds.longTier(), seeds.value());
-    SeedRange range = SeedRange.select(0, Math.min(most, seeds.value()));
+    int maxSeeds = Tier.select(seeds.quick(), seeds.longTier(), seeds.value());
+    SeedRange range = SeedRange.select(0, Math.min(maxSeeds, seeds.value()));
     if (SeedRange.isReplay()) {
       return range.stream();
     }
-    // Any other label would change all the usual seeds, with which the tests are known to draw
-    // every case that they count. For the same reason, the package "generated" is left out.
+    // These labels must stay as they are: changing them would change the default seeds, which are
+    // known to reach every case that the tests require. For the same reason, a test's seeds do not
+    // depend on whether it is in the package "generated".
     SeededRandom root = SeededRandom.of(0).fork(test.replace(".generated.", ".")).fork("");
     return LongStream.concat(
         LongStream.of(seeds.pinned()), range.stream().map(index -> root.fork(index).seed()));

@@ -18,9 +18,9 @@ import java.util.TreeMap;
  * recovered store says which prefix it holds.
  */
 final class CommitLog {
-  private static final byte[] NUMBER = {0};
+  private static final byte[] COMMIT_NUMBER_KEY = {0};
   private static final int KEYS = 60;
-  private static final int MAX_VALUE = 100;
+  private static final int MAX_VALUE_BYTES = 100;
 
   private final SeededRandom random;
   private final TreeMap<byte[], byte[]> state = new TreeMap<>(Arrays::compareUnsigned);
@@ -45,14 +45,14 @@ final class CommitLog {
   /** Makes the changes of the next commit, which the caller then commits. */
   void next(DurableStore store) throws IOException {
     changes.clear();
-    put(NUMBER, ByteBuffer.allocate(Integer.BYTES).putInt(states.size()).array());
+    put(COMMIT_NUMBER_KEY, ByteBuffer.allocate(Integer.BYTES).putInt(states.size()).array());
     for (int i = random.nextInt(4); i >= 0; i--) {
       byte[] key = {1, (byte) random.nextInt(KEYS)};
       if (random.nextInt(4) == 0) {
         changes.add(target -> target.delete(key));
         state.remove(key);
       } else {
-        byte[] value = new byte[random.nextInt(MAX_VALUE)];
+        byte[] value = new byte[random.nextInt(MAX_VALUE_BYTES)];
         random.nextBytes(value);
         put(key, value);
       }
@@ -85,9 +85,10 @@ final class CommitLog {
 
   /** Checks that a store holds a prefix of the commits with all acknowledged ones. */
   void check(Map<String, String> found, String when) {
-    String number = found.get(Arrays.toString(NUMBER));
+    String number = found.get(Arrays.toString(COMMIT_NUMBER_KEY));
     int commits = 0;
-    while (number != null && !number.equals(states.get(commits).get(Arrays.toString(NUMBER)))) {
+    while (number != null
+        && !number.equals(states.get(commits).get(Arrays.toString(COMMIT_NUMBER_KEY)))) {
       commits++;
       assertTrue(commits < states.size(), when + ": a commit that was never made");
     }

@@ -153,7 +153,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // Images are never compared.
-  private record Image(CrashFileSystem disk, int[] floor, String cause) {}
+  private record Image(CrashFileSystem disk, int[] minCounts, String cause) {}
 
   private final class Round {
     final SeededRandom random;
@@ -161,7 +161,9 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     final AtomicIntegerArray acknowledged = new AtomicIntegerArray(WRITERS);
     final AtomicIntegerArray durable = new AtomicIntegerArray(WRITERS);
 
-    /** Is 1 at {@code count * WRITERS + writer} once that write has been begun as a synced one. */
+    /**
+     * Holds 1 at index {@code count * WRITERS + writer} once that write has begun, if it is synced.
+     */
     final AtomicIntegerArray begunSynced = new AtomicIntegerArray((WRITES + 1) * WRITERS);
 
     final LockWatch lock = new LockWatch(DIRECTORY);
@@ -183,21 +185,21 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       begin();
       lock.watch(disk);
       T store = open(disk.getPath(DIRECTORY), random);
-      disturb(random.fork("disk"));
+      injectFaults(random.fork("disk"));
       int closeAt = random.nextInt(3) == 0 ? random.nextInt(1, WRITES) : Integer.MAX_VALUE;
       for (int i = 0; i < WRITERS; i++) {
         int writer = i;
-        SeededRandom own = random.fork(i);
-        start(() -> writeNext(store, writer, own), writing::decrementAndGet);
+        SeededRandom threadRandom = random.fork(i);
+        start(() -> writeNext(store, writer, threadRandom), writing::decrementAndGet);
       }
       start(() -> readAll(store), () -> {});
-      SeededRandom own = random.fork("maintenance");
+      SeededRandom threadRandom = random.fork("maintenance");
       start(
           () -> {
             if (acknowledged.get(0) >= closeAt) {
               return close(store);
             }
-            maintain(store, own);
+            maintain(store, threadRandom);
             return writing.get() > 0;
           },
           () -> {});
@@ -215,7 +217,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       takeImage(CrashPolicy.LOSE_UNSYNCED, random, "at the end");
       for (Image image : List.copyOf(images)) {
         try (T recovered = open(image.disk.getPath(DIRECTORY), random)) {
-          requireAtLeast(image.floor, read(recovered), image.cause);
+          requireAtLeast(image.minCounts, read(recovered), image.cause);
         }
         tally.count("images");
       }
@@ -227,7 +229,7 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       }
     }
 
-    void disturb(SeededRandom chance) {
+    void injectFaults(SeededRandom chance) {
       disk.onOperation(operation -> {
         if (chance.nextInt(operation.kind() == OperationKind.FORCE ? 12 : 150) == 0) {
           List<CrashPolicy> policies = List.of(CrashPolicy.values());
@@ -243,10 +245,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
           operation -> chance.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0);
       disk.inject(FileFault.delay(HANG), operation -> hangs(operation, chance));
       disk.afterOperation(operation -> {
-        RandomGenerator own = ThreadLocalRandom.current();
-        if (hangs(operation, own)) {
+        RandomGenerator threadRandom = ThreadLocalRandom.current();
+        if (hangs(operation, threadRandom)) {
           delay(HANG.toNanos());
-        } else if (own.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0) {
+        } else if (threadRandom.nextInt(operation.kind() == OperationKind.FORCE ? 2 : 20) == 0) {
           delay(200_000);
         }
       });
@@ -278,7 +280,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       return hangs;
     }
 
-    /** Whatever was acknowledged while an operation hung must not depend on that operation. */
+    /**
+     * Sleeps for an injected delay. A {@link #HANG} lasts until the writers stall and then takes a
+     * crash image, because writes acknowledged meanwhile must not depend on the hanging operation.
+     */
     void delay(long nanos) {
       if (nanos < HANG.toNanos()) {
         LockSupport.parkNanos(nanos);
@@ -294,29 +299,29 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     }
 
     void takeImage(CrashPolicy policy, SeededRandom chance, String moment) {
-      int[] floor = copyOf(policy == CrashPolicy.PROCESS_KILL ? acknowledged : durable);
-      images.add(new Image(disk.crash(policy, chance), floor, policy + " " + moment));
+      int[] minCounts = copyOf(policy == CrashPolicy.PROCESS_KILL ? acknowledged : durable);
+      images.add(new Image(disk.crash(policy, chance), minCounts, policy + " " + moment));
     }
 
-    boolean writeNext(T store, int writer, SeededRandom own) {
+    boolean writeNext(T store, int writer, SeededRandom threadRandom) {
       int count = acknowledged.get(writer) + 1;
-      boolean isSynced = isAllSynced || own.nextInt(3) == 0;
+      boolean isSynced = isAllSynced || threadRandom.nextInt(3) == 0;
       begunSynced.set(count * WRITERS + writer, isSynced ? 1 : 0);
       write(store, writer, count, isSynced);
       acknowledged.set(writer, count);
       if (isSynced) {
         durable.set(writer, count);
       }
-      if (own.nextInt(4) == 0) {
+      if (threadRandom.nextInt(4) == 0) {
         readAll(store);
       }
       return count < WRITES;
     }
 
     boolean readAll(T store) {
-      int[] floor = copyOf(acknowledged);
+      int[] minCounts = copyOf(acknowledged);
       int[] found = read(store);
-      requireAtLeast(floor, found, "a read");
+      requireAtLeast(minCounts, found, "a read");
       for (int i = 0; hidesWritesUntilDurable() && i < WRITERS; i++) {
         if (begunSynced.get(found[i] * WRITERS + i) == 1) {
           durable.accumulateAndGet(i, found[i], Math::max);
@@ -338,7 +343,10 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
       return false;
     }
 
-    /** Repeats a step on a new thread until it returns false, or fails for a good reason. */
+    /**
+     * Repeats a step on a new thread until it returns false. An exception that is expected after a
+     * fault or a close also ends the thread normally.
+     */
     void start(BooleanSupplier step, Runnable atEnd) {
       FutureTask<Boolean> task =
           new FutureTask<>(() -> {
@@ -374,14 +382,14 @@ public abstract class ConcurrentWritesContract<T extends AutoCloseable> {
     return IntStream.range(0, WRITERS).map(counters::get).toArray();
   }
 
-  private static void requireAtLeast(int[] floor, int[] found, String cause) {
-    if (IntStream.range(0, WRITERS).anyMatch(i -> found[i] < floor[i])) {
+  private static void requireAtLeast(int[] minCounts, int[] found, String cause) {
+    if (IntStream.range(0, WRITERS).anyMatch(i -> found[i] < minCounts[i])) {
       throw new AssertionError(
           cause
               + " gives "
               + Arrays.toString(found)
               + ", but "
-              + Arrays.toString(floor)
+              + Arrays.toString(minCounts)
               + " was acknowledged");
     }
   }

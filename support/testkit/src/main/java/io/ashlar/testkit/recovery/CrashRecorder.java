@@ -36,7 +36,7 @@ final class CrashRecorder {
       int acknowledged,
       boolean whileRecycling) {
 
-    /** Another crash, before the log was told anything more. */
+    /** Returns a second crash that happens before any more records are appended. */
     Crash again(String whatNext, CrashFileSystem left) {
       return new Crash(whatNext, left, appended, acknowledged, whileRecycling);
     }
@@ -54,14 +54,14 @@ final class CrashRecorder {
   }
 
   private void crash(String when) {
-    List<byte[]> told = List.copyOf(appended);
+    List<byte[]> appendedSoFar = List.copyOf(appended);
     for (CrashPolicy policy : policies) {
       CrashFileSystem image = disk.crash(policy, random);
-      crashes.add(new Crash(policy + " " + when, image, told, acknowledged, isRecycling));
+      crashes.add(new Crash(policy + " " + when, image, appendedSoFar, acknowledged, isRecycling));
     }
   }
 
-  /** Whether an operation makes a difference: a crash before any other leaves the same as after. */
+  /** Returns whether an operation changes the disk. Other operations add no new crash states. */
   static boolean changes(FileOperation operation) {
     return switch (operation.kind()) {
       case OPEN, READ, LIST, LOCK -> false;
@@ -88,7 +88,7 @@ final class CrashRecorder {
   }
 
   /**
-   * Takes the crashes after the last operation, which no other operation comes to show.
+   * Adds the crash images for the state after the last operation.
    *
    * @return all crashes
    */

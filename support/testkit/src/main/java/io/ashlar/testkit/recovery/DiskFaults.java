@@ -16,7 +16,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws the faults of a history, and remembers what they allow the store to do. Not thread-safe.
+ * Samples the faults of a history, and records which failures they excuse in the store. Not
+ * thread-safe.
  *
  * <p>A fault strikes either after a random number of operations, or at a <em>site</em> that it has
  * rarely struck. A site is a kind of operation on a kind of file, together with the one before it.
@@ -49,7 +50,7 @@ final class DiskFaults {
   private boolean hasCallbacks;
 
   /** Some runs begin without faults, so that they reach states that take many writes. */
-  private int calmSteps;
+  private int faultFreeSteps;
 
   /** The next fault, and the number of operations that pass before it. */
   private @Nullable Fault fault;
@@ -62,10 +63,12 @@ final class DiskFaults {
   private @Nullable OperationKind target;
 
   boolean isArmed;
-  boolean hasStepMetFault;
+  boolean hasFaultInStep;
 
-  /** A file system that cannot fsync a directory stops working, so only a reboot can follow. */
-  boolean hasLostNames;
+  /**
+   * Whether a directory's fsync has failed. A real file system then stops, so a power loss follows.
+   */
+  boolean hasFailedDirectoryFsync;
 
   boolean mayRefuseWrites;
   boolean hasRunOutOfMemory;
@@ -101,26 +104,27 @@ final class DiskFaults {
   }
 
   void beginRun() {
-    calmSteps = random.nextInt(3) == 0 ? random.nextInt(40) : 0;
-    hasLostNames = false;
+    faultFreeSteps = random.nextInt(3) == 0 ? random.nextInt(40) : 0;
+    hasFailedDirectoryFsync = false;
     mayRefuseWrites = false;
     hasRunOutOfMemory = false;
   }
 
-  /** Arms a fault now and then. Steps of one kind share their sites. */
+  /** Begins a step, and may arm a fault for it. Sites are counted per kind of step. */
   void beginStep(String kind) {
-    if (calmSteps-- > 0) {
+    if (faultFreeSteps-- > 0) {
       fault = null;
-    } else if (fault == null || hasStepMetFault || random.nextInt(5) == 0) {
+    } else if (fault == null || hasFaultInStep || random.nextInt(5) == 0) {
       draw();
     }
     site = new Site(kind, "", "");
-    hasStepMetFault = false;
+    hasFaultInStep = false;
     isArmed = true;
   }
 
   private void draw() {
     List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+    // The duplicates give I/O errors and failed fsyncs more weight.
     faults.addAll(List.of(Fault.IO_ERROR, Fault.IO_ERROR, Fault.IO_ERROR, Fault.FAILED_FSYNC));
     fault = random.nextBoolean() ? faults.get(random.nextInt(faults.size())) : null;
     seeksRareSite = random.nextBoolean();
@@ -132,6 +136,8 @@ final class DiskFaults {
             || fault == Fault.FAILED_FSYNC
             || fault == Fault.FULL_DISK
             || fault == Fault.TORN_WRITE;
+    // Sample the countdown on a logarithmic scale. Its range is shorter if few operations can
+    // trigger the fault, and longer for callbacks.
     countdown = random.nextInt(1 << random.nextInt(strikesCallback ? 12 : isRare ? 4 : 9));
   }
 
@@ -142,7 +148,7 @@ final class DiskFaults {
     site = isRepetition ? site : new Site(site.step, site.operation, name.toString());
   }
 
-  /** Chooses the current site for an event, with odds that fall each time that it is chosen. */
+  /** Randomly selects the current site for an event. Each selection makes the next less likely. */
   boolean choosesSite(String event) {
     Visit visit = new Visit(site, event);
     int before = visits.getOrDefault(visit, 0);
@@ -174,6 +180,7 @@ final class DiskFaults {
     int lost = random.nextInt(1, random.nextBoolean() ? length : Math.min(length, 8));
     disk.injectAt(1, FileFault.shortTransfer(length - lost), OperationKind.WRITE);
     note(Fault.TORN_WRITE, operation);
+    // Let the short write pass, and fail the next write, which carries the remaining bytes.
     fault = Fault.IO_ERROR;
     target = OperationKind.WRITE;
     seeksRareSite = false;
@@ -185,7 +192,7 @@ final class DiskFaults {
       return false;
     }
     note(Fault.FAILED_LOOKUP, path);
-    hasStepMetFault = true;
+    hasFaultInStep = true;
     mayRefuseWrites = true; // The store cannot tell whether its files were replaced.
     return true;
   }
@@ -194,7 +201,7 @@ final class DiskFaults {
     hasCallbacks = true;
     if (isArmed && fault == Fault.OUT_OF_MEMORY && strikesCallback && countdown-- <= 0) {
       note(Fault.OUT_OF_MEMORY, "a callback");
-      hasStepMetFault = true;
+      hasFaultInStep = true;
       hasRunOutOfMemory = true;
       mayRefuseWrites = true;
       throw new OutOfMemoryError("Java heap space (injected into a callback)");
@@ -224,9 +231,9 @@ final class DiskFaults {
       countdown = 0;
     }
     if (kind != Fault.SHORT_TRANSFER && kind != Fault.INTERRUPT) {
-      hasStepMetFault = true;
+      hasFaultInStep = true;
       hasRunOutOfMemory |= kind == Fault.OUT_OF_MEMORY;
-      hasLostNames |= kind == Fault.FAILED_FSYNC && isDirectoryFsync(disk, operation);
+      hasFailedDirectoryFsync |= kind == Fault.FAILED_FSYNC && isDirectoryFsync(disk, operation);
       mayRefuseWrites |=
           isForce
               || kind == Fault.OUT_OF_MEMORY

@@ -58,7 +58,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private record Operation<T>(String name, Consumer<T> action) {}
 
   /** A disk after a crash, with the oldest states that a kill and a power loss may then leave. */
-  private record Image(CrashFileSystem disk, int killFloor, int powerFloor, String cause) {}
+  private record Image(
+      CrashFileSystem disk, int oldestAfterKill, int oldestAfterPowerLoss, String cause) {}
 
   private static final int RUNS = 6;
   private static final String DIRECTORY = "/data/store";
@@ -78,8 +79,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private CrashFileSystem disk;
   private int finishedHistories;
   private int current;
-  private int killFloor;
-  private int powerFloor;
+  private int oldestAfterKill;
+  private int oldestAfterPowerLoss;
 
   /** Creates the test. */
   protected FaultHistoryContract() {}
@@ -241,8 +242,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
    * @param survives the promise
    */
   protected final void acknowledge(Survives survives) {
-    killFloor = survives == Survives.CLOSE ? killFloor : current;
-    powerFloor = survives == Survives.POWER_LOSS ? current : powerFloor;
+    oldestAfterKill = survives == Survives.CLOSE ? oldestAfterKill : current;
+    oldestAfterPowerLoss = survives == Survives.POWER_LOSS ? current : oldestAfterPowerLoss;
   }
 
   /**
@@ -298,7 +299,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       if (finishedHistories++ % HISTORIES_PER_SWEEP == 0) {
         sweepLookups(start);
       }
-      indexOf(inspect(directory(afterKill(start.disk))), start.killFloor, start.cause);
+      indexOf(inspect(directory(afterKill(start.disk))), start.oldestAfterKill, start.cause);
       lock.verify();
     } catch (RuntimeException | AssertionError e) {
       List<String> last = trace.subList(Math.max(0, trace.size() - 40), trace.size());
@@ -329,7 +330,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       tally.count(MAPPED_MEMORY);
     }
     T store = opened.get(0);
-    current = indexOf(read(store), killFloor, start.cause);
+    current = indexOf(read(store), oldestAfterKill, start.cause);
     states.add(read(store));
     current = states.size() - 1;
     acknowledge(Survives.POWER_LOSS);
@@ -341,14 +342,14 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       Operation<T> operation = operations.get(random.nextInt(operations.size()));
       tally.count(operation.name);
       hasFailed = !step(operation.name, () -> operation.action.accept(store), store);
-      if (hasFailed || faults.hasStepMetFault || random.nextInt(4) == 0) {
+      if (hasFailed || faults.hasFaultInStep || random.nextInt(4) == 0) {
         verify(store);
       }
       if (lock.hasSeenLock() && random.nextInt(30) == 0) {
         openAgain();
       }
-      // What a fault has broken often shows only in the next writes.
-      left = faults.hasStepMetFault && random.nextBoolean() ? Math.max(left, 6) : left;
+      // Damage from a fault often shows only in later writes, so the run may be extended.
+      left = faults.hasFaultInStep && random.nextBoolean() ? Math.max(left, 6) : left;
       crash = crashOrInspect(25);
       left = isWritable(store) ? left : Math.min(left, 3);
     }
@@ -360,7 +361,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     }
     boolean wasWritable = isWritable(store);
     if (step("close", () -> close(store), store)) {
-      acknowledge(wasWritable && !faults.hasStepMetFault ? afterClose() : Survives.CLOSE);
+      acknowledge(wasWritable && !faults.hasFaultInStep ? afterClose() : Survives.CLOSE);
     }
     return end();
   }
@@ -390,8 +391,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   private void use(Image start) {
-    killFloor = start.killFloor;
-    powerFloor = start.powerFloor;
+    oldestAfterKill = start.oldestAfterKill;
+    oldestAfterPowerLoss = start.oldestAfterPowerLoss;
     faults.beginRun();
     trace.add("[" + start.cause + "]");
     if (start.disk.equals(disk)) {
@@ -426,14 +427,21 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
         CrashPolicy policy = POWER_LOSSES.get(random.nextInt(POWER_LOSSES.size()));
         String cause = start.cause + ", and " + policy + " in its recovery before " + operation;
         crashes.add(
-            new Image(copy.crash(policy, random), start.powerFloor, start.powerFloor, cause));
+            new Image(
+                copy.crash(policy, random),
+                start.oldestAfterPowerLoss,
+                start.oldestAfterPowerLoss,
+                cause));
       }
     });
-    recover(copy, start.killFloor, start.cause);
-    crashes.forEach(crash -> recover(crash.disk, crash.killFloor, crash.cause));
+    recover(copy, start.oldestAfterKill, start.cause);
+    crashes.forEach(crash -> recover(crash.disk, crash.oldestAfterKill, crash.cause));
   }
 
-  /** Fails each lookup of an opening in turn, because few of them decide whether a file exists. */
+  /**
+   * Fails each path lookup during an open in turn, because random faults rarely hit the few that
+   * decide whether a file exists.
+   */
   private void sweepLookups(Image start) {
     tally.count("sweep of lookups");
     AtomicInteger left = new AtomicInteger(-1);
@@ -442,8 +450,8 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       String cause = "an opening whose lookup " + passing + " has failed";
       left.set(passing);
       copy.failLookups(path -> left.getAndDecrement() == 0);
-      openDespiteFault(copy, () -> left.get() < 0, start.killFloor, cause);
-      recover(copy, start.killFloor, cause);
+      openDespiteFault(copy, () -> left.get() < 0, start.oldestAfterKill, cause);
+      recover(copy, start.oldestAfterKill, cause);
     }
   }
 
@@ -461,17 +469,18 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
               (operation.kind() != OperationKind.READ || operation.index() % 3 == 0)
                   && !DiskFaults.isDirectoryFsync(copy, operation)
                   && left.getAndDecrement() == 0);
-      openDespiteFault(copy, () -> left.get() < 0, start.killFloor, cause);
-      recover(copy, start.killFloor, cause);
+      openDespiteFault(copy, () -> left.get() < 0, start.oldestAfterKill, cause);
+      recover(copy, start.oldestAfterKill, cause);
+      // Take growing strides, so that a long recovery does not take quadratic time.
       passing += passing / 40;
     }
   }
 
   private void openDespiteFault(
-      CrashFileSystem copy, BooleanSupplier hasStruck, int floor, String cause) {
+      CrashFileSystem copy, BooleanSupplier hasStruck, int oldestAllowed, String cause) {
     try (T store = open(directory(copy))) {
       copy.clearFaults();
-      indexOf(read(store), floor, cause);
+      indexOf(read(store), oldestAllowed, cause);
     } catch (RuntimeException e) {
       if (!hasStruck.getAsBoolean() || !reportsFault(e)) {
         throw new AssertionError(cause, e);
@@ -484,10 +493,10 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   /** Opens a store, and checks that what it has recovered is durable. */
-  private void recover(CrashFileSystem copy, int floor, String cause) {
+  private void recover(CrashFileSystem copy, int oldestAllowed, String cause) {
     try (T store = open(directory(copy))) {
       S found = read(store);
-      indexOf(found, floor, cause);
+      indexOf(found, oldestAllowed, cause);
       try (T again = open(directory(copy.crash(CrashPolicy.LOSE_UNSYNCED, random)))) {
         check(matches(found, read(again)), cause + " was recovered, but not durably");
       }
@@ -513,11 +522,11 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
       action.run();
       return true;
     } catch (RuntimeException e) {
-      if (!reportsFault(e) || (mustWork && !faults.hasStepMetFault)) {
+      if (!reportsFault(e) || (mustWork && !faults.hasFaultInStep)) {
         throw e;
       }
     } catch (OutOfMemoryError e) {
-      check(faults.hasStepMetFault, "the heap is really exhausted");
+      check(faults.hasFaultInStep, "the heap is really exhausted");
     } finally {
       faults.isArmed = false;
       Thread.interrupted();
@@ -542,18 +551,21 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   private Image crash(String moment) {
-    boolean isKill = !faults.hasLostNames && random.nextInt(4) == 0;
+    boolean isKill = !faults.hasFailedDirectoryFsync && random.nextInt(4) == 0;
     CrashPolicy policy = POWER_LOSSES.get(random.nextInt(POWER_LOSSES.size()));
     policy = isKill ? CrashPolicy.PROCESS_KILL : policy;
     tally.count(policy.name());
     return new Image(
         disk.crash(policy, random),
-        isKill ? killFloor : powerFloor,
-        powerFloor,
+        isKill ? oldestAfterKill : oldestAfterPowerLoss,
+        oldestAfterPowerLoss,
         policy + " " + moment);
   }
 
-  /** Checks the images of the last step, and returns one to continue on with the given odds. */
+  /**
+   * Checks the crash images of the last step. With probability {@code 1/odds}, an image is instead
+   * returned, so that the history continues on it. Returns null if no image is chosen.
+   */
   private @Nullable Image crashOrInspect(int odds) {
     if (random.nextInt(3) == 0) {
       images.add(crash("after the step"));
@@ -569,7 +581,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
         } else if (random.nextInt(8 * IMAGES_PER_SWEEP) == 0) {
           sweepErrors(image);
         }
-        indexOf(inspect(directory(image.disk)), image.killFloor, image.cause);
+        indexOf(inspect(directory(image.disk)), image.oldestAfterKill, image.cause);
         trace.remove(trace.size() - 1);
       }
     }
@@ -585,20 +597,22 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     if (crash != null) {
       return crash;
     }
-    if (faults.hasLostNames || random.nextBoolean()) {
+    if (faults.hasFailedDirectoryFsync || random.nextBoolean()) {
       return crash("after closing");
     }
     if (!faults.hasRunOutOfMemory && random.nextBoolean()) {
       tally.count("restart in the same process");
-      return new Image(disk, killFloor, powerFloor, "a reopening");
+      return new Image(disk, oldestAfterKill, oldestAfterPowerLoss, "a reopening");
     }
-    return new Image(afterKill(disk), killFloor, powerFloor, "a restart");
+    return new Image(afterKill(disk), oldestAfterKill, oldestAfterPowerLoss, "a restart");
   }
 
-  private int indexOf(S found, int floor, String cause) {
+  private int indexOf(S found, int oldestAllowed, String cause) {
     for (int i = states.size() - 1; i >= 0; i--) {
       if (matches(states.get(i), found)) {
-        check(i >= floor, cause + " has left state " + i + ", but " + floor + " was acknowledged");
+        check(
+            i >= oldestAllowed,
+            cause + " has left state " + i + ", but " + oldestAllowed + " was acknowledged");
         return i;
       }
     }

@@ -34,7 +34,7 @@ final class LogDisk {
     return disk.getPath(DIRECTORY);
   }
 
-  /** What is durable now. */
+  /** Returns a crash image that holds only the durable state. */
   static CrashFileSystem image(CrashFileSystem disk) {
     return disk.crash(CrashPolicy.LOSE_UNSYNCED, new SplittableRandom(0));
   }
@@ -54,7 +54,7 @@ final class LogDisk {
     return image;
   }
 
-  /** Bytes with a run of them zero. */
+  /** Returns a copy of the bytes in which a range is zeroed. */
   static byte[] zeroed(byte[] bytes, int from, int count) {
     byte[] holed = bytes.clone();
     Arrays.fill(holed, from, Math.min(bytes.length, from + count), (byte) 0);
@@ -73,7 +73,7 @@ final class LogDisk {
     }
   }
 
-  /** Makes each sector zero in turn, and takes each file away. */
+  /** Zeroes each sector in turn, and deletes each file in turn. */
   static void makeEveryHole(CrashFileSystem disk, Check check) throws IOException {
     for (Path file : files(disk)) {
       byte[] whole = Files.readAllBytes(file);

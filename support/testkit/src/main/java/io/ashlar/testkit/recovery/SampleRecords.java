@@ -30,7 +30,7 @@ final class SampleRecords {
     return records;
   }
 
-  /** A record of 40 bytes, so that one of another kind covers it exactly. */
+  /** Returns a record of 40 bytes. Records of equal size overwrite each other exactly. */
   static byte[] equalSized(char kind, int index) {
     byte[] record = new byte[40];
     Arrays.fill(record, (byte) kind);

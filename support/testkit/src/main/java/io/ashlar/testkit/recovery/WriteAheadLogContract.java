@@ -373,13 +373,13 @@ public abstract class WriteAheadLogContract {
     }
   }
 
-  private List<Crash> crashesOfAppending(int recordsToASync) throws IOException {
+  private List<Crash> crashesOfAppending(int recordsPerSync) throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     CrashRecorder crashRecorder = new CrashRecorder(disk, policies());
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       for (int i = 0; i < records(); i++) {
         crashRecorder.append(log, record(i));
-        if (i % recordsToASync == recordsToASync - 1) {
+        if (i % recordsPerSync == recordsPerSync - 1) {
           crashRecorder.sync(log);
         }
       }
@@ -453,7 +453,10 @@ public abstract class WriteAheadLogContract {
     return disk;
   }
 
-  /** No crash tears synced records, so a log may report their loss as corruption. */
+  /**
+   * Returns a disk whose log has all records but has not synced them, if the log allows that. Tests
+   * of torn tails need it, because a log may report the loss of synced records as corruption.
+   */
   private CrashFileSystem writtenWithoutSync() throws IOException {
     CrashFileSystem disk = LogDisk.empty();
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
@@ -487,11 +490,11 @@ public abstract class WriteAheadLogContract {
     try (RecoverableLog log = open(LogDisk.directory(disk))) {
       return List.copyOf(log.recovered());
     } finally {
-      assertModest(meter, what);
+      assertAllocationWithinLimit(meter, what);
     }
   }
 
-  private void assertModest(AllocationMeter meter, String what) {
+  private void assertAllocationWithinLimit(AllocationMeter meter, String what) {
     long allocated = meter.bytes();
     long maximum = maximumRecoveryAllocation();
     assertTrue(
@@ -540,7 +543,7 @@ public abstract class WriteAheadLogContract {
       }
       return;
     } finally {
-      assertModest(meter, corruption);
+      assertAllocationWithinLimit(meter, corruption);
     }
     assertRecovers(expected, LogDisk.image(disk), corruption + ", then appended");
   }

@@ -44,8 +44,8 @@ public final class ServerProcess implements AutoCloseable {
   private final Launch launch;
   private volatile @Nullable Process process;
 
-  /** Ends the guard of the running server. */
-  private Runnable dismissal = () -> {};
+  /** Stops the shell that {@link #guard} has started for the running server. */
+  private Runnable stopGuard = () -> {};
 
   /**
    * How a server is started and ended.
@@ -118,7 +118,7 @@ public final class ServerProcess implements AutoCloseable {
     JvmEnvironment.removeConflictingCollector(builder);
     Process started = unchecked(builder::start);
     process = started;
-    dismissal = guard(started);
+    stopGuard = guard(started);
     long begin = System.nanoTime();
     while (!launch.ready().getAsBoolean()) {
       if (!started.isAlive() || System.nanoTime() - begin > launch.timeLimit().toNanos()) {
@@ -152,7 +152,7 @@ public final class ServerProcess implements AutoCloseable {
    * Starts a shell that kills a server and deletes its files when this JVM has ended, even if that
    * was killed. The shell waits for input from this JVM, which never comes.
    *
-   * @return ends the shell; does nothing on Windows, which has none
+   * @return an action that stops the shell. On Windows, no shell is started
    */
   private Runnable guard(Process server) {
     if (File.separatorChar != '/') {
@@ -171,7 +171,7 @@ public final class ServerProcess implements AutoCloseable {
       return;
     }
     process = null;
-    dismissal.run(); // first, or the guard might kill another process with the same number
+    stopGuard.run(); // first, or the guard might kill a process that reuses the pid
     List<ProcessHandle> children = killed.descendants().toList();
     killed.destroyForcibly();
     children.forEach(ProcessHandle::destroyForcibly);

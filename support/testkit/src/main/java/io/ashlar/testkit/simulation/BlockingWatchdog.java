@@ -23,29 +23,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockingWatchdog {
   private static final System.Logger LOG = System.getLogger(BlockingWatchdog.class.getName());
-  private static final int LOOKS = 8;
-  private static final ScheduledThreadPoolExecutor WATCHMAN = watchman();
+  private static final int SAMPLES_PER_THRESHOLD = 8;
+  private static final ScheduledThreadPoolExecutor SAMPLER = newSampler();
 
   private final Thread watched;
   private final long intervalNanos;
 
-  /** The looks at the watched thread while it runs events. */
+  /**
+   * The periodic task that samples the watched thread, or null while that thread runs no events.
+   */
   @GuardedBy("this")
-  private @Nullable Future<?> looks;
+  private @Nullable Future<?> sampling;
 
   @GuardedBy("this")
-  private int seenWaiting;
+  private int consecutiveWaitingSamples;
 
   @GuardedBy("this")
-  private @Nullable VirtualTimeLeakException finding;
+  private @Nullable VirtualTimeLeakException detectedLeak;
 
   BlockingWatchdog(Thread watched, Duration threshold) {
     this.watched = watched;
-    this.intervalNanos = Math.max(1_000_000, threshold.toNanos() / LOOKS);
+    this.intervalNanos = Math.max(1_000_000, threshold.toNanos() / SAMPLES_PER_THRESHOLD);
   }
 
-  private static ScheduledThreadPoolExecutor watchman() {
-    ScheduledThreadPoolExecutor watchman =
+  private static ScheduledThreadPoolExecutor newSampler() {
+    ScheduledThreadPoolExecutor sampler =
         new ScheduledThreadPoolExecutor(
             1,
             work -> {
@@ -53,26 +55,26 @@ final class BlockingWatchdog {
               thread.setDaemon(true);
               return thread;
             });
-    watchman.setRemoveOnCancelPolicy(true);
-    return watchman;
+    sampler.setRemoveOnCancelPolicy(true);
+    return sampler;
   }
 
-  /** The watched thread begins to run events. */
+  /** Starts sampling. Called when the watched thread begins to run events. */
   synchronized void begin() {
-    seenWaiting = 0;
-    looks =
-        WATCHMAN.scheduleWithFixedDelay(
-            this::look, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+    consecutiveWaitingSamples = 0;
+    sampling =
+        SAMPLER.scheduleWithFixedDelay(
+            this::sample, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** The watched thread has stopped running events; returns what was found meanwhile, once. */
+  /** Stops sampling, and returns and clears the leak that was detected since {@link #begin}. */
   synchronized @Nullable VirtualTimeLeakException end() {
-    if (looks != null) {
-      looks.cancel(false);
-      looks = null;
+    if (sampling != null) {
+      sampling.cancel(false);
+      sampling = null;
     }
-    VirtualTimeLeakException found = finding;
-    finding = null;
+    VirtualTimeLeakException found = detectedLeak;
+    detectedLeak = null;
     if (found != null) {
       // The interrupt was ours; the caller must not see it.
       Thread.interrupted();
@@ -80,12 +82,12 @@ final class BlockingWatchdog {
     return found;
   }
 
-  private synchronized void look() {
-    if (looks == null || finding != null || !isWaiting(watched.getState())) {
-      seenWaiting = 0;
-    } else if (++seenWaiting >= LOOKS) {
-      finding = VirtualTimeLeakException.waiting(watched);
-      LOG.log(System.Logger.Level.WARNING, "a simulated task waits for real", finding);
+  private synchronized void sample() {
+    if (sampling == null || detectedLeak != null || !isWaiting(watched.getState())) {
+      consecutiveWaitingSamples = 0;
+    } else if (++consecutiveWaitingSamples >= SAMPLES_PER_THRESHOLD) {
+      detectedLeak = VirtualTimeLeakException.waiting(watched);
+      LOG.log(System.Logger.Level.WARNING, "a simulated task waits for real", detectedLeak);
       watched.interrupt();
     }
   }

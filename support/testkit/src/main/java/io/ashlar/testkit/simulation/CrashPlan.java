@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a planned crash interrupts one of a node's disk operations.
  *
  * <p>An event runs as a whole, but its disk operations take time. A crash that is planned for a
- * time within an operation strikes right there: the process dies in the middle of its event, and
+ * time within an operation happens at that point: the process dies in the middle of its event, and
  * the operation has not taken effect. Other crashes are planned for the n-th operation from some
  * time on.
  */
@@ -25,36 +25,36 @@ final class CrashPlan {
    * lazily when they reach the front.
    */
   static final class Times {
-    private final PriorityQueue<FaultInjector.FaultStartEvent> strikes =
+    private final PriorityQueue<FaultInjector.FaultStartEvent> crashes =
         new PriorityQueue<>(Comparator.comparingLong(FaultInjector.FaultStartEvent::time));
 
-    void add(FaultInjector.FaultStartEvent strike) {
-      strikes.add(strike);
+    void add(FaultInjector.FaultStartEvent crash) {
+      crashes.add(crash);
     }
 
     FaultInjector.@Nullable FaultStartEvent next() {
-      while (!strikes.isEmpty() && strikes.element().isOver()) {
-        strikes.remove();
+      while (!crashes.isEmpty() && crashes.element().isOver()) {
+        crashes.remove();
       }
-      return strikes.peek();
+      return crashes.peek();
     }
 
-    void remove(FaultInjector.FaultStartEvent strike) {
-      strikes.remove(strike);
+    void remove(FaultInjector.FaultStartEvent crash) {
+      crashes.remove(crash);
     }
 
     void clear() {
-      strikes.clear();
+      crashes.clear();
     }
   }
 
-  /** A crash at an operation, and how many operations are left until then. */
+  /** A crash that is planned for a disk operation, and the number of operations until then. */
   private static final class Countdown {
-    final FaultInjector.FaultStartEvent strike;
+    final FaultInjector.FaultStartEvent crash;
     long left;
 
-    Countdown(FaultInjector.FaultStartEvent strike, long left) {
-      this.strike = strike;
+    Countdown(FaultInjector.FaultStartEvent crash, long left) {
+      this.crash = crash;
       this.left = left;
     }
   }
@@ -69,8 +69,8 @@ final class CrashPlan {
   }
 
   /** Adds a crash at the n-th disk operation from now on, in whichever incarnation of the node. */
-  void addAtOperation(FaultInjector.FaultStartEvent strike, long nth) {
-    atOperations.add(new Countdown(strike, nth));
+  void addAtOperation(FaultInjector.FaultStartEvent crash, long nth) {
+    atOperations.add(new Countdown(crash, nth));
   }
 
   /** Counts a disk operation that begins, and strikes if a crash is planned for it. */
@@ -86,7 +86,7 @@ final class CrashPlan {
     }
     atOperations.removeAll(due);
     for (Countdown countdown : due) {
-      countdown.strike.strikeAtOperation(node, thread, end);
+      countdown.crash.strikeAtOperation(node, thread, end);
     }
   }
 
@@ -102,8 +102,10 @@ final class CrashPlan {
   }
 
   private FaultInjector.@Nullable FaultStartEvent next(long end) {
-    FaultInjector.FaultStartEvent ofNode = atTimes.next();
-    return ofNode != null && ofNode.time() <= end ? ofNode : injector.crashOfRole(node, end);
+    FaultInjector.FaultStartEvent nodeCrash = atTimes.next();
+    return nodeCrash != null && nodeCrash.time() <= end
+        ? nodeCrash
+        : injector.crashOfRole(node, end);
   }
 
   /** Forgets all planned crashes. */

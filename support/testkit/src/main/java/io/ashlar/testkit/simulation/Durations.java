@@ -5,22 +5,22 @@ import java.time.Duration;
 /** Durations as the nanosecond counts the scheduler works with. */
 final class Durations {
   /** Ten years: nothing is scheduled further ahead, which keeps all sums far from overflow. */
-  static final long LONGEST = 3_650L * 86_400 * 1_000_000_000;
+  static final long MAX_NANOS = 3_650L * 86_400 * 1_000_000_000;
 
   private Durations() {}
 
   /** The length in nanoseconds; fails if negative or longer than ten years. */
   static long nanos(String name, Duration duration) {
-    if (duration.isNegative() || duration.compareTo(Duration.ofNanos(LONGEST)) > 0) {
+    if (duration.isNegative() || duration.compareTo(Duration.ofNanos(MAX_NANOS)) > 0) {
       throw new IllegalArgumentException(
           name + "=" + duration + ", must be between zero and ten years");
     }
     return duration.toNanos();
   }
 
-  /** A delay as executors take it: none if negative, cut at ten years. */
+  /** Clamps a delay to the range from zero to ten years. Executors treat a negative one as zero. */
   static long clamp(long nanos) {
-    return Math.max(0, Math.min(nanos, LONGEST));
+    return Math.max(0, Math.min(nanos, MAX_NANOS));
   }
 
   /** Returns a time, which is never negative, as seconds: {@code 1.000000001s}. */

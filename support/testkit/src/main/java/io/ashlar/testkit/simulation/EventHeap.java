@@ -10,6 +10,7 @@ import java.util.Arrays;
  * allocates nothing for an event. Adding and removing take {@code O(log n)}.
  */
 final class EventHeap {
+  /** The base-2 logarithm of the number of children per node. */
   private static final int ARITY_SHIFT = 2;
 
   private long[] times = new long[64];
@@ -30,7 +31,7 @@ final class EventHeap {
     return times[0];
   }
 
-  /** Returns whether the first event here comes before that of another heap. */
+  /** Returns whether this heap's first event precedes the other heap's first event. */
   boolean isBefore(EventHeap other) {
     return size > 0 && (other.size == 0 || other.isAfter(times[0], sequences[0], 0));
   }
@@ -70,7 +71,7 @@ final class EventHeap {
     int removed = size - kept;
     Arrays.fill(events, kept, size, null);
     size = kept;
-    order();
+    heapify();
     return removed;
   }
 
@@ -81,10 +82,10 @@ final class EventHeap {
         times[i] = timer.dueTime();
       }
     }
-    order();
+    heapify();
   }
 
-  private void order() {
+  private void heapify() {
     for (int i = (size - 2) >> ARITY_SHIFT; i >= 0 && size > 1; i--) {
       siftDown(i, times[i], sequences[i], events[i]);
     }

@@ -9,18 +9,21 @@ import java.util.function.Predicate;
  * would otherwise run in an order that depends on what else is in the heap.
  *
  * <p>There are two heaps. Most events are messages and ticks, which happen soon after they were
- * added. They would otherwise pass the many faults that are planned for the whole run.
+ * added. In a single heap, each of them would have to sift past the many faults that are planned
+ * for the whole run.
  *
  * <p>Cancelled events stay in place until they are polled, or until they are more than half of the
  * queue; then all of them are removed in one pass. That makes cancelling amortised {@code O(1)} and
  * bounds the memory of a protocol that resets a long timer with each message.
  */
 final class EventQueue {
-  /** The time of an event that cannot happen as things stand: a timer of a stopped clock. */
+  /** The time of an event that cannot become due at present, such as a stopped clock's timer. */
   static final long NEVER = Long.MAX_VALUE;
 
   private static final long SOON_NANOS = 100_000_000;
-  private static final int SWEEP_FROM = 64;
+
+  /** Up to this many cancelled events are not worth a pass over the heaps. */
+  private static final int PURGE_THRESHOLD = 64;
 
   /** The events that were less than {@link #SOON_NANOS} ahead when they were added. */
   private final EventHeap soon = new EventHeap();
@@ -70,7 +73,7 @@ final class EventQueue {
   /** Counts an event in the queue that was cancelled. */
   void countCancelled() {
     cancelled++;
-    if (cancelled > SWEEP_FROM && cancelled > size() / 2) {
+    if (cancelled > PURGE_THRESHOLD && cancelled > size() / 2) {
       soon.removeCancelled();
       later.removeCancelled();
       cancelled = 0;

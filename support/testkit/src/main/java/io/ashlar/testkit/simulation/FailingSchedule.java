@@ -26,11 +26,12 @@ public record FailingSchedule(
     List<String> notes,
     List<String> lastEvents) {
   /** A page has about sixty lines; this leaves room for the failure itself. */
-  private static final int LINES = 50;
+  private static final int MAX_LINES = 50;
 
-  private static final int NOTES = 14;
+  private static final int HEADING_LINES = 4;
+  private static final int MAX_NOTES = 14;
   private static final int MIN_EVENTS = 12;
-  private static final int WIDTH = 110;
+  private static final int MAX_LINE_LENGTH = 110;
 
   /** Copies the lists. */
   public FailingSchedule {
@@ -52,18 +53,19 @@ public record FailingSchedule(
             sampled,
             minimal ? ", none can be left out" : "",
             runs));
-    int noted = Math.min(NOTES, notes.size());
-    int shown = Math.min(faults.size(), LINES - noted - MIN_EVENTS - 4);
-    for (int i = 0; i < shown; i++) {
+    int noteCount = Math.min(MAX_NOTES, notes.size());
+    int faultCount = Math.min(faults.size(), MAX_LINES - noteCount - MIN_EVENTS - HEADING_LINES);
+    for (int i = 0; i < faultCount; i++) {
       line(text, faults.get(i).toString());
     }
-    if (faults.size() > shown) {
-      line(text, "... and " + (faults.size() - shown) + " more");
+    if (faults.size() > faultCount) {
+      line(text, "... and " + (faults.size() - faultCount) + " more");
     }
     text.append("\nfaults, nodes and notes before the failure:");
-    last(notes, noted).forEach(note -> line(text, note));
+    last(notes, noteCount).forEach(note -> line(text, note));
     text.append("\nlast messages before the failure:");
-    last(lastEvents, LINES - shown - noted - 4).forEach(event -> line(text, event));
+    last(lastEvents, MAX_LINES - faultCount - noteCount - HEADING_LINES)
+        .forEach(event -> line(text, event));
     return text.toString();
   }
 
@@ -73,6 +75,10 @@ public record FailingSchedule(
 
   private static void line(StringBuilder text, String line) {
     String flat = line.replace('\n', ' ');
-    text.append("\n  ").append(flat.length() > WIDTH ? flat.substring(0, WIDTH - 3) + "..." : flat);
+    text.append("\n  ")
+        .append(
+            flat.length() > MAX_LINE_LENGTH
+                ? flat.substring(0, MAX_LINE_LENGTH - 3) + "..."
+                : flat);
   }
 }

@@ -25,7 +25,7 @@ final class FaultEffects {
    * The result of a planned fault.
    *
    * @param kind whether it happened, as the trace shows it
-   * @param end ends it
+   * @param end ends the fault, for example by restarting the node
    */
   record Effect(TraceKind kind, Runnable end) {
     static final Effect WITHOUT_END = until(() -> {});
@@ -36,8 +36,8 @@ final class FaultEffects {
       return new Effect(TraceKind.FAULT, end);
     }
 
-    static Effect ifAny(int struck) {
-      return struck > 0 ? WITHOUT_END : POINTLESS;
+    static Effect ifAny(int affectedConnections) {
+      return affectedConnections > 0 ? WITHOUT_END : POINTLESS;
     }
 
     boolean happened() {
@@ -45,7 +45,7 @@ final class FaultEffects {
     }
   }
 
-  /** Applies a planned fault, if it can and may happen. */
+  /** Applies a planned fault if it has a valid target and is within the budget. */
   Effect apply(PlannedFault fault) {
     List<String> names = injector.resolve(fault.nodes());
     if (names.isEmpty()) {
@@ -91,17 +91,17 @@ final class FaultEffects {
       return Effect.BEYOND_BUDGET;
     }
     node.crash(kind);
-    return Effect.until(ofLife(node, node::restart));
+    return Effect.until(inSameIncarnation(node, node::restart));
   }
 
-  /** Cuts the power of a node whatever the budget allows; returns its restart. */
+  /** Cuts a node's power regardless of the budget, and returns the action that restarts it. */
   static Runnable blackOut(SimulatedNode node) {
     node.crash(CrashKind.POWER_LOSS);
-    return ofLife(node, node::restart);
+    return inSameIncarnation(node, node::restart);
   }
 
-  /** Ends a fault of one incarnation of a node; does nothing in a later one. */
-  private static Runnable ofLife(SimulatedNode node, Runnable end) {
+  /** Wraps the action that ends a fault so that it does nothing in a later incarnation. */
+  private static Runnable inSameIncarnation(SimulatedNode node, Runnable end) {
     int incarnation = node.incarnations();
     return () -> {
       if (node.incarnations() == incarnation) {
@@ -141,7 +141,7 @@ final class FaultEffects {
       return Effect.POINTLESS;
     }
     node.pause();
-    return Effect.until(ofLife(node, node::resume));
+    return Effect.until(inSameIncarnation(node, node::resume));
   }
 
   private Effect suspend(SimulatedNode node, Duration duration) {
@@ -155,7 +155,7 @@ final class FaultEffects {
     }
     node.clock().suspend();
     return Effect.until(
-        ofLife(
+        inSameIncarnation(
             node,
             () -> {
               node.clock().resume();
@@ -167,14 +167,17 @@ final class FaultEffects {
     if (Math.abs(fault.amount()) > injector.effectiveBudget().maxDriftPpm()) {
       return Effect.BEYOND_BUDGET;
     }
-    List<PlannedFault> ofNode = drifts.computeIfAbsent(node.name(), name -> new ArrayList<>());
-    Runnable obeyTheNewest =
-        () -> node.clock().setDrift(ofNode.isEmpty() ? 0 : ofNode.get(ofNode.size() - 1).amount());
-    ofNode.add(fault);
-    obeyTheNewest.run();
+    List<PlannedFault> nodeDrifts = drifts.computeIfAbsent(node.name(), name -> new ArrayList<>());
+    Runnable applyNewestDrift =
+        () ->
+            node.clock()
+                .setDrift(
+                    nodeDrifts.isEmpty() ? 0 : nodeDrifts.get(nodeDrifts.size() - 1).amount());
+    nodeDrifts.add(fault);
+    applyNewestDrift.run();
     return Effect.until(() -> {
-      ofNode.remove(fault);
-      obeyTheNewest.run();
+      nodeDrifts.remove(fault);
+      applyNewestDrift.run();
     });
   }
 

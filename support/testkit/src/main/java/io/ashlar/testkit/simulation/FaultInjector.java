@@ -1,5 +1,7 @@
 package io.ashlar.testkit.simulation;
 
+import static io.ashlar.testkit.simulation.Trace.NO_NODE;
+
 import io.ashlar.testkit.random.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,20 +29,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FaultInjector {
   private final Simulation simulation;
-  private final @Nullable Set<Fault> allowed;
+
+  /**
+   * The only faults that may happen when a run is replayed with a part of its faults, as in
+   * shrinking. Null in an ordinary run, which excludes no fault.
+   */
+  private final @Nullable Set<Fault> replayedFaults;
+
   private final RecordLedger ledger;
   private final FaultEffects effects;
   private final List<Fault> applied = new ArrayList<>();
   private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
   private final Map<FaultKind, Integer> rejections = new EnumMap<>(FaultKind.class);
 
-  /** The faults that a test has planned itself and that have not had their time. */
+  /** The faults that a test has planned explicitly and that have not happened yet. */
   private final Set<FaultStartEvent> outstanding = new LinkedHashSet<>();
 
-  /** The faults that were due, and whose disk operation has not come. */
+  /** The faults that are due but are still waiting for their disk operation. */
   private final Set<FaultStartEvent> awaitingOperation = new LinkedHashSet<>();
 
-  /** The faults that have struck and last, in the order they struck. */
+  /** The ongoing faults, in the order in which they began. */
   private final Set<FaultEndEvent> lasting = new LinkedHashSet<>();
 
   private @Nullable FaultBudget budget;
@@ -48,12 +56,12 @@ public final class FaultInjector {
   private @Nullable List<String> links;
   private final Map<String, Supplier<@Nullable String>> roles = new LinkedHashMap<>();
 
-  /** The crashes of roles, which strike the node that has the role by then. */
+  /** The crashes that target a role. Each one hits the node that holds the role when it is due. */
   private final CrashPlan.Times crashesOfRoles = new CrashPlan.Times();
 
-  FaultInjector(Simulation simulation, @Nullable Set<Fault> allowed) {
+  FaultInjector(Simulation simulation, @Nullable Set<Fault> replayedFaults) {
     this.simulation = simulation;
-    this.allowed = allowed;
+    this.replayedFaults = replayedFaults;
     this.ledger = new RecordLedger(simulation);
     this.effects = new FaultEffects(simulation, this);
   }
@@ -139,19 +147,19 @@ public final class FaultInjector {
     }
     simulation.network().conditions(swarm.conditions());
     long end = simulation.now() + Durations.nanos("horizon", horizon);
-    FaultSampler drawing =
+    FaultSampler sampler =
         new FaultSampler(
             effectiveBudget(), targetNames(), linkNames(), List.copyOf(roles.keySet()));
     swarm
         .meanIntervals()
         .forEach((kind, interval) -> {
-          // By the instant, too: faults that are unleashed again do not repeat themselves.
+          // The seed includes the current time, so that a second call samples different faults.
           SeededRandom random =
               simulation.random("faults").fork(kind.name()).fork(simulation.now());
           long mean = interval.toNanos();
           long time = simulation.now() + (long) (mean * random.nextExponential());
           while (time < end) {
-            PlannedFault fault = drawing.draw(kind, time, mean, random);
+            PlannedFault fault = sampler.draw(kind, time, mean, random);
             if (fault != null) {
               propose(fault);
             } else {
@@ -178,29 +186,31 @@ public final class FaultInjector {
     if (fault.at().toNanos() < simulation.now()) {
       throw new IllegalArgumentException(fault + " is past, it is " + simulation.elapsed());
     }
-    FaultStartEvent strike = new FaultStartEvent(fault, true);
-    if (allowed == null || allowed.contains(fault)) {
-      outstanding.add(strike);
+    FaultStartEvent startEvent = new FaultStartEvent(fault, /* isRequired= */ true);
+    if (replayedFaults == null || replayedFaults.contains(fault)) {
+      outstanding.add(startEvent);
     }
-    plan(strike);
+    plan(startEvent);
   }
 
   /** Plans a fault as {@link #unleash} does: the budget may reject it. */
   void propose(PlannedFault fault) {
-    plan(new FaultStartEvent(fault, false));
+    plan(new FaultStartEvent(fault, /* isRequired= */ false));
   }
 
-  private void plan(FaultStartEvent strike) {
-    simulation.schedule(strike.time(), strike);
-    if (strike.fault.kind().isCrash() && strike.fault.amount() == 0) {
-      for (String name : strike.fault.nodes()) {
+  private void plan(FaultStartEvent startEvent) {
+    simulation.schedule(startEvent.time(), startEvent);
+    // The amount of a crash is the number of the disk operation at which it strikes. An amount of 0
+    // means that it strikes at its planned time, which may fall within a disk operation.
+    if (startEvent.fault.kind().isCrash() && startEvent.fault.amount() == 0) {
+      for (String name : startEvent.fault.nodes()) {
         (roles.containsKey(name) ? crashesOfRoles : simulation.node(name).crashes().atTimes())
-            .add(strike);
+            .add(startEvent);
       }
     }
   }
 
-  /** Returns the names of nodes for names of nodes and roles; none if a role has no node. */
+  /** Replaces each role with the node that holds it. Returns an empty list if a role is vacant. */
   List<String> resolve(List<String> names) {
     List<String> resolved = new ArrayList<>();
     for (String name : names) {
@@ -216,7 +226,10 @@ public final class FaultInjector {
     return resolved;
   }
 
-  /** Returns the next crash of a role that the node has, if it is planned before the given time. */
+  /**
+   * Returns the next crash that targets a role, provided that the given node holds that role and
+   * the crash is due no later than {@code end}. Otherwise returns null.
+   */
   @Nullable FaultStartEvent crashOfRole(SimulatedNode node, long end) {
     FaultStartEvent next = crashesOfRoles.next();
     return next != null
@@ -249,7 +262,7 @@ public final class FaultInjector {
     outstanding.retainAll(awaitingOperation);
     List<FaultEndEvent> endEvents = List.copyOf(lasting);
     endEvents.forEach(FaultEndEvent::run);
-    simulation.network().spareMessages();
+    simulation.network().disableMessageFaults();
   }
 
   /**
@@ -284,13 +297,13 @@ public final class FaultInjector {
   /** Returns the {@link #rejections}, plus the faults whose disk operation has never come. */
   Map<FaultKind, Integer> missed() {
     Map<FaultKind, Integer> missed = new EnumMap<>(rejections);
-    awaitingOperation.forEach(strike -> missed.merge(strike.fault.kind(), 1, Integer::sum));
+    awaitingOperation.forEach(startEvent -> missed.merge(startEvent.fault.kind(), 1, Integer::sum));
     return Collections.unmodifiableMap(missed);
   }
 
-  /** Records a message fault that was sampled, unless this run is to go without it. */
-  boolean strike(MessageFault fault) {
-    if (allowed != null && !allowed.contains(fault)) {
+  /** Records a sampled message fault. Returns false if this replay excludes the fault. */
+  boolean tryRecord(MessageFault fault) {
+    if (replayedFaults != null && !replayedFaults.contains(fault)) {
       return false;
     }
     record(fault);
@@ -304,7 +317,7 @@ public final class FaultInjector {
 
   /** Returns the faults that the test has planned itself and that have not struck. */
   List<PlannedFault> outstanding() {
-    return outstanding.stream().map(strike -> strike.fault).toList();
+    return outstanding.stream().map(startEvent -> startEvent.fault).toList();
   }
 
   List<String> targetNames() {
@@ -327,12 +340,12 @@ public final class FaultInjector {
     return usual.withMaxNodesDown(Math.max(1, usual.maxNodesDown()));
   }
 
-  /** A planned fault at its time. */
+  /** The event that starts a planned fault. */
   final class FaultStartEvent extends Event {
     private final PlannedFault fault;
 
-    /** Whether the test has planned it itself and relies on it. */
-    private final boolean demanded;
+    /** Whether the test has planned this fault explicitly, and so relies on it to happen. */
+    private final boolean isRequired;
 
     private boolean over;
 
@@ -342,9 +355,9 @@ public final class FaultInjector {
     /** The restarts of the nodes that a blackout has struck so far. */
     private final List<Runnable> restarts = new ArrayList<>();
 
-    FaultStartEvent(PlannedFault fault, boolean demanded) {
+    FaultStartEvent(PlannedFault fault, boolean isRequired) {
       this.fault = fault;
-      this.demanded = demanded;
+      this.isRequired = isRequired;
     }
 
     long time() {
@@ -358,10 +371,12 @@ public final class FaultInjector {
     @Override
     public void run() {
       over = true;
-      if (allowed != null && !allowed.contains(fault)) {
+      if (replayedFaults != null && !replayedFaults.contains(fault)) {
         return;
       }
       boolean blackout = fault.kind() == FaultKind.BLACKOUT;
+      // A blackout with an amount of 0 waits for no disk operation. A blackout that has restarts
+      // has already struck its first node, and now strikes the others.
       if (blackout && (fault.amount() == 0 || !restarts.isEmpty())) {
         blackOutAll();
       } else if (!blackout && !fault.kind().isAtOperation()) {
@@ -389,7 +404,8 @@ public final class FaultInjector {
         strikeNow();
         return;
       }
-      // The other nodes still do what they do until then.
+      // Crash this node at a random time within the operation. The other nodes crash when the queue
+      // reaches that time, so that their earlier events still run.
       long left = end - simulation.now();
       thread.advance(simulation.now() + simulation.random("blackout").fork(end).nextLong(left + 1));
       blackOut(node);
@@ -406,14 +422,14 @@ public final class FaultInjector {
     }
 
     /**
-     * Strikes a node within its event, before the queue has come to this fault. A blackout strikes
-     * the other nodes at its time, when they have done all that they do until then.
+     * Applies this fault to a node in the middle of its event, before the queue reaches the fault.
+     * A blackout crashes the other nodes later, after their earlier events have run.
      */
     void bringForward(SimulatedNode node) {
       if (fault.kind() != FaultKind.BLACKOUT) {
         simulation.cancel(this);
         run();
-      } else if (allowed == null || allowed.contains(fault)) {
+      } else if (replayedFaults == null || replayedFaults.contains(fault)) {
         blackOut(node);
       }
     }
@@ -440,7 +456,7 @@ public final class FaultInjector {
       note(effect.kind());
       if (!effect.happened()) {
         rejections.merge(fault.kind(), 1, Integer::sum);
-        if (demanded && allowed == null) {
+        if (isRequired && replayedFaults == null) {
           String reason =
               effect.kind() == TraceKind.FAULT_REJECTED
                   ? ", which is beyond the budget: " + effectiveBudget()
@@ -459,24 +475,25 @@ public final class FaultInjector {
     }
 
     private void note(TraceKind kind) {
-      simulation.trace().add(kind, -1, -1, 0, 0, fault.toString());
+      String text = fault.toString();
+      simulation.trace().add(kind, NO_NODE, NO_NODE, /* number= */ 0, /* size= */ 0, text);
     }
   }
 
   /** The end of a fault that lasts. */
   private final class FaultEndEvent extends Event {
-    private final FaultStartEvent strike;
+    private final FaultStartEvent startEvent;
     private final Runnable end;
 
-    FaultEndEvent(FaultStartEvent strike, Runnable end) {
-      this.strike = strike;
+    FaultEndEvent(FaultStartEvent startEvent, Runnable end) {
+      this.startEvent = startEvent;
       this.end = end;
     }
 
     @Override
     public void run() {
       lasting.remove(this);
-      strike.note(TraceKind.FAULT_ENDED);
+      startEvent.note(TraceKind.FAULT_ENDED);
       end.run();
     }
   }

@@ -89,12 +89,12 @@ public enum FaultKind {
     return target == Target.LINK;
   }
 
-  /** Whether it strikes at a disk operation and not at a time. */
+  /** Returns whether this kind is triggered by a disk operation rather than by a time. */
   boolean isAtOperation() {
     return this == KILL_AT_OPERATION || this == POWER_LOSS_AT_OPERATION;
   }
 
-  /** Whether it ends the process of a node at a time. */
+  /** Returns whether this kind crashes a node at a planned time. */
   boolean isCrash() {
     return switch (this) {
       case PROCESS_KILL, POWER_LOSS, DISK_LOSS, BLACKOUT -> true;

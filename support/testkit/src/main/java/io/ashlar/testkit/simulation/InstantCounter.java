@@ -10,19 +10,19 @@ final class InstantCounter {
   private long instant = -1;
   private int count;
 
-  /** Counts one more; returns its number at this instant, from 1. */
+  /** Counts an event, and returns its number within this instant, starting at 1. */
   int next(long now) {
     count = now == instant ? count + 1 : 1;
     instant = now;
     return count;
   }
 
-  /** When the last one was counted. */
+  /** Returns the time of the last event. */
   long instant() {
     return instant;
   }
 
-  /** The number of the last one at its instant. */
+  /** Returns the number of the last event within its instant. */
   int count() {
     return count;
   }

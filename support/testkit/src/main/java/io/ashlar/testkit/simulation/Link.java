@@ -22,10 +22,18 @@ final class Link {
   private long messages;
   private final InstantCounter sent = new InstantCounter();
   private final InstantCounter opened = new InstantCounter();
-  private long freeAt;
+
+  /** The time at which a link with limited bandwidth has transmitted everything sent so far. */
+  private long busyUntil;
+
+  /** The number of ongoing partitions that block this link. */
   private int cuts;
+
   private int pauses;
+
+  /** The factor by which the latency is multiplied. */
   private long slowness = 1;
+
   private final ArrayDeque<Event> held = new ArrayDeque<>();
 
   Link(SimulatedNode from, SimulatedNode to, SeededRandom root) {
@@ -57,16 +65,17 @@ final class Link {
   }
 
   /** How many messages were sent over this link at the instant of the last one. */
-  int ofInstant() {
+  int messagesAtLastInstant() {
     return sent.count();
   }
 
   /** Reseeds the generator for the last message. */
   void reseed(SeededRandom random) {
+    // Large odd multipliers spread nearby times and counts over the whole range of seeds.
     random.reset(seed + sent.instant() * 0x9e3779b97f4a7c15L + sent.count() * 0xd1342543de82ef95L);
   }
 
-  /** A stream for one more connection over this link. */
+  /** Returns the random stream for a new connection over this link. */
   SeededRandom nextConnection(long now) {
     return SeededRandom.of(seed).fork("connection").fork(now).fork(opened.next(now));
   }
@@ -75,6 +84,7 @@ final class Link {
     return cuts > 0;
   }
 
+  /** Begins (1) or ends (-1) a partition of this link. */
   void cut(int change) {
     cuts += change;
   }
@@ -87,7 +97,7 @@ final class Link {
     held.add(event);
   }
 
-  /** Adds or ends a pause; returns what was held when the last pause has ended. */
+  /** Begins (1) or ends (-1) a pause. Returns the buffered events once the last pause has ended. */
   ArrayDeque<Event> pause(int change) {
     pauses += change;
     if (pauses > 0 || held.isEmpty()) {
@@ -106,15 +116,18 @@ final class Link {
     slowness -= factor - 1;
   }
 
-  /** When something sent now is over the wire, without what held-back messages wait on top. */
+  /**
+   * Returns the arrival time of {@code size} bytes that are sent now. It does not include the extra
+   * delay of a reordering fault.
+   */
   long arrival(long now, int size, LinkConditions effective, SeededRandom random) {
     long start = now;
     if (effective.bytesPerSecond() > 0) {
-      start = Math.max(now, freeAt) + size * 1_000_000_000L / effective.bytesPerSecond();
-      freeAt = start;
+      start = Math.max(now, busyUntil) + size * 1_000_000_000L / effective.bytesPerSecond();
+      busyUntil = start;
     }
     long latency = Durations.clamp(effective.latency().nanos(random));
     return start
-        + (slowness == 1 ? latency : Math.min(latency, Durations.LONGEST / slowness) * slowness);
+        + (slowness == 1 ? latency : Math.min(latency, Durations.MAX_NANOS / slowness) * slowness);
   }
 }

@@ -31,7 +31,11 @@ public final class NodeClock implements InstantSource {
   private final Simulation simulation;
   private final SimulatedNode node;
   private final Instant epoch;
+
+  /** The arbitrary offset of the monotonic clock in this incarnation. */
   private long origin;
+
+  // The virtual time and this clock's reading when its rate last changed.
   private long trueBase;
   private long localBase;
   private long driftPpm;
@@ -162,7 +166,7 @@ public final class NodeClock implements InstantSource {
         + Math.floorDiv(elapsed % MILLION * driftPpm, MILLION);
   }
 
-  /** The first instant of virtual time at which {@link #localNow} will be at least the given. */
+  /** Returns the earliest virtual time at which {@link #localNow} reaches {@code local}. */
   long trueTimeOf(long local) {
     long missing = local - localNow();
     if (missing <= 0) {
@@ -171,8 +175,9 @@ public final class NodeClock implements InstantSource {
     if (suspended) {
       return EventQueue.NEVER;
     }
-    // One million true nanoseconds are (million + ppm) local ones: exact in whole millions, and the
-    // rest is rounded up. Counted from the base, where the forward direction rounds.
+    // The clock advances by (million + ppm) nanoseconds in each million true ones. Convert whole
+    // millions exactly and round the remainder up. Count from the base, as localNow does, so that
+    // both conversions round consistently.
     long perMillion = MILLION + driftPpm;
     long distance = local - localBase;
     long rest = Math.floorMod(distance, perMillion) * MILLION;

@@ -35,7 +35,10 @@ final class NodeThread {
   private final ArrayDeque<Event> waiting = new ArrayDeque<>();
   private final Wake wake = new Wake();
   private boolean wakeScheduled;
-  private boolean forcePaid;
+
+  /** Whether the running task's initial delay includes a {@code force} that it has not yet made. */
+  private boolean isForceIncluded;
+
   private long busyUntil = Long.MIN_VALUE;
   private boolean ahead;
 
@@ -80,7 +83,7 @@ final class NodeThread {
 
   private void run(Event event) {
     ahead = false;
-    forcePaid = durations != null;
+    isForceIncluded = durations != null;
     node.run(this, event);
   }
 
@@ -100,11 +103,11 @@ final class NodeThread {
     return Durations.clamp(nanos);
   }
 
-  /** Returns whether the duration of the task covers a {@code force}; true once in a task. */
-  boolean takePaidForce() {
-    boolean paid = forcePaid;
-    forcePaid = false;
-    return paid;
+  /** Returns true for a background task's first {@code force}, whose time has already passed. */
+  boolean tryUseIncludedForce() {
+    boolean wasIncluded = isForceIncluded;
+    isForceIncluded = false;
+    return wasIncluded;
   }
 
   /** Moves the simulation's time forward within the running event. */
@@ -138,7 +141,7 @@ final class NodeThread {
     return dropped;
   }
 
-  /** The time at which the thread is free for the next event that waits. */
+  /** The event that fires when the thread is free to run its next waiting event. */
   private final class Wake extends Event {
     @Override
     NodeThread thread() {

@@ -22,7 +22,7 @@ final class Pipe extends Event {
   private static final int MAX_SEGMENT_BYTES = 1 << 14;
   private static final byte[] NONE = {};
 
-  /** How long a client waits for a response: as long as a request and its retries take. */
+  /** The connect timeout: the sum of the backoff delays of the first attempt and all retries. */
   static final long CONNECT_TIMEOUT_NANOS = FIRST_RETRY_NANOS * ((2L << MAX_CONNECT_RETRIES) - 1);
 
   enum Kind {
@@ -101,12 +101,12 @@ final class Pipe extends Event {
 
   /** Drops all segments and resets the other side. */
   void abort() {
-    silence();
+    dropSegments();
     add(Kind.RESET, NONE, 0);
   }
 
   /** Drops all segments. */
-  void silence() {
+  void dropSegments() {
     segments.clear();
     unsent = 0;
     retries = 0;
@@ -118,7 +118,7 @@ final class Pipe extends Event {
   void unplug() {
     unplugged = true;
     if (retries > 0 || stalled) {
-      silence();
+      dropSegments();
     }
   }
 
@@ -135,7 +135,7 @@ final class Pipe extends Event {
     }
   }
 
-  /** How many bytes the other machine has not taken. */
+  /** Returns the number of bytes that the receiving machine has not accepted yet. */
   long unsent() {
     return unsent;
   }
@@ -202,13 +202,13 @@ final class Pipe extends Event {
 
   private void retry(Segment head) {
     if (unplugged) {
-      silence();
+      dropSegments();
       return;
     }
     retries++;
     simulation.trace().link(TraceKind.RETRY, link, retries, 0);
     if (retries > (head.kind == Kind.CONNECT ? MAX_CONNECT_RETRIES : MAX_RETRIES)) {
-      silence();
+      dropSegments();
       source.end(ConnectionHandler.End.TIMED_OUT);
       return;
     }

@@ -79,7 +79,7 @@ public final class RecordLedger {
     return true;
   }
 
-  /** Strikes out all copies of a node. */
+  /** Removes the node from the holders of every record. */
   void lose(SimulatedNode node) {
     copies.values().forEach(nodes -> nodes.clear(node.index()));
   }

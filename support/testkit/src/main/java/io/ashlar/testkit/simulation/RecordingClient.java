@@ -36,7 +36,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
   static final String COMPLETED = "client gets a response";
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
-  private static final int REQUESTS_OF_A_LIFE = 1 << 20;
+  private static final int REQUEST_NUMBERS_PER_INCARNATION = 1 << 20;
 
   private final HistoryRecorder<I, O> recorder;
   private final List<String> servers;
@@ -162,7 +162,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       this.node = node;
       this.server = node.random().nextInt(servers.size());
       // A late response to an earlier incarnation must be ignored.
-      this.number = (node.incarnations() - 1) * REQUESTS_OF_A_LIFE;
+      this.number = (node.incarnations() - 1) * REQUEST_NUMBERS_PER_INCARNATION;
     }
 
     void pause() {

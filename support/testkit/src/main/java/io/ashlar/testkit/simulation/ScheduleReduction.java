@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Shrinks a failing schedule from coarse to fine: kinds of faults, then stretches of time, then
- * single faults.
+ * Shrinks a failing schedule from coarse to fine: kinds of faults, then time windows, then single
+ * faults.
  *
  * <p>A fault that is left out changes the run after it: other messages are sent, at other times,
  * and message faults that were sampled for the old ones no longer apply. Removing one fault at a
@@ -28,11 +28,11 @@ import java.util.function.Predicate;
  * <p>The reduction stops early at its run limit or time limit. Each instance is used once.
  */
 final class ScheduleReduction {
-  /** All subsets of up to six kinds. */
+  /** All subsets of the fault kinds are tried if there are at most this many (six kinds). */
   private static final int MAX_SUBSETS = 64;
 
-  /** The shortest stretch is one 64th of the schedule. */
-  private static final int SHORTEST_STRETCH = 64;
+  /** The shortest window holds the last 1/64 of the faults. */
+  private static final int MAX_WINDOW_DIVISOR = 64;
 
   private final Predicate<List<Fault>> fails;
   private final int maxRuns;
@@ -59,7 +59,7 @@ final class ScheduleReduction {
     if (failing.isEmpty() || stillFails(List.of())) {
       return new DeltaDebugging.Reduced<>(List.of(), runs, true);
     }
-    List<Fault> shorter = lastStretch(fewestKinds(failing));
+    List<Fault> shorter = shortestFailingSuffix(fewestKinds(failing));
     DeltaDebugging.Reduced<Fault> reduced =
         DeltaDebugging.reduce(shorter, this::stillFails, Integer.MAX_VALUE);
     return new DeltaDebugging.Reduced<>(reduced.elements(), runs, reduced.minimal() && !exhausted);
@@ -93,10 +93,10 @@ final class ScheduleReduction {
     return firstFailing(candidates, failing);
   }
 
-  private List<Fault> lastStretch(List<Fault> failing) {
+  private List<Fault> shortestFailingSuffix(List<Fault> failing) {
     List<List<Fault>> candidates = new ArrayList<>();
-    for (int part = SHORTEST_STRETCH; part > 1; part /= 2) {
-      int length = failing.size() / part;
+    for (int divisor = MAX_WINDOW_DIVISOR; divisor > 1; divisor /= 2) {
+      int length = failing.size() / divisor;
       if (length > 0) {
         candidates.add(failing.subList(failing.size() - length, failing.size()));
       }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * path is cut, bytes arrive and their writer sees no timeout.
  */
 public final class SimulatedConnection {
-  /** How many unread bytes a machine keeps before it stops the other side. */
+  /** The receive window: the number of unread bytes at which the sender has to wait. */
   static final int WINDOW = 1 << 16;
 
   /** A connection with more unsent bytes is not writable. */
@@ -149,7 +149,7 @@ public final class SimulatedConnection {
       if (available > 0) {
         scheduleReader();
       }
-      roomForPeer();
+      maybeResumePeer();
     }
   }
 
@@ -241,8 +241,8 @@ public final class SimulatedConnection {
   }
 
   /**
-   * Whether a segment must wait with the other side: it would exceed the window, or it is an end
-   * that a paused reader does not see.
+   * Returns whether the sender must hold back a segment: data while the receive window is full, or
+   * a FIN while reading is paused.
    */
   boolean isFull(Pipe.Kind kind) {
     return !ended
@@ -273,7 +273,10 @@ public final class SimulatedConnection {
     }
   }
 
-  /** The process of this side has died, or its machine, which sends the rest only if it can. */
+  /**
+   * Handles a crash of this side. After a process kill, the machine resets an open connection.
+   * After a power loss, only segments that are already in flight arrive.
+   */
   void crash(CrashKind kind) {
     if (kind != CrashKind.PROCESS_KILL) {
       out.unplug();
@@ -288,19 +291,19 @@ public final class SimulatedConnection {
     available = 0;
     cancelConnectTimeout();
     drained();
-    roomForPeer();
+    maybeResumePeer();
   }
 
   /** Resumes the other side's machine if this one has capacity again. */
-  private void roomForPeer() {
+  private void maybeResumePeer() {
     if (peer != null && (!readingPaused || ended)) {
       peer.out.resume();
     }
   }
 
   /**
-   * Called when bytes have left this side's machine. The last ones end a connection that was closed
-   * before.
+   * Called when bytes have left this side's machine. Makes the connection writable again at the
+   * low-water mark, and unregisters a closed connection once nothing is left to send.
    */
   void drained() {
     if (!writable && !ended && out.unsent() <= LOW_WATER) {
@@ -325,7 +328,7 @@ public final class SimulatedConnection {
     System.arraycopy(arrived, length, arrived, 0, available - length);
     available -= length;
     simulation.trace().link(TraceKind.READ, peerNode.linkTo(node), 0, length);
-    roomForPeer();
+    maybeResumePeer();
     handler().onBytes(this, piece);
   }
 
@@ -354,7 +357,7 @@ public final class SimulatedConnection {
     @Override
     public void run() {
       pendingTimeout = null;
-      out.silence();
+      out.dropSegments();
       end(ConnectionHandler.End.TIMED_OUT);
     }
   }

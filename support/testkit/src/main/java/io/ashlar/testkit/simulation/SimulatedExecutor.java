@@ -74,15 +74,15 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
   @Override
   public ScheduledFuture<?> scheduleAtFixedRate(
       Runnable command, long initialDelay, long period, TimeUnit unit) {
-    long step = positive("period", period, unit);
-    return start(Executors.callable(command, null), initialDelay, step, unit);
+    long periodNanos = positive("period", period, unit);
+    return start(Executors.callable(command, null), initialDelay, periodNanos, unit);
   }
 
   @Override
   public ScheduledFuture<?> scheduleWithFixedDelay(
       Runnable command, long initialDelay, long delay, TimeUnit unit) {
-    long step = -positive("delay", delay, unit);
-    return start(Executors.callable(command, null), initialDelay, step, unit);
+    long periodNanos = -positive("delay", delay, unit);
+    return start(Executors.callable(command, null), initialDelay, periodNanos, unit);
   }
 
   private static long positive(String name, long value, TimeUnit unit) {
@@ -93,15 +93,15 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
   }
 
   private <V> SimulatedTask<V> start(
-      Callable<V> callable, long delay, long stepNanos, TimeUnit unit) {
+      Callable<V> callable, long delay, long periodNanos, TimeUnit unit) {
     long due = localNow() + Durations.clamp(unit.toNanos(delay));
-    SimulatedTask<V> task = new SimulatedTask<>(this, callable, due, stepNanos);
-    task.scheduled(add(task, due));
+    SimulatedTask<V> task = new SimulatedTask<>(this, callable, due, periodNanos);
+    task.setEvent(add(task, due));
     return task;
   }
 
-  /** Schedules the next run of a periodic task; null when the executor takes no more. */
-  @Nullable TimerEvent again(SimulatedTask<?> task, long localDue) {
+  /** Schedules the next run of a periodic task. Returns null if the executor has stopped. */
+  @Nullable TimerEvent scheduleNextRun(SimulatedTask<?> task, long localDue) {
     return shutdown || dead ? null : add(task, localDue);
   }
 
@@ -132,15 +132,18 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     }
   }
 
-  /** Reports a failure that no future may swallow, unless it is a dead process's. */
+  /**
+   * Fails the run with an error that a future must not hide. Errors of a crashed process are
+   * ignored, except for a {@link VirtualTimeLeakException}.
+   */
   void fail(Throwable failure) {
     if (!dead || failure instanceof VirtualTimeLeakException) {
       simulation.fail(failure);
     }
   }
 
-  /** Shows in reports that a future keeps a failure, which perhaps no caller will ever ask for. */
-  void remarkKept(Throwable failure) {
+  /** Notes in the trace that a future holds an exception, in case no caller ever reads it. */
+  void traceStoredFailure(Throwable failure) {
     if (!dead) {
       simulation
           .trace()

@@ -193,39 +193,39 @@ public final class SimulatedNetwork {
     }
     LinkConditions effective = effective(link);
     link.reseed(messageRandom);
-    // Every message draws the same numbers in the same order, so a share changed or a fault left
-    // out does not change the others.
+    // Sample all values before applying any fault, so that leaving out one fault in a replay does
+    // not change the other values.
     boolean lost = messageRandom.nextDouble() < effective.loss();
-    boolean doubled = messageRandom.nextDouble() < effective.duplication();
+    boolean duplicated = messageRandom.nextDouble() < effective.duplication();
     boolean heldBack = messageRandom.nextDouble() < effective.reordering();
     long holdBack = heldBack ? messageRandom.nextLong(effective.holdBack().toNanos() + 1) : 0;
     long arrival = link.arrival(simulation.now(), message.length, effective, messageRandom);
-    if (lost && struck(FaultKind.LOSS, link)) {
+    if (lost && tryInject(FaultKind.LOSS, link)) {
       trace.link(TraceKind.LOST, link, number, 0);
       return;
     }
-    if (heldBack && struck(FaultKind.REORDERING, link)) {
+    if (heldBack && tryInject(FaultKind.REORDERING, link)) {
       trace.link(TraceKind.HELD_BACK, link, number, 0);
       arrival += holdBack;
     }
     schedule(link, number, message.clone(), arrival);
-    if (doubled && struck(FaultKind.DUPLICATION, link)) {
+    if (duplicated && tryInject(FaultKind.DUPLICATION, link)) {
       trace.link(TraceKind.DUPLICATED, link, number, 0);
       long again = link.arrival(simulation.now(), message.length, effective, messageRandom);
       schedule(link, number, message.clone(), again);
     }
   }
 
-  private boolean struck(FaultKind kind, Link link) {
+  private boolean tryInject(FaultKind kind, Link link) {
     return simulation
         .faults()
-        .strike(
+        .tryRecord(
             new MessageFault(
                 kind,
                 Duration.ofNanos(simulation.now()),
                 link.from().name(),
                 link.to().name(),
-                link.ofInstant()));
+                link.messagesAtLastInstant()));
   }
 
   private void schedule(Link link, long number, byte[] bytes, long arrival) {
@@ -261,8 +261,8 @@ public final class SimulatedNetwork {
     handler.onMessage(link.from().name(), bytes);
   }
 
-  /** Makes the common conditions spare every message. */
-  void spareMessages() {
+  /** Turns off message loss, duplication and reordering in the default conditions. */
+  void disableMessageFaults() {
     conditions = conditions.withLoss(0).withDuplication(0).withReordering(0, conditions.holdBack());
   }
 

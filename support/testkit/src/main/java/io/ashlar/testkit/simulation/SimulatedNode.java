@@ -36,15 +36,17 @@ import org.jspecify.annotations.Nullable;
  * stays the same through all incarnations. Usable on the simulation's thread only.
  */
 public final class SimulatedNode {
-  /** How many times as fast as a {@code force} an operation is that ends in the page cache. */
-  private static final int IN_CACHE = 100;
+  /**
+   * An operation that only touches the page cache is this many times as fast as a {@code force}.
+   */
+  private static final int PAGE_CACHE_SPEEDUP = 100;
 
   private final Simulation simulation;
   private final String name;
   private final int index;
   private final NodeProgram program;
   private final NodeClock clock;
-  private final SeededRandom own;
+  private final SeededRandom nodeRandom;
   private final InstantCounter boots = new InstantCounter();
   private final List<@Nullable Link> links = new ArrayList<>();
   private final Map<Integer, ConnectionAcceptor> acceptors = new LinkedHashMap<>();
@@ -56,7 +58,7 @@ public final class SimulatedNode {
   private SimulatedExecutor executor;
   private SeededRandom random;
   private @Nullable FileSystem fileSystem;
-  private @Nullable FileSystem fileSystemOfTheDead;
+  private @Nullable FileSystem fileSystemBeforeCrash;
   private @Nullable FileSystem observed;
   private @Nullable MessageHandler messageHandler;
   private boolean up;
@@ -71,10 +73,12 @@ public final class SimulatedNode {
   /** The thread whose event is running, while events can take time. */
   private @Nullable NodeThread runningThread;
 
-  /** How many callbacks of this node are in progress: a nested one is an end of a connection. */
-  private int acting;
+  /**
+   * The number of this node's callbacks in progress. They nest when a callback ends a connection.
+   */
+  private int callbackDepth;
 
-  /** One incarnation of the node, for the messages that leave it later than its events run. */
+  /** Records when an incarnation crashed, so that its delayed messages can be dropped. */
   private static final class Incarnation {
     long end = Long.MAX_VALUE;
   }
@@ -85,10 +89,10 @@ public final class SimulatedNode {
     this.index = index;
     this.program = program;
     this.clock = new NodeClock(simulation, this, simulation.epoch());
-    this.own = simulation.random("node").fork(name);
-    this.random = own;
+    this.nodeRandom = simulation.random("node").fork(name);
+    this.random = nodeRandom;
     this.crashes = new CrashPlan(this, simulation.faults());
-    this.diskRandom = new TimeKeyedRandom(own.fork("disk time").seed());
+    this.diskRandom = new TimeKeyedRandom(nodeRandom.fork("disk time").seed());
     this.main = new NodeThread(simulation, this, null);
     this.executor = new SimulatedExecutor(simulation, this, main);
   }
@@ -137,7 +141,8 @@ public final class SimulatedNode {
     return executors.computeIfAbsent(
         thread,
         name -> {
-          TimeKeyedRandom durations = new TimeKeyedRandom(own.fork("thread").fork(name).seed());
+          TimeKeyedRandom durations =
+              new TimeKeyedRandom(nodeRandom.fork("thread").fork(name).seed());
           SimulatedExecutor added =
               new SimulatedExecutor(simulation, this, new NodeThread(simulation, this, durations));
           if (!up) {
@@ -165,8 +170,8 @@ public final class SimulatedNode {
    * @throws IllegalStateException if the simulation was built without one
    */
   public FileSystem fileSystem() {
-    boolean dead = acting > 0 && !up && fileSystemOfTheDead != null;
-    FileSystem seen = dead ? fileSystemOfTheDead : fileSystem;
+    boolean dead = callbackDepth > 0 && !up && fileSystemBeforeCrash != null;
+    FileSystem seen = dead ? fileSystemBeforeCrash : fileSystem;
     if (seen == null) {
       throw new IllegalStateException("node " + name + " has no disk: Simulation.Builder.disk");
     }
@@ -270,10 +275,10 @@ public final class SimulatedNode {
     dropped.forEach(Event::droppedByCrash);
     simulation.network().crashed(this, kind);
     FileSystem before = fileSystem;
-    fileSystemOfTheDead = null;
-    leaveDisk(kind);
+    fileSystemBeforeCrash = null;
+    applyCrashToDisk(kind);
     program.crashed(this, kind);
-    fileSystemOfTheDead = before;
+    fileSystemBeforeCrash = before;
   }
 
   /** Cuts the power of a machine whose process was killed, and which still has its page cache. */
@@ -282,7 +287,7 @@ public final class SimulatedNode {
       simulation.trace().add(TraceKind.NODE_CRASHED, index, -1, 0, 0, CrashKind.POWER_LOSS.name());
       power = false;
       simulation.network().crashed(this, CrashKind.POWER_LOSS);
-      leaveDisk(CrashKind.POWER_LOSS);
+      applyCrashToDisk(CrashKind.POWER_LOSS);
       program.crashed(this, CrashKind.POWER_LOSS);
     }
   }
@@ -296,7 +301,7 @@ public final class SimulatedNode {
     if (up) {
       return;
     }
-    if (acting > 0) {
+    if (callbackDepth > 0) {
       simulation.schedule(simulation.now(), new Restart());
     } else {
       boot();
@@ -363,16 +368,16 @@ public final class SimulatedNode {
 
   /**
    * Runs code of this node's process. Its exceptions are dropped if the process has died meanwhile,
-   * except those that say that the run cannot be repeated or that the JVM is at its end.
+   * except for a {@link VirtualTimeLeakException} or a {@link VirtualMachineError}.
    *
-   * <p>An interrupt ends with the code that it struck, as on a thread of a pool: the next event may
-   * be another node's.
+   * <p>The interrupt flag is cleared afterwards, as in a thread pool, because the next event may
+   * belong to another node.
    */
   void act(Runnable action) {
     // A segment for a node that is down can time out, which runs a handler of its live sender.
     boolean wasUp = up;
     int incarnation = incarnations;
-    acting++;
+    callbackDepth++;
     try {
       action.run();
     } catch (RuntimeException | Error thrown) {
@@ -383,7 +388,7 @@ public final class SimulatedNode {
         throw thrown;
       }
     } finally {
-      acting--;
+      callbackDepth--;
       Thread.interrupted();
     }
   }
@@ -420,7 +425,7 @@ public final class SimulatedNode {
     up = true;
     power = true;
     SeededRandom incarnation =
-        own.fork("life").fork(simulation.now()).fork(boots.next(simulation.now()));
+        nodeRandom.fork("life").fork(simulation.now()).fork(boots.next(simulation.now()));
     clock.boot(incarnation.fork("clock").nextLong() >> 2);
     random = incarnation.fork("program");
     main = new NodeThread(simulation, this, null);
@@ -449,11 +454,11 @@ public final class SimulatedNode {
     if (fileSystem instanceof CrashFileSystem disk && disk != observed) {
       observed = disk;
       threaded = true;
-      disk.onOperation(operation -> operating(disk, operation));
+      disk.onOperation(operation -> onDiskOperation(disk, operation));
     }
   }
 
-  private void operating(CrashFileSystem disk, FileOperation operation) {
+  private void onDiskOperation(CrashFileSystem disk, FileOperation operation) {
     simulation.requireOwner();
     NodeThread thread = runningThread;
     if (thread == null || disk != fileSystem || !up) {
@@ -469,21 +474,24 @@ public final class SimulatedNode {
 
   private long duration(FileOperation operation, NodeThread thread) {
     boolean force = operation.kind() == OperationKind.FORCE;
-    if (force && thread.takePaidForce()) {
+    if (force && thread.tryUseIncludedForce()) {
       return 0;
     }
     long nanos = simulation.diskTime().nanos(diskRandom.at(simulation.now()));
-    return Durations.clamp(force ? nanos : nanos / IN_CACHE);
+    return Durations.clamp(force ? nanos : nanos / PAGE_CACHE_SPEEDUP);
   }
 
-  /** Keyed by the instant, as an incarnation is. */
-  private void leaveDisk(CrashKind kind) {
+  /**
+   * Replaces the file system with what survives the crash. The random choices are seeded from the
+   * current time, so that earlier crashes do not affect them.
+   */
+  private void applyCrashToDisk(CrashKind kind) {
     NodeDisk disk = simulation.disk();
     if (disk != null && fileSystem != null) {
       fileSystem =
           kind == CrashKind.DISK_LOSS
               ? disk.create(name)
-              : disk.afterCrash(fileSystem, kind, own.fork("crash").fork(simulation.now()));
+              : disk.afterCrash(fileSystem, kind, nodeRandom.fork("crash").fork(simulation.now()));
     }
   }
 

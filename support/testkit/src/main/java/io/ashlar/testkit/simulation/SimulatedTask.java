@@ -11,36 +11,43 @@ import org.jspecify.annotations.Nullable;
 /**
  * The future of a task given to a simulated executor.
  *
- * <p>Waiting for a result would block the only thread, so that fails instead. An {@link
- * AssertionError} or a leak of real time inside the task fails the whole run: a future that is
- * never read must not swallow a test failure.
+ * <p>Waiting for an unfinished task would block the simulation's only thread, so {@code get} throws
+ * instead. An {@link AssertionError} or a {@link VirtualTimeLeakException} inside the task fails
+ * the whole run, because a future that is never read must not swallow a test failure.
  */
 final class SimulatedTask<V> extends FutureTask<V> implements RunnableScheduledFuture<V> {
-  /** The step of a task that runs once. */
+  /** The period of a task that runs only once. */
   static final long ONCE = 0;
 
   private final SimulatedExecutor executor;
 
-  /** From one run to the next: of a fixed rate if above zero, of a fixed delay if below. */
-  private final long stepNanos;
+  /**
+   * The time between runs, encoded as in {@code ScheduledThreadPoolExecutor}: positive for a fixed
+   * rate, negated for a fixed delay, and {@link #ONCE} for a task that does not repeat.
+   */
+  private final long periodNanos;
 
-  private long localDue;
+  /** The time of the next run, on the node's own clock. */
+  private long localDueNanos;
+
+  /** The queued event for the next run. It is null while the task is running. */
   private @Nullable TimerEvent event;
 
-  SimulatedTask(SimulatedExecutor executor, Callable<V> callable, long localDue, long stepNanos) {
+  SimulatedTask(
+      SimulatedExecutor executor, Callable<V> callable, long localDueNanos, long periodNanos) {
     super(callable);
     this.executor = executor;
-    this.localDue = localDue;
-    this.stepNanos = stepNanos;
+    this.localDueNanos = localDueNanos;
+    this.periodNanos = periodNanos;
   }
 
-  void scheduled(TimerEvent newEvent) {
+  void setEvent(TimerEvent newEvent) {
     event = newEvent;
   }
 
   @Override
   public boolean isPeriodic() {
-    return stepNanos != ONCE;
+    return periodNanos != ONCE;
   }
 
   @Override
@@ -49,9 +56,11 @@ final class SimulatedTask<V> extends FutureTask<V> implements RunnableScheduledF
     if (!isPeriodic()) {
       super.run();
     } else if (runAndReset()) {
-      // A pause of the node or a change of its clock may have made this run late.
-      localDue = stepNanos > 0 ? localDue + stepNanos : executor.localNow() - stepNanos;
-      event = executor.again(this, localDue);
+      // A fixed rate counts from the previous due time, even if this run was late because the node
+      // was paused. A fixed delay counts from now; its period is negative, so we subtract it.
+      localDueNanos =
+          periodNanos > 0 ? localDueNanos + periodNanos : executor.localNow() - periodNanos;
+      event = executor.scheduleNextRun(this, localDueNanos);
       if (event == null && executor.isShutdown()) {
         cancel(false);
       }
@@ -64,7 +73,7 @@ final class SimulatedTask<V> extends FutureTask<V> implements RunnableScheduledF
     if (failure instanceof AssertionError || failure instanceof VirtualTimeLeakException) {
       executor.fail(failure);
     } else {
-      executor.remarkKept(failure);
+      executor.traceStoredFailure(failure);
     }
   }
 
@@ -98,7 +107,7 @@ final class SimulatedTask<V> extends FutureTask<V> implements RunnableScheduledF
 
   @Override
   public long getDelay(TimeUnit unit) {
-    return unit.convert(localDue - executor.localNow(), TimeUnit.NANOSECONDS);
+    return unit.convert(localDueNanos - executor.localNow(), TimeUnit.NANOSECONDS);
   }
 
   @Override

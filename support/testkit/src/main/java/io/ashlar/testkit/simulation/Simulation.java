@@ -69,10 +69,10 @@ public final class Simulation {
   private final SimulatedNetwork network;
   private final FaultInjector faults;
   private final SimulatedExecutor executor;
-  private final BlockingWatchdog watch;
+  private final BlockingWatchdog watchdog;
   private Invariant[] invariants = {};
 
-  /** Ahead of the event's time while a disk operation of the event passes time. */
+  /** The virtual time in nanoseconds. A disk operation advances it beyond the event's own time. */
   private long now;
 
   private long events;
@@ -90,7 +90,7 @@ public final class Simulation {
     network = new SimulatedNetwork(this);
     faults = new FaultInjector(this, builder.allowed);
     executor = new SimulatedExecutor(this, null, null);
-    watch = new BlockingWatchdog(owner, builder.blockedAfter);
+    watchdog = new BlockingWatchdog(owner, builder.blockedAfter);
   }
 
   /**
@@ -340,9 +340,9 @@ public final class Simulation {
     return runUntil(() -> queue.firstTime() == EventQueue.NEVER, limit);
   }
 
-  /** The time after a duration; leaves room for what is scheduled ahead of it. */
+  /** Returns the time after a duration. Fails if events scheduled from then could overflow it. */
   private long after(long nanos) {
-    if (now > Long.MAX_VALUE - 2 * Durations.LONGEST) {
+    if (now > Long.MAX_VALUE - 2 * Durations.MAX_NANOS) {
       throw new IllegalStateException("time is up after " + elapsed().toDays() / 365 + " years");
     }
     return now + nanos;
@@ -355,7 +355,7 @@ public final class Simulation {
     }
     running = true;
     hasRun = true;
-    watch.begin();
+    watchdog.begin();
     Throwable thrown = null;
     try {
       return runEvents(condition, end);
@@ -364,7 +364,7 @@ public final class Simulation {
       throw t;
     } finally {
       running = false;
-      VirtualTimeLeakException blocked = watch.end();
+      VirtualTimeLeakException blocked = watchdog.end();
       if (blocked != null) {
         throwBlocked(blocked, thrown);
       }
@@ -615,7 +615,7 @@ public final class Simulation {
       return this;
     }
 
-    /** Keeps no event after this time as text: the events before it are the interesting ones. */
+    /** Stops retaining trace events after this time, so that a report ends at the violation. */
     Builder traceUntil(long nanos) {
       traceUntil = nanos;
       return this;

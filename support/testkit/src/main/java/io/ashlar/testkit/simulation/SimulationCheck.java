@@ -234,7 +234,7 @@ public final class SimulationCheck {
             || violated.invariant().equals(((InvariantViolatedError) other).invariant()));
   }
 
-  /** The last instant that belongs to a violation which was found later. */
+  /** Returns the virtual time of a linearizability violation, or {@link #UNKNOWN_TIME}. */
   private static long timeOf(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NotLinearizableError violation && violation.nanos() >= 0) {
@@ -313,7 +313,7 @@ public final class SimulationCheck {
     }
   }
 
-  /** A fault that the test plans itself and that never strikes would leave the test green. */
+  /** Fails if an explicitly planned fault never happened, because the test relies on it. */
   private static void requireAllPlannedFaults(Simulation simulation) {
     List<PlannedFault> outstanding = simulation.faults().outstanding();
     if (!outstanding.isEmpty()) {
@@ -322,7 +322,9 @@ public final class SimulationCheck {
     }
   }
 
-  /** Nodes that never start throw nothing, and the test would be green. */
+  /**
+   * Fails a scenario that never runs its nodes, which would otherwise pass without testing them.
+   */
   private static void requireRun(Simulation simulation) {
     if (!simulation.hasRun() && !simulation.nodes().isEmpty()) {
       throw new AssertionError("the scenario has never run its nodes: call Simulation.runFor");

@@ -9,7 +9,9 @@ import java.util.stream.Collectors;
 public final class SimulationFailedError extends AssertionError {
   private static final long serialVersionUID = 1L;
 
-  /** A message begins with the failure, and often ends with what contradicts it. */
+  /**
+   * We keep both ends of a long message: it names the failure first, and often the evidence last.
+   */
   private static final int FIRST_LINES = 3;
 
   private static final int LAST_LINES = 6;
@@ -23,7 +25,9 @@ public final class SimulationFailedError extends AssertionError {
     this.schedule = schedule;
   }
 
-  /** Both ends of the failure's own message, so that all of it stays on one page. */
+  /**
+   * Returns the first and last lines of the failure's message, so that the report fits on a page.
+   */
   private static String shorten(Throwable cause) {
     List<String> lines =
         new ArrayList<>(OWN_PACKAGE.matcher(cause.toString()).replaceFirst("").lines().toList());

@@ -20,7 +20,7 @@ import java.util.Set;
  * @param meanIntervals the mean time between faults, for each enabled kind of planned fault
  */
 public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanIntervals) {
-  private static final List<Double> SHARES = List.of(0.001, 0.01, 0.05, 0.2);
+  private static final List<Double> PROBABILITIES = List.of(0.001, 0.01, 0.05, 0.2);
   private static final List<Duration> INTERVALS =
       List.of(
           Duration.ofMillis(300),
@@ -51,18 +51,19 @@ public record Swarm(LinkConditions conditions, Map<FaultKind, Duration> meanInte
   public static Swarm draw(SeededRandom random, Set<FaultKind> kinds) {
     LinkConditions conditions = LinkConditions.ofDefaults().withLatency(latency(random));
     Map<FaultKind, Duration> intervals = new EnumMap<>(FaultKind.class);
-    // Over the enum, not over the set: the order of a set may differ between JVMs.
+    // Iterate over the enum, because the order of a set may differ between JVMs.
     for (FaultKind kind : FaultKind.values()) {
       boolean chosen = random.nextBoolean();
-      double share = SHARES.get(random.nextInt(SHARES.size()));
+      double probability = PROBABILITIES.get(random.nextInt(PROBABILITIES.size()));
       Duration interval = INTERVALS.get(random.nextInt(INTERVALS.size()));
       if (!chosen || !kinds.contains(kind)) {
         continue;
       }
       switch (kind) {
-        case LOSS -> conditions = conditions.withLoss(share);
-        case DUPLICATION -> conditions = conditions.withDuplication(share);
-        case REORDERING -> conditions = conditions.withReordering(share, Duration.ofMillis(100));
+        case LOSS -> conditions = conditions.withLoss(probability);
+        case DUPLICATION -> conditions = conditions.withDuplication(probability);
+        case REORDERING ->
+            conditions = conditions.withReordering(probability, Duration.ofMillis(100));
         default -> intervals.put(kind, interval);
       }
     }

@@ -21,7 +21,7 @@ final class Sweep {
   static final String NO_RESPONSE = "no history has a response";
 
   private static final int SHOWN_SEEDS = 10;
-  private static final int RUNS_PER_LINE = 1_000;
+  private static final int RUNS_PER_PROGRESS_LINE = 1_000;
 
   /** How many runs may finish for each thread while an earlier run is still in progress. */
   private static final int RUNS_AHEAD = 16;
@@ -79,7 +79,8 @@ final class Sweep {
         simplest = run;
       }
     }
-    if (runs % RUNS_PER_LINE == 0 || (runs > RUNS_PER_LINE && runs == plan.seeds())) {
+    if (runs % RUNS_PER_PROGRESS_LINE == 0
+        || (runs > RUNS_PER_PROGRESS_LINE && runs == plan.seeds())) {
       System.out.println(progress());
     }
   }
@@ -112,7 +113,7 @@ final class Sweep {
         failing.size() > SHOWN_SEEDS ? " and more" : "");
   }
 
-  /** Returns the sums, unless the sweep did not do what the test relies on. */
+  /** Returns the totals, or fails if the sweep missed a required response, situation or fault. */
   SweepResult conclude(List<String> demanded) {
     SweepResult result =
         new SweepResult(plan.firstSeed(), runs, events, elapsed, faultCounts, rejections, reached);

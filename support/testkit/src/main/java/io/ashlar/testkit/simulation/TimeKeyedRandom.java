@@ -18,6 +18,7 @@ final class TimeKeyedRandom {
   /** Returns the generator for the next draw at an instant; valid until the next call. */
   SeededRandom at(long instant) {
     int count = draws.next(instant);
+    // Large odd multipliers spread nearby times and counts over the whole range of seeds.
     random.reset(seed + instant * 0x9e3779b97f4a7c15L + count * 0xd1342543de82ef95L);
     return random;
   }

@@ -32,7 +32,9 @@ public final class Trace {
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
   private static final int MIN_CAPACITY = 512;
   private static final int MAX_LANDMARKS = 256;
-  private static final int NO_NODE = -1;
+
+  /** The source or target of an event that has no such node. */
+  static final int NO_NODE = -1;
 
   private final Simulation simulation;
   private final int capacity;

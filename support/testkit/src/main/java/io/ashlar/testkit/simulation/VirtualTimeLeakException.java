@@ -25,7 +25,7 @@ public final class VirtualTimeLeakException extends IllegalStateException {
         what + " would block the only thread there is: no virtual time passes while it waits");
   }
 
-  /** Bears the stack of the waiting thread. */
+  /** Creates an exception with the stack trace of the waiting thread. */
   static VirtualTimeLeakException waiting(Thread watched) {
     VirtualTimeLeakException found =
         new VirtualTimeLeakException(

@@ -96,10 +96,10 @@ class LineCollectorTest {
     assertThat(attempts).hasValue(4);
   }
 
-  private static LineCollector collect(InputStream stream, int mostLines)
+  private static LineCollector collect(InputStream stream, int maxLines)
       throws InterruptedException {
     LineCollector collector =
-        new LineCollector(stream, "collector under test", mostLines, System::nanoTime);
+        new LineCollector(stream, "collector under test", maxLines, System::nanoTime);
     assertThat(collector.awaitEnd(System.nanoTime() + TimeUnit.SECONDS.toNanos(20))).isTrue();
     return collector;
   }

@@ -12,7 +12,13 @@ public final class ByteOutput {
   /** The maximum nesting depth of blocks, which protects the stack of a reader. */
   public static final int MAX_DEPTH = 64;
 
-  private static final int SINGLE_BYTE = 0x80;
+  /** Set in each byte of a varint except the last. */
+  private static final int CONTINUATION_BIT = 0x80;
+
+  private static final int MAX_ASCII = 0x7F;
+
+  /** Some JVMs cannot allocate larger arrays. */
+  private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 
   private byte[] bytes;
   private int position;
@@ -118,7 +124,7 @@ public final class ByteOutput {
     ensure(sizeOfVarint(value));
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
-      bytes[position++] = (byte) (rest | SINGLE_BYTE);
+      bytes[position++] = (byte) (rest | CONTINUATION_BIT);
       rest >>>= 7;
     }
     bytes[position++] = (byte) rest;
@@ -182,7 +188,7 @@ public final class ByteOutput {
     for (int i = 0; i < length; i++) {
       bits |= text.charAt(i);
     }
-    if (bits >= SINGLE_BYTE) {
+    if (bits > MAX_ASCII) {
       return false;
     }
     writeVarint(length + 1L);
@@ -277,12 +283,11 @@ public final class ByteOutput {
   private void ensure(int more) {
     if (bytes.length - position < more) {
       long needed = (long) position + more;
-      if (needed > Integer.MAX_VALUE - 8) {
+      if (needed > MAX_CAPACITY) {
         throw new CodecException("the value needs more than " + needed + " bytes");
       }
       bytes =
-          Arrays.copyOf(
-              bytes, (int) Math.min(Integer.MAX_VALUE - 8, Math.max(needed, 2L * bytes.length)));
+          Arrays.copyOf(bytes, (int) Math.min(MAX_CAPACITY, Math.max(needed, 2L * bytes.length)));
     }
   }
 }

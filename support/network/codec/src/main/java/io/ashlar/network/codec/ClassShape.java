@@ -65,7 +65,10 @@ final class ClassShape extends StructShape {
         && !field.isSynthetic();
   }
 
-  /** A class that serializes itself, such as Guava's multimaps, marks its content as transient. */
+  /**
+   * Returns whether a class has transient fields and custom serialization, as Guava's multimaps do.
+   * Such a class usually keeps its content in those fields.
+   */
   private static boolean serializesTransientState(Class<?> type) {
     List<Class<?>> hierarchy =
         Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).toList();
@@ -83,7 +86,7 @@ final class ClassShape extends StructShape {
             declared.stream().limit(candidate.getParameterCount()).map(Field::getType).toList());
   }
 
-  /** Kotlin puts the annotations of a property on the parameter of the constructor. */
+  /** Returns a field and its constructor parameters, where Kotlin puts a property's annotations. */
   List<AnnotatedElement> declarationsOf(int field) {
     List<AnnotatedElement> declarations = new ArrayList<>(List.of(declared.get(field)));
     for (Constructor<?> each : type.getDeclaredConstructors()) {
@@ -95,7 +98,10 @@ final class ClassShape extends StructShape {
     return declarations;
   }
 
-  /** In Java, two parameters of one type can be in another order than their fields. */
+  /**
+   * Rejects a {@link Default} on a constructor parameter whose field is ambiguous. In Java, two
+   * parameters of the same type need not be in the order of their fields.
+   */
   private void requireUnambiguous(Parameter parameter, Field field) {
     boolean isKotlin =
         Stream.of(type.getAnnotations())

@@ -71,7 +71,8 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   }
 
   /**
-   * Elements that differ for the sender can be equal here, and a set must not drop one silently.
+   * Builds a set, and rejects duplicates instead of dropping them silently. Elements that differ in
+   * the sender's version can be equal in the reader's.
    */
   private static Set<@Nullable Object> toSet(List<@Nullable Object> elements) {
     Set<@Nullable Object> set = new LinkedHashSet<>();

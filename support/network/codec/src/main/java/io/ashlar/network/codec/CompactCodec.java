@@ -96,7 +96,7 @@ public final class CompactCodec implements Codec {
 
   private final Map<Class<?>, Converter> converters;
 
-  /** Kept with the classes themselves, so that the codec keeps no class loader alive. */
+  /** Caches the shapes in a {@code ClassValue}, so that the codec keeps no class loader alive. */
   private final ClassValue<Shape> shapes =
       new ClassValue<>() {
         @Override

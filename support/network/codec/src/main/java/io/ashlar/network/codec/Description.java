@@ -19,10 +19,10 @@ final class Description {
 
   private static final int VERSION = 1;
 
-  /** The name of a scalar is copied into the error message of each field that cannot read it. */
+  /** Limits a scalar's name, because the error message of each mismatched field copies it. */
   private static final int MAX_SCALAR_NAME = 64;
 
-  /** The order is that of the format. */
+  /** The ordinals are part of the wire format. */
   enum Kind {
     SCALAR,
     LIST,
@@ -34,9 +34,9 @@ final class Description {
   }
 
   /**
-   * What a shape says about itself.
+   * The structure of one shape, from which its description is encoded.
    *
-   * @param names of the scalar, or of the fields, constants, variants or parameters
+   * @param names the names of the scalar, or of the fields, constants, variants or parameters
    * @param parts the shapes of the elements, keys and values, fields, variants or parameters
    */
   record Outline(Kind kind, List<String> names, List<Shape> parts) {}
@@ -92,14 +92,14 @@ final class Description {
               + MAX_BYTES);
     }
     List<Description> all =
-        Stream.generate(Description::new).limit(below(in.remaining(), in)).toList();
+        Stream.generate(Description::new).limit(readBelow(in.remaining(), in)).toList();
     for (Description each : all) {
-      each.kind = Kind.values()[below(Kind.values().length, in)];
-      for (int names = below(in.remaining(), in); names > 0; names--) {
+      each.kind = Kind.values()[readBelow(Kind.values().length, in)];
+      for (int names = readBelow(in.remaining(), in); names > 0; names--) {
         each.names.add(String.valueOf(in.readText()));
       }
-      for (int parts = below(in.remaining(), in); parts > 0; parts--) {
-        each.parts.add(all.get(below(all.size(), in)));
+      for (int parts = readBelow(in.remaining(), in); parts > 0; parts--) {
+        each.parts.add(all.get(readBelow(all.size(), in)));
       }
       require(each.isWellFormed());
     }
@@ -107,7 +107,7 @@ final class Description {
     return all.get(0);
   }
 
-  private static int below(int limit, ByteInput in) {
+  private static int readBelow(int limit, ByteInput in) {
     long number = in.readVarint();
     require(number >= 0 && number < limit);
     return (int) number;

@@ -33,7 +33,7 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
   }
 
   @Override
-  @SuppressWarnings("EnumOrdinal") // the place is the format
+  @SuppressWarnings("EnumOrdinal") // the ordinal is part of the format
   public void write(@Nullable Object value, ByteOutput out) {
     out.writeVarint(value == null ? 0 : ((Enum<?>) value).ordinal() + 1L);
   }

@@ -9,12 +9,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the keys of one set or map that share a hash code. A hash table needs quadratic time for
- * them unless their class is comparable to itself, which even {@code LocalDateTime} is not, and a
- * sender can easily compute colliding records.
+ * Limits the keys of one set or map that share a hash code. A sender can easily compute colliding
+ * records, and inserting them takes quadratic time. {@code HashMap} avoids that only for a class
+ * {@code C} that implements {@code Comparable<C>}, which even {@code LocalDateTime} does not.
  */
 final class HashCollisions {
-  private static final int MAX_EQUAL = 256;
+  private static final int MAX_COLLISIONS = 256;
 
   private int keys;
   private @Nullable Map<Integer, Integer> counts;
@@ -23,14 +23,14 @@ final class HashCollisions {
    * Fails if a reader would reject these keys, so that a store never accepts an unreadable value.
    */
   static void requireReadable(Collection<?> keys) {
-    if (keys.size() > MAX_EQUAL) {
+    if (keys.size() > MAX_COLLISIONS) {
       keys.forEach(new HashCollisions()::check);
     }
   }
 
   /** Counts a key. Small containers are harmless, and cost nothing here. */
   void check(@Nullable Object key) {
-    if (++keys > MAX_EQUAL && !isComparable(key) && count(key) > MAX_EQUAL) {
+    if (++keys > MAX_COLLISIONS && !isComparable(key) && count(key) > MAX_COLLISIONS) {
       throw new CodecException(
           "too many keys have the same hash code; improve their hashCode, or declare a List");
     }

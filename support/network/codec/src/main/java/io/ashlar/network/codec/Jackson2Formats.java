@@ -40,8 +40,8 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
 
   /** Returns a new factory of parsers that may be given hostile text. */
   static JsonFactory newFactory() {
-    // Whatever was written must be readable. Jackson would keep long names in a table that all
-    // parsers share.
+    // Lift the length limits, so that everything that was written can be read. Do not canonicalize
+    // names, because Jackson would retain long ones in a table that all parsers share.
     return JsonFactory.builder()
         .streamReadConstraints(
             StreamReadConstraints.builder()

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * the {@code writer}, which is the type in the writer's version, or null if that is unknown. JSON
  * alone does not show, for example, whether a string stands for text or for bytes.
  *
- * <p>The unfinished values are kept on a stack of their own. A document can have 1,000 levels, and
- * recursion through so many can overflow the thread's stack.
+ * <p>Unfinished values are kept on an explicit stack, because a document can be nested 1,000 levels
+ * deep, and recursion to that depth can overflow the thread's stack.
  *
  * <p>Every object is checked for duplicate members, even one that is skipped. Jackson's own check
  * would build a hash set for each record, whereas a flag for each field is enough.
@@ -459,7 +459,7 @@ final class JsonReader {
       require(token == Token.TRUE || token == Token.FALSE, place, "be a boolean");
       return token == Token.TRUE;
     } else if (type == Double.class && writer != null) {
-      // The shortest decimal form of a float denotes another double than the float itself does.
+      // Parse the number as the writer's type and then widen it, because 0.1f is not equal to 0.1d.
       return number(token, ScalarShape.named(writer.names.get(0)), place).doubleValue();
     } else if (Number.class.isAssignableFrom(type)) {
       return number(token, scalar, place);
@@ -488,7 +488,7 @@ final class JsonReader {
     return value;
   }
 
-  /** Converts in the common cases, which need no check of range or length. Else returns null. */
+  /** Converts a number in the common cases that need no range or length check, or returns null. */
   private static @Nullable Number convertDirectly(Number exact, Class<?> type) {
     boolean isShort =
         exact instanceof Integer

@@ -105,7 +105,10 @@ final class MapShape extends Shape implements TypeModel.Mapping {
     return entries;
   }
 
-  /** Keys that differ for the sender can be equal here, and neither may replace the other. */
+  /**
+   * Adds an entry, and rejects a duplicate key instead of replacing its value. Keys that differ in
+   * the sender's version can be equal in the reader's.
+   */
   private static void put(
       Map<@Nullable Object, @Nullable Object> entries,
       HashCollisions collisions,

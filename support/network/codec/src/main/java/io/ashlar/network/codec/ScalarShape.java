@@ -29,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The format of a scalar type, which has no nested types.
  *
- * <p>Primitive values stand alone. All others are preceded by a byte that is 1, or 0 for null,
+ * <p>Primitive values have no prefix. All others are preceded by a byte that is 1, or 0 for null,
  * except for text and byte arrays, which begin with their length plus one.
  */
 final class ScalarShape extends Shape implements TypeModel.Scalar {
   private static final Map<Class<?>, ScalarShape> SHAPES = new HashMap<>();
 
+  /** The kind of a shape whose values are preceded by a null flag. */
   private static final int FLAGGED = 1;
+
+  /** The kind of a shape without that flag: a primitive, a string or a byte array. */
   private static final int PLAIN = 0;
 
   /** Parsing a number takes a time that is quadratic in its length. */
@@ -288,9 +291,9 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
     return (int) inRange(in.readSigned(), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  private static long inRange(long value, long least, long most) {
-    if (value < least || value > most) {
-      throw new CodecException("number=" + value + ", must be from " + least + " to " + most);
+  private static long inRange(long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new CodecException("number=" + value + ", must be from " + min + " to " + max);
     }
     return value;
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * Builds the decoder that reads the types of another version into ours, as Avro's schema resolution
  * does.
  *
- * <p>A difference that cannot be bridged fails only the values that have it. So an unknown variant
- * or a changed record in an empty list does not stop a rolling upgrade.
+ * <p>An incompatible difference causes an error only when a value that it affects is read. So an
+ * unknown variant or a changed record in an empty list does not stop a rolling upgrade.
  */
 final class SchemaResolver {
   private static final int MAX_DEPTH = 4 * ByteOutput.MAX_DEPTH;
@@ -49,7 +49,9 @@ final class SchemaResolver {
       throw new CodecException("types are nested more than " + MAX_DEPTH + " times");
     }
     Decoder<Object> decoder =
-        reader.isRecursive() ? once(reader, writer, place) : reader.resolve(writer, this, place);
+        reader.isRecursive()
+            ? resolveCached(reader, writer, place)
+            : reader.resolve(writer, this, place);
     depth--;
     return decoder;
   }
@@ -58,7 +60,7 @@ final class SchemaResolver {
     return place + " has another type in the writer's version: " + writer;
   }
 
-  private Decoder<Object> once(Shape reader, Description writer, String place) {
+  private Decoder<Object> resolveCached(Shape reader, Description writer, String place) {
     Pair pair = new Pair(reader, writer);
     Decoder<Object> known = decoders.get(pair);
     if (known == null) {
@@ -70,10 +72,10 @@ final class SchemaResolver {
                 + MAX_WRITERS
                 + " types of the writer's version");
       }
-      AtomicReference<Decoder<Object>> later = new AtomicReference<>();
-      known = in -> Objects.requireNonNull(later.get()).read(in);
+      AtomicReference<Decoder<Object>> resolved = new AtomicReference<>();
+      known = in -> Objects.requireNonNull(resolved.get()).read(in);
       decoders.put(pair, known); // before its parts, which may have the same type
-      later.set(reader.resolve(writer, this, place));
+      resolved.set(reader.resolve(writer, this, place));
     }
     return known;
   }

@@ -65,7 +65,10 @@ abstract class Shape implements Format<Object>, TypeModel {
     return (int) tag;
   }
 
-  /** Code of the application may reject values: to the receiver, such a message is malformed. */
+  /**
+   * Wraps an exception from application code, such as a constructor that rejects a value, so that
+   * the message counts as malformed. Rethrows errors.
+   */
   static CodecException failure(String action, Class<?> type, Throwable thrown) {
     Throwable failure =
         thrown instanceof InvocationTargetException

@@ -128,7 +128,10 @@ final class ShapeCompiler {
     return new OptionalShape(value);
   }
 
-  /** Hash collisions in nested tables would multiply the time that comparing two keys takes. */
+  /**
+   * Returns the shape of a set element or map key. It must not contain a set or a map, because hash
+   * collisions in nested tables would multiply the time to compare two keys.
+   */
   private Shape key(Generic type) {
     Shape key = shape(type);
     if (containsHashTable(key, new HashSet<>())) {

@@ -20,7 +20,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   /** Set by {@link #link}, because a type can contain itself. */
   List<Part> fields = List.of();
 
-  /** The length of a recent value. Any thread may change it: a wrong one only costs a copy. */
+  /** The encoded length of a recent value. Races are benign: a wrong estimate only costs a copy. */
   private int expectedLength;
 
   /** The buffer size that suited a recent {@link #encode}. Any thread may change it, too. */
@@ -92,14 +92,14 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   }
 
   private @Nullable Object read(
-      ByteInput in, @Nullable Function<ByteInput, @Nullable Object[]> other) {
+      ByteInput in, @Nullable Function<ByteInput, @Nullable Object[]> versionedDecoder) {
     int outer = in.beginBlock();
     if (outer < 0) {
       return null;
     }
     Object value;
     try {
-      value = other == null ? readFields(in) : create(other.apply(in));
+      value = versionedDecoder == null ? readFields(in) : create(versionedDecoder.apply(in));
     } catch (Throwable failure) {
       throw failure("create", type, failure);
     }

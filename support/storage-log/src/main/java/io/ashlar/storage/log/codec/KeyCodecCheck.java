@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a tree or view is opened with a key codec that did not write its keys. Lookups would
+ * Detects that a tree or view is opened with a key codec that did not write its keys. Lookups would
  * otherwise silently find nothing.
  *
  * <p>A store keeps no schema, so the check decodes one stored key. It remembers the last codec that

@@ -63,7 +63,10 @@ public enum KeyComponentType {
     return null;
   }
 
-  /** As in a constructor call, an {@code int} literal may stand for a {@code long}. */
+  /**
+   * Returns whether a value has this type. As in a constructor call, an {@code int} is accepted for
+   * a {@code long}.
+   */
   public boolean accepts(Object value) {
     return boxed.isInstance(value) || (this == LONG && value instanceof Integer);
   }

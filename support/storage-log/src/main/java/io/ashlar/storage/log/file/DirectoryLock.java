@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * rejects such a store, but only after it has opened the file. Its channel is therefore kept open
  * permanently, in {@link #KEPT}.
  *
- * <p>The application can also release the lock, by reading the lock file in a backup job. The
- * {@link OwnerSocket} then still keeps other processes out.
+ * <p>The application can also release the lock by accident, for example by reading the lock file in
+ * a backup job. The {@link OwnerSocket} then still keeps other processes out.
  *
  * <p>No caller's thread performs I/O on the channel, because an interrupt would close it.
  */
@@ -71,25 +71,25 @@ final class DirectoryLock implements AutoCloseable {
    */
   static DirectoryLock acquire(Path directory, String file, boolean shared) {
     Path real = realPath(directory);
-    if (!hold(real)) {
+    if (!tryRegister(real)) {
       throw inUse(directory, "this process");
     }
     try {
       return new DirectoryLock(real, lock(directory, real.resolve(file), shared), shared);
     } catch (Throwable e) {
-      giveUp(real);
+      unregister(real);
       throw e;
     }
   }
 
-  private static boolean hold(Path real) {
+  private static boolean tryRegister(Path real) {
     synchronized (HELD) {
       return HELD.computeIfAbsent(real.getFileSystem(), none -> new HashSet<>())
           .add(real.toString());
     }
   }
 
-  private static void giveUp(Path real) {
+  private static void unregister(Path real) {
     synchronized (HELD) {
       Set<String> held = HELD.get(real.getFileSystem());
       if (held != null) {
@@ -149,11 +149,12 @@ final class DirectoryLock implements AutoCloseable {
   public void close() {
     try {
       if (owner != null) {
-        owner.close(); // first, or it could delete the claim of the next owner
+        // Close the socket before unlocking, or this could delete the socket of the next owner.
+        owner.close();
       }
       unlock(channel, directory);
     } finally {
-      giveUp(directory);
+      unregister(directory);
     }
   }
 

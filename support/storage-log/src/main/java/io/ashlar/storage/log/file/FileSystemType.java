@@ -38,8 +38,8 @@ record FileSystemType(String name) {
   }
 
   /**
-   * Returns the type of a device. That of btrfs is unknown, because its files have the device
-   * numbers of their subvolumes, which no mount has.
+   * Returns the type of the file system on a device. For btrfs the result is unknown, because its
+   * files have the device numbers of their subvolumes, which no mount has.
    *
    * @param device a number in the encoding of {@code makedev(3)}
    * @param mounts lines in the format of {@code proc_pid_mountinfo(5)}: the third field is the

@@ -115,14 +115,18 @@ final class OwnerSocket {
     }
   }
 
-  /** Windows keeps a lock when the file is read, and file systems in memory are not shared. */
+  /**
+   * Returns whether a directory needs a socket. Windows keeps a lock when the lock file is read,
+   * and in-memory file systems are not shared between processes, so neither needs one.
+   */
   private static boolean isNeeded(Path directory) {
     return directory.getFileSystem().equals(FileSystems.getDefault())
         && directory.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
   /**
-   * The name contains the directory's inode, so a hard link in a backup does not claim the backup.
+   * Returns the socket's path. Its name contains the directory's inode number, so a hard link to
+   * the socket in a backup does not make the backup appear to be in use.
    */
   private static Path fileIn(Path directory) throws IOException {
     return directory.resolve(

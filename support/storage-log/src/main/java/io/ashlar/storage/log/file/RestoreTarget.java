@@ -9,16 +9,16 @@ import java.util.function.Predicate;
 /**
  * Makes sure that a restore would delete only the files of a store.
  *
- * <p>Other programs use names such as {@code log} and {@code 20270101.log} too, so a name counts
- * only in a directory that is known to hold a store. There it has to suffice, because the files
- * that a restore replaces are often corrupt. Even such a directory is rejected for a folder that no
- * store would create, for an unknown file in the folder of its log, or for a text log that is named
- * after a date.
+ * <p>Other programs use names such as {@code log} and {@code 20270101.log} too, so a name
+ * identifies a store's file only in a directory that is known to hold a store. In such a directory
+ * the name alone must be enough, because the files that a restore replaces are often corrupt. The
+ * directory is still rejected if the restore would delete a folder that no store creates, an
+ * unknown file in the log's folder, or a text log that is named after a date.
  */
 final class RestoreTarget {
   /**
    * The smallest number that can be a date, such as {@code 270101}. Segments are counted from 1, so
-   * text in a file with a lower number is taken for corruption, which must not prevent a restore.
+   * text in a file with a lower number is treated as corruption, which must not prevent a restore.
    */
   private static final long MIN_DATE_NUMBER = 100_000;
 

@@ -39,7 +39,8 @@ public final class SpaceReserve {
   }
 
   /**
-   * Gives the reserve a size. This costs nothing if the reserve already has that size.
+   * Grows or shrinks the reserve to the given size. This costs nothing if the reserve already has
+   * that size.
    *
    * @return false if the disk has too little space. The reserve then keeps its old size
    */
@@ -79,7 +80,7 @@ public final class SpaceReserve {
       }
       heldBytes = bytes;
     } catch (IOException | StorageException e) {
-      // Java does not tell a full disk from other I/O errors. The next call tries again.
+      // Java does not distinguish a full disk from other I/O errors. The next call tries again.
     }
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       DirectoryLock}).
  *   <li><b>One kind.</b> A store does not start in the directory of another {@link StoreKind}.
  *   <li><b>One identity.</b> Once the directory has been moved, emptied or replaced, this class
- *       throws instead of returning a path. A running store therefore cannot damage a backup that
+ *       throws instead of returning a path. A running store therefore cannot corrupt a backup that
  *       was restored in its place. Callers must ask for a path each time they create, rename or
  *       delete a file.
  * </ul>
@@ -147,7 +147,10 @@ public final class StoreDirectory implements AutoCloseable {
         : new FileAttribute<?>[0];
   }
 
-  /** Also fsyncs the name of a directory that exists: its creator may not have done so. */
+  /**
+   * Creates a directory and its missing parents durably. If the directory exists, its parent is
+   * still fsynced, because the directory's creator may not have done so.
+   */
   private static void create(Path directory) {
     Path parent = directory.getParent();
     if (parent == null) {
@@ -181,7 +184,8 @@ public final class StoreDirectory implements AutoCloseable {
           .checkAccess(directory, AccessMode.READ, AccessMode.WRITE);
       return false;
     } catch (IOException e) {
-      // A read-only volume has no exception type of its own, but it fails again, unlike a glitch.
+      // A read-only volume has no exception type of its own, so check again: unlike a transient
+      // error, it fails the second check too.
       return e instanceof AccessDeniedException
           || (exists(directory) && !Files.isWritable(directory));
     }
@@ -189,7 +193,7 @@ public final class StoreDirectory implements AutoCloseable {
 
   /**
    * Returns whether a file exists. {@link Files#exists} also returns false after an I/O error, and
-   * a store that believed it would start empty, or skip a part of its data.
+   * a store that trusted that result would start empty or skip part of its data.
    *
    * @throws StorageException if the answer is unknown
    */
@@ -197,7 +201,9 @@ public final class StoreDirectory implements AutoCloseable {
     return attributes(file) != null;
   }
 
-  /** Returns whether a directory exists, and certainly no store has it open. */
+  /**
+   * Returns whether a directory exists without a lock file, which proves that no store has it open.
+   */
   static boolean existsWithoutLockFile(Path directory) {
     return exists(directory) && !exists(directory.resolve(LOCK));
   }
@@ -209,8 +215,8 @@ public final class StoreDirectory implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException e) {
-      for (Path above = file.getParent(); above != null; above = above.getParent()) {
-        if (Files.isRegularFile(above)) {
+      for (Path ancestor = file.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+        if (Files.isRegularFile(ancestor)) {
           return null; // On JDK 17, "Not a directory" has no exception type of its own.
         }
       }

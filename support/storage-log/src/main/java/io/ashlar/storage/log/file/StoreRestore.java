@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Replaces a closed store with a backup, so that a power loss leaves one of the two.
+ * Replaces a closed store with a backup, so that a power loss leaves either the old store or the
+ * restored one.
  *
  * <p>The directory may be a mount point or a link, and its parent may not be writable, so it cannot
  * be swapped with another one. All work therefore happens inside it, in three steps. The name of a
@@ -153,7 +154,10 @@ public final class StoreRestore {
     }
   }
 
-  /** Windows can fsync neither a directory nor a file that is open for reading. */
+  /**
+   * Fsyncs a file or directory. Does nothing on Windows, which can fsync neither a directory nor a
+   * file that is open for reading.
+   */
   private static void force(Path path) {
     if (!StoreDirectory.isWindows(path)) {
       try (UninterruptibleChannel channel = UninterruptibleChannel.openToForce(path)) {
@@ -173,7 +177,7 @@ public final class StoreRestore {
   static void recover(StoreDirectory directory, StoreKind kind) {
     try {
       if (hasTakenEffect(directory.path())) {
-        directory.force(); // After a kill, the marker may be known to the page cache alone.
+        directory.force(); // After a kill, the marker may exist only in the page cache.
         finish(directory, kind);
       } else if (StoreDirectory.exists(directory.resolve(COPYING))) {
         undo(directory, kind);
@@ -183,7 +187,10 @@ public final class StoreRestore {
     }
   }
 
-  /** Throws if a directory has files of two stores, which only a writer can put in order. */
+  /**
+   * Throws if an interrupted restore has left files of both the old and the new store. Only a store
+   * that is opened for writing can finish that restore.
+   */
   static void requireFinished(Path directory) {
     if (hasTakenEffect(directory)) {
       throw new StorageException(
@@ -218,7 +225,9 @@ public final class StoreRestore {
     return kind.owns(name) || name.equals(UnfinishedCopy.MARKER);
   }
 
-  /** Returns whether a restore takes this name for one of its own copies. */
+  /**
+   * Returns whether a restore treats the file with this name as one of its own temporary copies.
+   */
   static boolean isCopy(String name, StoreKind kind) {
     return name.endsWith(SUFFIX) && kind.owns(withoutSuffix(name));
   }

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 
 /**
- * Recognizes the text logs of other programs. A name such as {@code 20270101.log} is also that of a
- * log segment, but neither a recovery nor a restore may delete such a file.
+ * Recognizes the text logs of other programs. A name such as {@code 20270101.log} is also a valid
+ * name for a log segment, but neither a recovery nor a restore may delete such a file.
  */
 public final class TextFiles {
   private static final int EXAMINED_BYTES = 64;

@@ -56,13 +56,13 @@ public final class UninterruptibleChannel implements AutoCloseable {
   /** The options for reopening the file. They never create it. */
   private final StandardOpenOption[] options;
 
-  /** Null if the file stays open. */
+  /** The limit on open files that may close this one between uses, or null if it stays open. */
   private final @Nullable OpenFiles bound;
 
   /** The second channel, or null if the file is only read. */
   private final @Nullable FileChannel secondChannel;
 
-  /** Also guards the writes of {@link #channel}. */
+  /** Held while the file is reopened or closed. Also guards assignments to {@link #channel}. */
   private final ReentrantLock opening = new ReentrantLock();
 
   private volatile FileChannel channel;
@@ -192,7 +192,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
 
   /** Returns the file's size in bytes. */
   public long size() {
-    return steadily("read the size of", FileChannel::size);
+    return runUninterruptibly("read the size of", FileChannel::size);
   }
 
   /**
@@ -225,7 +225,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
     int run(FileChannel channel, ByteBuffer buffer, long position) throws IOException;
   }
 
-  private int transfer(String what, ByteBuffer buffer, long position, Transfer transfer) {
+  private int transfer(String verb, ByteBuffer buffer, long position, Transfer transfer) {
     int start = buffer.position();
     int end = buffer.limit();
     int at = start;
@@ -233,8 +233,8 @@ public final class UninterruptibleChannel implements AutoCloseable {
       int from = at;
       int limit = Math.min(end, from + LARGEST_TRANSFER);
       long count =
-          steadily(
-              what,
+          runUninterruptibly(
+              verb,
               open -> {
                 // Set on each attempt, because an interrupted transfer may have moved them.
                 buffer.limit(limit).position(from);
@@ -264,8 +264,8 @@ public final class UninterruptibleChannel implements AutoCloseable {
     } catch (StorageException e) {
       try {
         truncate(size);
-      } catch (StorageException also) {
-        e.addSuppressed(also);
+      } catch (StorageException truncateFailure) {
+        e.addSuppressed(truncateFailure);
       }
       throw e;
     }
@@ -277,7 +277,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
    * @param size the new size in bytes
    */
   public void truncate(long size) {
-    steadily("truncate", open -> open.truncate(size).size());
+    runUninterruptibly("truncate", open -> open.truncate(size).size());
   }
 
   /**
@@ -291,7 +291,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
    */
   public MappedByteBuffer map(long position, int size) {
     MappedByteBuffer[] mapped = new MappedByteBuffer[1];
-    steadily(
+    runUninterruptibly(
         "map",
         open -> {
           mapped[0] = open.map(FileChannel.MapMode.READ_WRITE, position, size);
@@ -304,7 +304,11 @@ public final class UninterruptibleChannel implements AutoCloseable {
     long run(FileChannel channel) throws IOException;
   }
 
-  private long steadily(String what, Operation operation) {
+  /**
+   * Runs an operation, and repeats it on a reopened channel if the channel was closed, for example
+   * by an interrupt. {@code verb} names the operation in the error message.
+   */
+  private long runUninterruptibly(String verb, Operation operation) {
     boolean interrupted = Thread.interrupted();
     try {
       while (true) {
@@ -317,7 +321,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new StorageException("cannot " + what + " " + path, e);
+      throw new StorageException("cannot " + verb + " " + path, e);
     } finally {
       restore(interrupted);
     }
@@ -380,7 +384,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
         channel.force(metaData);
       } catch (ClosedChannelException e) {
         interrupted |= Thread.interrupted();
-        interrupted |= forceUndisturbed(second, metaData);
+        interrupted |= forceInNewThread(second, metaData);
       }
     } catch (IOException e) {
       throw new StorageException("cannot fsync " + path, e);
@@ -402,7 +406,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
    * Fsyncs the file in a thread that no other code can interrupt. Returns whether the calling
    * thread was interrupted while it waited.
    */
-  private static boolean forceUndisturbed(FileChannel file, boolean metaData) throws IOException {
+  private static boolean forceInNewThread(FileChannel file, boolean metaData) throws IOException {
     FutureTask<Boolean> force =
         new FutureTask<>(() -> {
           file.force(metaData);

@@ -17,14 +17,18 @@ final class FragmentReader {
   private final int number;
   private final long size;
   private final CRC32C checksum = new CRC32C();
-  private final byte[] place = new byte[Integer.BYTES];
+
+  /** The fragment's offset in the file, encoded as the first input of its checksum. */
+  private final byte[] encodedOffset = new byte[Integer.BYTES];
 
   /** The block at {@link #blockStart}; the last one of a file may be short. */
   private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
 
   private long blockStart = -1;
 
-  /** The fragment last read, valid while {@link #read} has returned true. */
+  /**
+   * This field and the next three describe the last fragment for which {@link #read} returned true.
+   */
   private int type;
 
   private int from;
@@ -60,9 +64,9 @@ final class FragmentReader {
   }
 
   private int checksum(long offset, int at) {
-    ByteBuffer.wrap(place).putInt((int) offset);
+    ByteBuffer.wrap(encodedOffset).putInt((int) offset);
     checksum.reset();
-    checksum.update(place, 0, place.length);
+    checksum.update(encodedOffset, 0, encodedOffset.length);
     checksum.update(block.array(), at + LogLayout.LENGTH, HEADER_BYTES - LogLayout.LENGTH + length);
     return LogLayout.mask((int) checksum.getValue());
   }
@@ -133,6 +137,7 @@ final class FragmentReader {
     return block.array();
   }
 
+  /** Returns the index in {@link #bytes()} at which the payload begins. */
   int from() {
     return from;
   }

@@ -24,7 +24,7 @@ public final class FragmentWriter {
      * @param bytes at most a block
      * @return a big-endian buffer, positioned where the bytes go
      */
-    ByteBuffer room(long offset, int bytes);
+    ByteBuffer bufferAt(long offset, int bytes);
   }
 
   private final Target target;
@@ -81,14 +81,14 @@ public final class FragmentWriter {
    * after it belong to an earlier segment.
    */
   public void terminator(long start) {
-    target.room(padded(start), HEADER_BYTES).put(ZEROS);
+    target.bufferAt(padded(start), HEADER_BYTES).put(ZEROS);
   }
 
   private long padded(long offset) {
     long at = LogLayout.fragmentAt(offset);
     if (at > offset) {
       int padding = (int) (at - offset);
-      target.room(offset, padding).put(ZEROS, 0, padding);
+      target.bufferAt(offset, padding).put(ZEROS, 0, padding);
     }
     return at;
   }
@@ -102,7 +102,7 @@ public final class FragmentWriter {
     checksum.update(head.array(), 0, HEADER_BYTES);
     checksum.update(bytes, offset, length);
     target
-        .room(at, HEADER_BYTES + length)
+        .bufferAt(at, HEADER_BYTES + length)
         .putInt(LogLayout.mask((int) checksum.getValue()))
         .put(head.array(), LogLayout.LENGTH, HEADER_BYTES - LogLayout.LENGTH)
         .put(bytes, offset, length);

@@ -20,8 +20,8 @@ public final class LogLayout {
   public static final int TYPE = 6;
 
   /**
-   * The lower 32 bits of the file's number. A reused file still contains fragments of earlier
-   * files.
+   * The lower 32 bits of the file's number. It identifies the stale fragments that a reused file
+   * still contains from its earlier use.
    */
   public static final int NUMBER = 7;
 
@@ -39,7 +39,9 @@ public final class LogLayout {
   /** A whole record. */
   public static final int FULL = 1;
 
+  /** The first fragment of a record that spans blocks. MIDDLE and LAST fragments follow it. */
   public static final int FIRST = 2;
+
   public static final int MIDDLE = 3;
   public static final int LAST = 4;
 

@@ -64,7 +64,7 @@ public final class RecordReader {
     if (advance()) {
       return true;
     }
-    long synced = remains(end).synced();
+    long synced = summarizeTail(end).synced();
     if (synced > end) {
       throw new CorruptionException(
           file + " is corrupted at byte " + end + ", and was durable up to byte " + synced);
@@ -166,7 +166,7 @@ public final class RecordReader {
   public record TailSummary(boolean records, long synced) {}
 
   /** Examines everything from an offset to the end of the file. */
-  public TailSummary remains(long from) {
+  public TailSummary summarizeTail(long from) {
     boolean records = false;
     long synced = 0;
     for (long at = fragments.find(from); at >= 0; at = fragments.find(fragments.end())) {

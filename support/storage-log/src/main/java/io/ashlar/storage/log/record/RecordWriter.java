@@ -32,12 +32,13 @@ public final class RecordWriter implements AutoCloseable {
    */
   public RecordWriter(AppendableFile file, long number) {
     this.file = file;
-    fragments = new FragmentWriter(this::room, number);
+    fragments = new FragmentWriter(this::bufferAt, number);
   }
 
-  private ByteBuffer room(long offset, int bytes) {
+  /** Returns a buffer with space for a fragment. Implements {@link FragmentWriter.Target}. */
+  private ByteBuffer bufferAt(long offset, int bytes) {
     if (gathered.position() + bytes > MAX_GATHERED_BYTES) {
-      give();
+      writeGathered();
     }
     if (gathered.remaining() < bytes) {
       gathered = ByteBuffer.allocate(gathered.position() + bytes).put(gathered.flip());
@@ -45,7 +46,8 @@ public final class RecordWriter implements AutoCloseable {
     return gathered;
   }
 
-  private void give() {
+  /** Writes the buffered fragments to the file. */
+  private void writeGathered() {
     file.append(gathered.array(), 0, gathered.position());
     gathered.clear();
   }
@@ -63,7 +65,7 @@ public final class RecordWriter implements AutoCloseable {
     if (end > LogLayout.LARGEST_FILE) {
       throw new StorageException(file + " is full at " + end + " bytes", null);
     }
-    give();
+    writeGathered();
   }
 
   /**
@@ -90,7 +92,7 @@ public final class RecordWriter implements AutoCloseable {
     try (file) {
       if (!closed && synced > 0) {
         fragments.note(file.size(), synced, new byte[0]);
-        give();
+        writeGathered();
       }
     } finally {
       closed = true;

@@ -24,22 +24,26 @@ import java.util.zip.CRC32C;
  * The file {@code OLDEST} of a standalone log, which records which segments must exist. In a store,
  * the manifest does that.
  *
- * <p>Without the oldest segment's number, a power loss could bring back some of the released
- * segments but not others, and recovery would mistake the gap for corruption. Without a durable
- * position, a log that has lost its end would look complete. Without the number of a deleted last
- * segment, the log could continue before a position that a follower has saved.
+ * <p>The file stores three facts. The first is the oldest segment's number: a power loss can bring
+ * back some released segments but not others, and recovery would mistake the gap for corruption.
+ * The second is a durable position, without which a log that has lost its end would look complete.
+ * The third is the highest segment number used, without which the log could reuse the number of a
+ * deleted segment and continue before a position that a follower has saved.
  *
  * <p>A release must work on a full disk, so the file is overwritten in place. It has two copies of
  * its content, in different sectors. One is written only while the other is intact and durable, so
- * a power loss or a failed write tears at most one, and either is correct until the release deletes
- * a segment.
+ * a power loss or a failed write tears at most one, and recovery may use either the old or the new
+ * content until the release deletes a segment.
  *
  * <p>Thread-safe.
  */
 final class ControlFile implements AutoCloseable {
   private static final int COPY_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
-  /** The largest sector size of common disks, which write and tear whole sectors. */
+  /**
+   * The offset of the second copy. It is the largest sector size of common disks, which write and
+   * tear whole sectors.
+   */
   private static final int SECOND_COPY = 4096;
 
   private static final int BYTES = SECOND_COPY + COPY_BYTES;
@@ -72,7 +76,8 @@ final class ControlFile implements AutoCloseable {
   ControlFile(StoreDirectory directory, RecoveryMode mode) {
     this.directory = directory;
     file = directory.resolve("OLDEST");
-    // The caller acts on the file, but it may be known to the operating system's cache alone.
+    // The caller will rely on the file, but its name may so far exist only in the operating
+    // system's cache.
     directory.force();
     boolean exists = StoreDirectory.exists(file);
     if (exists && read()) {
@@ -153,7 +158,7 @@ final class ControlFile implements AutoCloseable {
     }
   }
 
-  /** Notes that a position is durable. The note itself need not be, so it costs no fsync. */
+  /** Records that a position is durable. Losing this update is harmless, so it is not fsynced. */
   void raiseDurable(long position) {
     writing.lock();
     try {
@@ -161,7 +166,7 @@ final class ControlFile implements AutoCloseable {
         store(released, position, false);
       }
     } catch (StorageException e) {
-      // The records are durable all the same, and the next fsync tries again.
+      // The records are durable regardless, and the next fsync tries again.
     } finally {
       writing.unlock();
     }

@@ -34,7 +34,9 @@ public final class LogEnd {
     lock.lockInterruptibly();
     try {
       long remainingNanos = maxWaitNanos;
-      isAwaited = true; // Before the check, so that an append either is seen or sees this.
+      // Set before checking the position, so that either this thread sees the append, or the
+      // appending thread sees this flag.
+      isAwaited = true;
       while (position <= seen && !isClosed && remainingNanos > 0) {
         remainingNanos = changed.awaitNanos(remainingNanos);
         isAwaited = true;

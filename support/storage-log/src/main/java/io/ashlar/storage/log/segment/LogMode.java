@@ -17,7 +17,7 @@ sealed interface LogMode extends AutoCloseable permits StandaloneMode, EmbeddedM
   /** Durably stores the segment with which the next recovery begins. */
   void recordRelease(ReleasedRange released);
 
-  /** Notes that a position is durable, so that recovery notices if the log ends before it. */
+  /** Records that a position is durable, so that recovery detects a log that ends before it. */
   void recordDurable(long position);
 
   /** Returns whether a roll keeps the current segment if it has no record. */

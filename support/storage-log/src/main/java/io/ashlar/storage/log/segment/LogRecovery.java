@@ -48,15 +48,16 @@ public final class LogRecovery {
 
   private long records;
 
-  /** The number of segments whose records count, and the end of the last valid record. */
+  /** The number of segments that recovery has accepted, counted from the oldest one. */
   private int replayed;
 
+  /** The end of the last valid record. */
   private long end;
 
-  /** The end of the segment before the last one that counts. */
+  /** The end of the second-to-last accepted segment. */
   private long previousEnd;
 
-  /** The position up to which these segments say that the log was durable. */
+  /** The position up to which the log was durable, according to the accepted segments. */
   private long knownDurable;
 
   LogRecovery(
@@ -106,7 +107,7 @@ public final class LogRecovery {
     RecoveryResult result = recovery.read();
     if ((mode != RecoveryMode.SKIP_CORRUPT || result.corruption() == null)
         && !directory.isReadOnly()) {
-      recovery.putInOrder();
+      recovery.syncAndTruncate();
     }
     return result;
   }
@@ -128,7 +129,7 @@ public final class LogRecovery {
     return mode == RecoveryMode.SKIP_CORRUPT ? salvage() : replay(consumer);
   }
 
-  /** Returns the last segment whose records count, or 0. */
+  /** Returns the number of the last accepted segment, or 0 if there is none. */
   long lastSegment() {
     return replayed == 0 ? 0 : numbers.get(replayed - 1);
   }
@@ -140,7 +141,7 @@ public final class LogRecovery {
     return replayed == 0 ? 0 : end;
   }
 
-  /** Lets {@link #putInOrder} remove the last segment, which has no records. */
+  /** Lets {@link #syncAndTruncate} remove the last segment, which has no records. */
   void dropLastSegment() {
     replayed--;
     end = previousEnd;
@@ -199,21 +200,22 @@ public final class LogRecovery {
    */
   private @Nullable String classifyEnd(boolean clean) {
     long synced = durable;
-    boolean followed = false;
+    boolean recordsFollow = false;
     for (int i = Math.max(0, replayed - 1); i < numbers.size(); i++) {
       long number = numbers.get(i);
       try (ReadableFile file = ReadableFile.open(directory.log(number))) {
         RecordReader reader = new RecordReader(file, number);
-        RecordReader.TailSummary remains =
-            reader.remains(i < replayed ? LogPosition.offset(end) : 0);
-        followed |= remains.records();
-        if (remains.synced() > 0) {
-          synced = Math.max(synced, Positions.of(number, remains.synced()));
+        RecordReader.TailSummary tailSummary =
+            reader.summarizeTail(i < replayed ? LogPosition.offset(end) : 0);
+        recordsFollow |= tailSummary.records();
+        if (tailSummary.synced() > 0) {
+          synced = Math.max(synced, Positions.of(number, tailSummary.synced()));
         }
         SegmentHeader header = i < replayed ? null : reader.header();
         if (header != null) {
-          followed = true;
-          // Until its first fsync, a run names the start of its first segment, which may be lost.
+          recordsFollow = true;
+          // Before its first fsync, a run reports offset 0 of its first segment as the durable
+          // position. That proves nothing, because the segment itself may be lost.
           if (LogPosition.offset(header.synced()) > 0) {
             synced = Math.max(synced, header.synced());
           }
@@ -224,16 +226,16 @@ public final class LogRecovery {
         }
       }
     }
-    String place = "the log in " + directory + " is not valid at " + LogPosition.describe(end);
+    String problem = "the log in " + directory + " is not valid at " + LogPosition.describe(end);
     if (synced > end) {
       throw new CorruptionException(
-          place + ", and was durable up to " + LogPosition.describe(synced));
+          problem + ", and was durable up to " + LogPosition.describe(synced));
     }
     boolean isGone = numbers.isEmpty() && oldest > 1;
-    if (clean && !followed && !isGone) {
+    if (clean && !recordsFollow && !isGone) {
       return null;
     }
-    return place + (followed ? ", but records follow" : ", and no record follows");
+    return problem + (recordsFollow ? ", but records follow" : ", and no record follows");
   }
 
   /** Recognizes a file such as {@code 20261226.log}, which must not be deleted as a torn tail. */
@@ -243,7 +245,7 @@ public final class LogRecovery {
   }
 
   /** Makes the valid records durable and removes everything after them. */
-  void putInOrder() {
+  void syncAndTruncate() {
     for (long number : numbers.subList(replayed, numbers.size())) {
       if (number == oldest && mustOldestExist()) {
         try (UninterruptibleChannel file =
@@ -279,8 +281,8 @@ public final class LogRecovery {
   }
 
   /**
-   * Writes the bytes again that are not known to be durable. After a failed fsync, the operating
-   * system may keep them in its cache but regard them as written, so another fsync would skip them
+   * Rewrites the bytes that are not known to be durable. After a failed fsync, the operating system
+   * may keep them in its cache but regard them as written, so another fsync would skip them
    * (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
    */
   private void rewriteUnsynced(UninterruptibleChannel file, long number) {
@@ -328,7 +330,10 @@ public final class LogRecovery {
     return new RecoveryResult(salvaged, corruption);
   }
 
-  /** Segments that are valid by themselves may still have lost their ends. */
+  /**
+   * Describes where the chain of segments is broken, or returns null. A segment whose fragments are
+   * all valid may still have lost its end.
+   */
   private @Nullable String findBreakInChain() {
     try {
       return replay((position, bytes, offset, length) -> {}).corruption();

@@ -14,20 +14,27 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * <p>One thread adds windows, and another one may fsync them meanwhile.
  */
 final class MappedWindows {
-  /** The binary logarithm of the first window's size, two blocks, unless all are smaller. */
+  /**
+   * The base-2 logarithm of the first window's size, which is two blocks unless the maximum window
+   * size is smaller.
+   */
   private static final int FIRST_BITS = 16;
 
-  // Sizes are powers of two, because each append looks for its window.
+  // The base-2 logarithms of the first and the maximum window size. Sizes are powers of two, so
+  // that each append can find its window with shifts.
   private final int firstBits;
   private final int fullBits;
 
-  /** The number of windows before the first one of full size that begins at a multiple of it. */
-  private final int small;
+  /**
+   * The number of doublings from the first window size to the maximum size. Every window with a
+   * higher index than this has the maximum size.
+   */
+  private final int lastSmallIndex;
 
   private final List<MappedByteBuffer> windows = new CopyOnWriteArrayList<>();
 
   /**
-   * Creates the windows of a file of which nothing is mapped.
+   * Creates the windows of a file that is not mapped yet.
    *
    * @param stepBytes the number of bytes by which the file grows
    */
@@ -35,7 +42,7 @@ final class MappedWindows {
     int largest = Math.max(stepBytes, LogLayout.BLOCK_BYTES);
     fullBits = Integer.SIZE - 1 - Integer.numberOfLeadingZeros(largest);
     firstBits = Math.min(fullBits, FIRST_BITS);
-    small = fullBits - firstBits;
+    lastSmallIndex = fullBits - firstBits;
   }
 
   int count() {
@@ -54,14 +61,14 @@ final class MappedWindows {
   int index(long offset) {
     int full = (int) (offset >>> fullBits);
     return full > 0
-        ? small + full
+        ? lastSmallIndex + full
         : Integer.SIZE - Integer.numberOfLeadingZeros((int) offset >>> firstBits);
   }
 
   /** Returns the offset at which a window begins, and the previous one ends. */
   long start(int index) {
-    if (index > small) {
-      return (long) (index - small) << fullBits;
+    if (index > lastSmallIndex) {
+      return (long) (index - lastSmallIndex) << fullBits;
     }
     return index == 0 ? 0 : 1L << (firstBits + index - 1);
   }

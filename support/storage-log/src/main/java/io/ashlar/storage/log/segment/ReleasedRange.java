@@ -10,7 +10,10 @@ import io.ashlar.storage.log.StorageException;
  * @param end the end of the last released record. A reader at or after it has missed nothing
  */
 public record ReleasedRange(long below, long end) {
-  /** Returns the release of all segments before one, whose records are unknown. */
+  /**
+   * Returns a range that covers all segments before the given one, for use when the end of their
+   * last record is unknown.
+   */
   static ReleasedRange before(long segment) {
     return new ReleasedRange(segment, Positions.of(segment, 0));
   }

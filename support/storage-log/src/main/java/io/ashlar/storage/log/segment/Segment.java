@@ -43,10 +43,14 @@ final class Segment implements AutoCloseable {
    */
   private final ByteBuffer gathered;
 
+  /** The file offset at which the content of {@link #gathered} belongs. */
   private long gatheredFrom;
+
   private long end;
   private long allocated;
   private int stepBytes;
+
+  /** Whether appends currently go through mapped memory. */
   private boolean maps;
 
   /** Whether the segment allocates and maps nothing ahead, until it receives its first record. */
@@ -78,6 +82,7 @@ final class Segment implements AutoCloseable {
 
   // Owned by the syncing thread
 
+  /** The offset up to which the mapped memory has been fsynced. */
   private long mappedForced;
 
   /** Whether an fsync has completed. The first one also makes the file's name durable. */
@@ -106,7 +111,7 @@ final class Segment implements AutoCloseable {
     this.file = file;
     this.windows = windows;
     this.gathered = gathered;
-    fragments = new FragmentWriter(this::room, number);
+    fragments = new FragmentWriter(this::bufferAt, number);
     stepBytes = options.stepBytes();
     maps = options.mapped() && directory.allowsMapping();
     allocated = file.size();
@@ -170,8 +175,8 @@ final class Segment implements AutoCloseable {
   }
 
   /**
-   * Erases a record whose append has failed. It can be complete in the file all the same, and would
-   * then seem to follow the last record. There is nothing to erase if the file ends before it.
+   * Erases a record whose append has failed. The record may nevertheless be complete in the file,
+   * and recovery would then return it. There is nothing to erase if the file ends before it.
    */
   void eraseFailed() {
     if (LogLayout.fragmentAt(end) + LogLayout.HEADER_BYTES <= allocated) {
@@ -200,7 +205,7 @@ final class Segment implements AutoCloseable {
     end = newEnd;
   }
 
-  private ByteBuffer room(long offset, int bytes) {
+  private ByteBuffer bufferAt(long offset, int bytes) {
     if (maps && !isLazy) {
       MappedByteBuffer memory = memory(offset);
       if (memory != null) {
@@ -322,15 +327,15 @@ final class Segment implements AutoCloseable {
   void shrink(long size) {
     try {
       if (closed) {
-        try (UninterruptibleChannel again =
+        try (UninterruptibleChannel reopened =
             UninterruptibleChannel.openToWrite(directory.log(number))) {
-          again.truncate(size);
+          reopened.truncate(size);
         }
       } else {
         file.truncate(size);
       }
     } catch (StorageException e) {
-      // Only space is lost.
+      // A failed truncation only wastes disk space.
     }
   }
 

@@ -60,8 +60,8 @@ final class SegmentFiles {
         delete(spare.file);
       } else {
         move(spare.file, file);
-        UninterruptibleChannel again = UninterruptibleChannel.openToWrite(file);
-        return new Segment(number, directory, again, spare.windows, options, gathered);
+        UninterruptibleChannel reopened = UninterruptibleChannel.openToWrite(file);
+        return new Segment(number, directory, reopened, spare.windows, options, gathered);
       }
     }
     UninterruptibleChannel created = create(file);
@@ -70,7 +70,8 @@ final class SegmentFiles {
   }
 
   /**
-   * Replaces the file of a prepared segment, which an I/O error may have kept from being deleted.
+   * Creates a segment's file. An existing file is replaced: it is left over from a prepared segment
+   * that could not be deleted because of an I/O error.
    */
   private static UninterruptibleChannel create(Path file) {
     try {
@@ -92,7 +93,10 @@ final class SegmentFiles {
     reserve.hold(RESERVE_BYTES); // If that fails, the next release tries again.
   }
 
-  /** A record in the last possible segment would leave no space for the next opening. */
+  /**
+   * Throws unless the reserve is held. Without the reserve, an append could use up the disk space
+   * that the log needs to create a segment when it is next opened.
+   */
   void requireReserve() {
     if (!reserve.hold(RESERVE_BYTES) && !(deleteSpares() && reserve.hold(RESERVE_BYTES))) {
       throw new StorageException(
@@ -124,8 +128,9 @@ final class SegmentFiles {
   }
 
   /**
-   * A power loss can give a segment the name of the reserve again. The segment's number is then
-   * reused, so its old records would look valid, although a recovery has not returned them.
+   * Zeroes the reserve before it becomes a segment. A power loss can undo an earlier rename, so the
+   * file may contain records. Their segment number is then reused, and they would look valid
+   * although no recovery has returned them.
    */
   private static void erase(Path reserved) {
     try (UninterruptibleChannel file = UninterruptibleChannel.openToWrite(reserved)) {
@@ -214,7 +219,8 @@ final class SegmentFiles {
   }
 
   /**
-   * Deletes a released segment of an earlier run, which that run may have mapped in this process.
+   * Deletes a released segment of an earlier run, and frees its space immediately. That run may
+   * have mapped the file in this process.
    */
   void discardInherited(long number) {
     free(directory.log(number));
@@ -225,7 +231,7 @@ final class SegmentFiles {
       try (UninterruptibleChannel file = UninterruptibleChannel.openToWrite(path)) {
         file.truncate(0);
       } catch (StorageException e) {
-        // Then a garbage collection frees the space.
+        // The space is freed later, when a garbage collection unmaps the file.
       }
     }
     delete(path);

@@ -234,11 +234,11 @@ public final class SegmentedLog implements AutoCloseable {
       return open(number);
     } catch (StorageException e) {
       isShortOfSpace = true;
-      Segment small = mode.openReserve(files, number, options, gathered);
-      if (small == null) {
+      Segment fromReserve = mode.openReserve(files, number, options, gathered);
+      if (fromReserve == null) {
         throw e;
       }
-      return small;
+      return fromReserve;
     }
   }
 
@@ -263,7 +263,10 @@ public final class SegmentedLog implements AutoCloseable {
     allocate(length);
   }
 
-  /** A record never overwrites a failed one, because a power loss could join parts of both. */
+  /**
+   * Rolls if the segment is full or an append has failed. A record must not overwrite a failed one,
+   * because a power loss could combine parts of both.
+   */
   private void rollIfNeeded(int length) {
     if (hasFailedRecord || (current.end() + length > options.segmentBytes() && hasRecords())) {
       roll();
@@ -274,7 +277,7 @@ public final class SegmentedLog implements AutoCloseable {
     return current.end() > SegmentHeader.END;
   }
 
-  /** Grows the current segment, at the expense of the spares if the disk is full. */
+  /** Grows the current segment. If the disk is full, deletes the spare segments and tries again. */
   private void allocate(int length) {
     if (isConservingSpace) {
       current.growInSmallSteps();
@@ -347,7 +350,8 @@ public final class SegmentedLog implements AutoCloseable {
       current = begin(next, header);
       hasFailedRecord = false;
     } catch (Error e) {
-      commits.fail(e); // The next segment may already name the end of the current one.
+      // The next segment's header may already record the end of the current segment.
+      commits.fail(e);
       throw e;
     } finally {
       opening.unlock();
@@ -446,7 +450,8 @@ public final class SegmentedLog implements AutoCloseable {
       }
     }
     directory.verifyIdentity(); // Records in a deleted directory must not be acknowledged.
-    // Only the segment is recorded, so that the mode writes once for each segment, not each fsync.
+    // Record only the start of the segment, so that the control file is written once per segment
+    // instead of once per fsync.
     mode.recordDurable(Positions.of(LogPosition.segment(target), SegmentHeader.END));
     return target;
   }
@@ -456,8 +461,8 @@ public final class SegmentedLog implements AutoCloseable {
     ReleasedRange next = startRecoveryAt(below);
     long kept = next.below();
 
-    List<Long> old = new ArrayList<>();
-    List<Segment> own = new ArrayList<>();
+    List<Long> inheritedNumbers = new ArrayList<>();
+    List<Segment> ownSegments = new ArrayList<>();
     commits.exclusively(() -> {
       commits.requireUsable();
       if (kept > released.below()) {
@@ -465,16 +470,16 @@ public final class SegmentedLog implements AutoCloseable {
         lastRecords.headMap(kept).clear();
       }
       while (!inherited.isEmpty() && inherited.getFirst() < kept) {
-        old.add(inherited.removeFirst());
+        inheritedNumbers.add(inherited.removeFirst());
       }
       while (segments.getFirst().number() < kept) {
-        own.add(segments.removeFirst());
+        ownSegments.add(segments.removeFirst());
       }
     });
     try {
-      dispose(old, own);
+      dispose(inheritedNumbers, ownSegments);
     } finally {
-      own.forEach(Segment::close);
+      ownSegments.forEach(Segment::close);
     }
   }
 
@@ -498,16 +503,18 @@ public final class SegmentedLog implements AutoCloseable {
     return next;
   }
 
-  private void dispose(List<Long> old, List<Segment> own) {
-    old.forEach(files::discardInherited);
+  private void dispose(List<Long> inheritedNumbers, List<Segment> ownSegments) {
+    inheritedNumbers.forEach(files::discardInherited);
     if (isConservingSpace
-        || (mode.managesDiskSpace() && isShortOfSpace && !(old.isEmpty() && own.isEmpty()))) {
+        || (mode.managesDiskSpace()
+            && isShortOfSpace
+            && !(inheritedNumbers.isEmpty() && ownSegments.isEmpty()))) {
       isShortOfSpace = false;
-      own.forEach(files::discard);
+      ownSegments.forEach(files::discard);
       files.deleteSpares();
       mode.replenishReserve(files);
     } else {
-      own.forEach(files::retire);
+      ownSegments.forEach(files::retire);
     }
   }
 

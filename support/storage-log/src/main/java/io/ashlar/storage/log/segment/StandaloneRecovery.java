@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Recovers a standalone log: checks its segments against its {@link ControlFile} and the caller's
- * start position, and changes the directory only if both agree with them.
+ * start position, and changes the directory only if the segments are consistent with both.
  */
 final class StandaloneRecovery {
   private final StoreDirectory directory;
@@ -77,7 +77,7 @@ final class StandaloneRecovery {
     }
     requireStart();
     if (!directory.isReadOnly()) {
-      tidy(recovery, numbers);
+      prepareForWriting(recovery, numbers);
     }
     return new RecoveryResult(result.records(), corruption);
   }
@@ -105,19 +105,19 @@ final class StandaloneRecovery {
 
   /**
    * Deletes released segments, the torn tail, and a last segment without records, so that idle
-   * restarts leave nothing behind. Its number is not reused: a follower may hold the position of a
-   * record that a power loss has removed from it.
+   * restarts leave nothing behind. The number of that empty segment is not reused: a follower may
+   * hold the position of a record that a power loss has removed from it.
    */
-  private void tidy(LogRecovery recovery, List<Long> numbers) {
+  private void prepareForWriting(LogRecovery recovery, List<Long> numbers) {
     long last = recovery.lastSegment();
-    // A later segment may say that this one was durable, and a crash could leave only the later
-    // one.
+    // Drop an empty segment only if it is the newest file. A later segment may record that this one
+    // was durable, and a crash during the deletions could leave only the later one.
     boolean isNewest = last > 0 && last == numbers.get(numbers.size() - 1);
     if (isNewest && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
       recovery.dropLastSegment();
     }
     control.endAt(recovery.end(), nextSegment - 1);
-    recovery.putInOrder();
+    recovery.syncAndTruncate();
     if (!lastRecords.isEmpty() && mode != RecoveryMode.SKIP_CORRUPT) {
       control.raiseDurable(lastRecords.lastEntry().getValue()); // They have just been fsynced.
     }

@@ -23,12 +23,15 @@ import java.util.function.LongSupplier;
 final class YieldingWait {
   static final int MAX_YIELDS = 64;
 
-  /** Longer than the yields among waiting threads take, and shorter than a time slice. */
+  /**
+   * A wait counts as slow after this time, which is longer than yielding among the waiting threads
+   * takes, but shorter than a scheduler time slice.
+   */
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * After this many fast waits, a slow one begins no pause. Its cause is probably a garbage
-   * collection or the hypervisor, which delay a parked thread just as much.
+   * A slow wait that follows at least this many fast ones does not start a pause. Its cause is
+   * probably a garbage collection or the hypervisor, which delay a parked thread just as much.
    */
   static final int ENOUGH_FAST_WAITS = 32;
 

@@ -76,7 +76,7 @@ class UninterruptibleChannelTest {
     }
   }
 
-  /** Fails if {@code steadily} does not open the file again, or forgets the interrupt. */
+  /** Fails if {@code runUninterruptibly} does not open the file again, or forgets the interrupt. */
   @ParameterizedTest
   @EnumSource(names = {"READ", "WRITE", "TRUNCATE", "FORCE"})
   void everyOperationSurvivesAnInterruptAndPreservesTheFlag(OperationKind kind) throws IOException {
