@@ -32,7 +32,10 @@ enum DefaultExecutor implements Executor {
     return pool;
   }
 
-  /** The thread works for all callers, so it inherits no thread-locals from the first one. */
+  /**
+   * Creates a worker with the default thread group and stack size. It works for all callers, so it
+   * does not inherit the thread-locals of the caller that happens to start it.
+   */
   private static Thread newThread(Runnable task) {
     Thread thread = new Thread(null, task, "ashlar-cache-worker", 0, false);
     thread.setDaemon(true);

@@ -3,22 +3,22 @@ package io.ashlar.cache;
 /** The reason why a value left the cache. */
 public enum RemovalCause {
   /** A caller invalidated the entry. */
-  EXPLICIT(false),
+  EXPLICIT(/* evicted= */ false),
 
   /** The value was replaced with another one. */
-  REPLACED(false),
+  REPLACED(/* evicted= */ false),
 
   /**
    * The entry was evicted to keep the cache within its maximum size or weight. This includes a new
    * entry that was too heavy to be admitted.
    */
-  SIZE(true),
+  SIZE(/* evicted= */ true),
 
   /** The entry expired. */
-  EXPIRED(true),
+  EXPIRED(/* evicted= */ true),
 
   /** The key was held weakly ({@link CacheBuilder#weakKeys}) and has been garbage-collected. */
-  COLLECTED(false);
+  COLLECTED(/* evicted= */ false);
 
   private final boolean evicted;
 

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The right to write a key when a loader or a remapping function has returned.
  *
- * <p>Others join a claim only under the cache's lock, and it ends under that lock. So the latch and
- * the futures are created only if a caller waits, and an uncontended load needs neither. They
- * publish the outcome, which the thread that runs the claim has written before.
+ * <p>Other callers start to wait for a claim only under the cache's lock, and the claim ends under
+ * that lock. The latch and the futures can therefore be created when the first caller waits, and an
+ * uncontended load needs neither. The thread that runs the claim writes the outcome before it opens
+ * the latch or completes the futures, which makes the outcome visible to the waiters.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -106,7 +107,10 @@ final class Claim<K, V> implements Ticket<K, V> {
     result = loaded;
   }
 
-  /** Records a failure. An earlier one is kept, because that is the loader's own. */
+  /**
+   * Records a failure, unless one is already recorded. The first failure is kept because it is the
+   * one that the loader threw.
+   */
   void fail(Throwable cause) {
     if (failure == null) {
       failure = cause;
@@ -150,7 +154,10 @@ final class Claim<K, V> implements Ticket<K, V> {
     return loaded != null && loaded == oldValue;
   }
 
-  /** Returns whether the loader has returned an object that the key's own entries have not held. */
+  /**
+   * Returns whether the loader has returned a value that is neither the same object as {@link
+   * #oldValue} nor the same object as {@link #replacement}.
+   */
   @SuppressWarnings("ReferenceEquality")
   boolean hasLoadedNewValue() {
     return loaded != null && loaded != oldValue && loaded != replacement;

@@ -3,8 +3,8 @@ package io.ashlar.cache.load;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next step of a request: return a value, run a load, or wait. A load is its own ticket,
- * because allocation is the largest cost of a miss.
+ * The next step of a request: return a value, run a load, or wait. For a load, the {@link Claim}
+ * itself serves as the ticket. That saves an object, and allocation is the largest cost of a miss.
  *
  * @param <K> type of the keys
  * @param <V> type of the values

@@ -1,8 +1,10 @@
 package io.ashlar.cache.policy;
 
 /**
- * Adaptive replacement cache (ARC): two LRU lists, one for keys seen once and one for keys seen
- * repeatedly. The boundary between them moves whenever an evicted key is requested again.
+ * Adaptive replacement cache (ARC): two LRU lists, T1 for keys seen once and T2 for keys seen
+ * repeatedly. Each has a list of <em>ghosts</em>, B1 and B2, which remembers the keys recently
+ * evicted from it without their values. The boundary between T1 and T2 moves whenever an evicted
+ * key is requested again.
  *
  * <pre>
  *   seen once:   B1 ghosts | T1 entries  ||  T2 entries | B2 ghosts   :seen again
@@ -35,11 +37,14 @@ final class Arc implements EvictionPolicy {
   private final EntryLists lists = new EntryLists(2);
   private final GhostQueue b1 = new GhostQueue();
   private final GhostQueue b2 = new GhostQueue();
+
+  /** The weight that T1 should have, which the paper calls p. */
   private double target;
 
   /** Whether the new entry's key was found in one of the ghost lists. */
   private boolean seenBefore;
 
+  /** Whether the new entry's key was found in B2. */
   private boolean inB2;
 
   /**
@@ -63,14 +68,14 @@ final class Arc implements EvictionPolicy {
 
   @Override
   public void prepare(long fingerprint) {
-    double once = b1.weight();
-    double again = b2.weight();
+    double b1Weight = b1.weight();
+    double b2Weight = b2.weight();
     inB2 = false;
     seenBefore = true;
     if (b1.remove(fingerprint)) {
-      target = Math.min((double) capacity, target + Math.max(1, again / once));
+      target = Math.min((double) capacity, target + Math.max(1, b2Weight / b1Weight));
     } else if (b2.remove(fingerprint)) {
-      target = Math.max(0, target - Math.max(1, once / again));
+      target = Math.max(0, target - Math.max(1, b1Weight / b2Weight));
       inB2 = true;
     } else {
       seenBefore = false;
@@ -79,19 +84,20 @@ final class Arc implements EvictionPolicy {
 
   @Override
   public int evict() {
-    int oldestOnce = lists.oldest(T1);
-    int oldestAgain = lists.oldest(T2);
-    long once = lists.weight(T1);
-    if (!seenBefore && once > 0 && once >= capacity && b1.weight() == 0) {
-      // T1 fills the cache and B1 has no space, so this entry leaves no ghost (case IV A).
-      lists.remove(oldestOnce);
-      return oldestOnce;
+    int oldestInT1 = lists.oldest(T1);
+    int oldestInT2 = lists.oldest(T2);
+    long t1Weight = lists.weight(T1);
+    if (!seenBefore && t1Weight > 0 && t1Weight >= capacity && b1.weight() == 0) {
+      // T1 fills the cache and B1 has no space, so this entry leaves no ghost (case IV A in figure
+      // 4 of the paper).
+      lists.remove(oldestInT1);
+      return oldestInT1;
     }
     boolean fromT1 =
-        oldestAgain == EntryLists.NONE
-            || (oldestOnce != EntryLists.NONE
-                && (once > target || (inB2 && once == (long) target && once > 0)));
-    int victim = fromT1 ? oldestOnce : oldestAgain;
+        oldestInT2 == EntryLists.NONE
+            || (oldestInT1 != EntryLists.NONE
+                && (t1Weight > target || (inB2 && t1Weight == (long) target && t1Weight > 0)));
+    int victim = fromT1 ? oldestInT1 : oldestInT2;
     (fromT1 ? b1 : b2).add(lists.fingerprint(victim), lists.weightOf(victim));
     lists.remove(victim);
     trimGhosts(); // has an effect only after a resize
@@ -119,8 +125,8 @@ final class Arc implements EvictionPolicy {
   public void resize(long newCapacity) {
     capacity = newCapacity;
     target = Math.min(target, (double) newCapacity);
-    // Evictions after a resize are not caused by a new entry. The ghosts they leave are trimmed in
-    // add.
+    // The evictions that follow a resize have no new entry, so prepare() does not run before them.
+    // These values make evict() choose the list by the target alone, and always leave a ghost.
     seenBefore = true;
     inB2 = false;
     trimGhosts();

@@ -24,7 +24,9 @@ final class EntryLists {
   /** Returned instead of an id if a list is empty. */
   static final int NONE = -1;
 
+  /** The value of {@link #listOf} for an id that is not in any list. */
   private static final byte NOWHERE = -1;
+
   private static final int INITIAL_ENTRIES = 16;
 
   private final int lists;
@@ -54,9 +56,9 @@ final class EntryLists {
 
   /** Removes an entry from its list. */
   void remove(int id) {
-    int at = id + lists;
-    newer[older[at]] = newer[at];
-    older[newer[at]] = older[at];
+    int index = id + lists;
+    newer[older[index]] = newer[index];
+    older[newer[index]] = older[index];
     weights[listOf[id]] -= weightOf[id];
     listOf[id] = NOWHERE;
   }
@@ -74,8 +76,8 @@ final class EntryLists {
 
   /** Returns the next newer entry in the same list, or {@link #NONE} for the newest. */
   int newerThan(int id) {
-    int at = newer[id + lists];
-    return at < lists ? NONE : at - lists;
+    int index = newer[id + lists];
+    return index < lists ? NONE : index - lists;
   }
 
   /** Returns the total weight of a list's entries. */
@@ -102,26 +104,26 @@ final class EntryLists {
   }
 
   private void link(int list, int id) {
-    int at = id + lists;
+    int index = id + lists;
     int before = older[list];
-    older[at] = before;
-    newer[at] = list;
-    newer[before] = at;
-    older[list] = at;
+    older[index] = before;
+    newer[index] = list;
+    newer[before] = index;
+    older[list] = index;
     listOf[id] = (byte) list;
     weights[list] += weightOf[id];
   }
 
   private void ensureCapacity(int id) {
-    int had = listOf.length;
-    if (id < had) {
+    int oldLength = listOf.length;
+    if (id < oldLength) {
       return;
     }
-    int entries = Math.max(INITIAL_ENTRIES, Math.max(id + 1, had + (had >> 1)));
+    int entries = Math.max(INITIAL_ENTRIES, Math.max(id + 1, oldLength + (oldLength >> 1)));
     newer = Arrays.copyOf(newer, entries + lists);
     older = Arrays.copyOf(older, entries + lists);
     listOf = Arrays.copyOf(listOf, entries);
-    Arrays.fill(listOf, had, entries, NOWHERE);
+    Arrays.fill(listOf, oldLength, entries, NOWHERE);
     fingerprintOf = Arrays.copyOf(fingerprintOf, entries);
     weightOf = Arrays.copyOf(weightOf, entries);
   }

@@ -26,11 +26,11 @@ final class GhostQueue {
    * @return whether it was present
    */
   boolean remove(long fingerprint) {
-    Integer was = weights.remove(fingerprint);
-    if (was == null) {
+    Integer removedWeight = weights.remove(fingerprint);
+    if (removedWeight == null) {
       return false;
     }
-    weight -= was;
+    weight -= removedWeight;
     return true;
   }
 

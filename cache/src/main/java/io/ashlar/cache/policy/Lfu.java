@@ -47,7 +47,9 @@ final class Lfu implements EvictionPolicy {
     }
   }
 
+  /** The bucket with the lowest count, or null if there are no entries. */
   private @Nullable Bucket fewest;
+
   private @Nullable Bucket[] bucketOf = new Bucket[0];
   private int[] newer = new int[0];
   private int[] older = new int[0];
@@ -145,7 +147,8 @@ final class Lfu implements EvictionPolicy {
   }
 
   /**
-   * Inserts a bucket for one use more than the given one, or for the first use if there is none.
+   * Inserts a bucket after the given one, with a count that is higher by one. If the given bucket
+   * is null, inserts a bucket with the count 1 at the front.
    */
   private Bucket insertAfter(@Nullable Bucket before) {
     Bucket bucket = new Bucket(before == null ? 1 : before.count + 1);

@@ -29,6 +29,8 @@ final class S3Fifo implements EvictionPolicy {
   private static final int SMALL = 0;
   private static final int MAIN = 1;
   private static final int MAX_USES = 3;
+
+  /** The number of hits that an entry needs in S to be moved to M instead of being evicted. */
   private static final int USES_TO_STAY = 2;
 
   private final EntryLists lists = new EntryLists(2);
@@ -43,10 +45,10 @@ final class S3Fifo implements EvictionPolicy {
    * @param capacity the maximum total weight, at least 0
    */
   public S3Fifo(long capacity) {
-    divide(capacity);
+    setQueueLimits(capacity);
   }
 
-  private void divide(long capacity) {
+  private void setQueueLimits(long capacity) {
     maximumSmall = Math.max(1, capacity / 10);
     maximumMain = Math.max(1, capacity - maximumSmall);
   }
@@ -69,9 +71,9 @@ final class S3Fifo implements EvictionPolicy {
   @Override
   public int evict() {
     boolean fromMain = lists.weight(MAIN) > maximumMain || lists.oldest(SMALL) == EntryLists.NONE;
-    int victim = fromMain ? EntryLists.NONE : leavesSmall();
+    int victim = fromMain ? EntryLists.NONE : findVictimInSmall();
     if (victim == EntryLists.NONE) {
-      victim = leavesMain();
+      victim = findVictimInMain();
     }
     lists.remove(victim);
     return victim;
@@ -93,7 +95,7 @@ final class S3Fifo implements EvictionPolicy {
 
   @Override
   public void resize(long capacity) {
-    divide(capacity);
+    setQueueLimits(capacity);
     ghosts.trimTo(maximumMain);
   }
 
@@ -104,10 +106,11 @@ final class S3Fifo implements EvictionPolicy {
   }
 
   /**
-   * Returns the oldest entry of S with too few uses, after moving those with enough uses to M.
-   * Returns none if all entries had enough uses.
+   * Moves entries with enough uses from the old end of S to M, and returns the first entry that has
+   * too few, after recording it as a ghost. Returns {@link EntryLists#NONE} if all entries had
+   * enough uses.
    */
-  private int leavesSmall() {
+  private int findVictimInSmall() {
     int oldest = lists.oldest(SMALL);
     while (oldest != EntryLists.NONE && uses[oldest] >= USES_TO_STAY) {
       uses[oldest] = 0;
@@ -122,7 +125,7 @@ final class S3Fifo implements EvictionPolicy {
   }
 
   /** Returns the oldest entry of M that was not used since its last round. */
-  private int leavesMain() {
+  private int findVictimInMain() {
     int oldest = lists.oldest(MAIN);
     while (uses[oldest] > 0) {
       uses[oldest]--;

@@ -27,7 +27,8 @@ import java.util.BitSet;
  * scans, in which no entry is used between two visits of the hand.
  */
 final class Sieve implements EvictionPolicy {
-  private static final int LINE = 0;
+  /** The number of the only list in {@link #lists}. */
+  private static final int QUEUE = 0;
 
   private final EntryLists lists = new EntryLists(1);
   private final BitSet used = new BitSet();
@@ -59,20 +60,20 @@ final class Sieve implements EvictionPolicy {
 
   @Override
   public int evict() {
-    int at = hand == EntryLists.NONE ? lists.oldest(LINE) : hand;
-    while (used.get(at)) {
-      used.clear(at);
-      int next = lists.newerThan(at);
-      at = next == EntryLists.NONE ? lists.oldest(LINE) : next;
+    int candidate = hand == EntryLists.NONE ? lists.oldest(QUEUE) : hand;
+    while (used.get(candidate)) {
+      used.clear(candidate);
+      int next = lists.newerThan(candidate);
+      candidate = next == EntryLists.NONE ? lists.oldest(QUEUE) : next;
     }
-    hand = lists.newerThan(at);
-    lists.remove(at);
-    return at;
+    hand = lists.newerThan(candidate);
+    lists.remove(candidate);
+    return candidate;
   }
 
   @Override
   public void add(int id, long fingerprint, int weight) {
-    lists.add(LINE, id, fingerprint, weight);
+    lists.add(QUEUE, id, fingerprint, weight);
     used.clear(id);
   }
 

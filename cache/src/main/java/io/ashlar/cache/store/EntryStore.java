@@ -59,6 +59,7 @@ public final class EntryStore<K, V> {
   /** The number of expired entries that one operation removes along the way. */
   private static final int EXPIRED_PER_OPERATION = 64;
 
+  /** Passed as the maximum number of entries to remove, to remove all that are due. */
   private static final int ALL_EXPIRED = Integer.MAX_VALUE;
 
   /** The number of expired entries that a thread removes before it releases the lock. */
@@ -541,9 +542,9 @@ public final class EntryStore<K, V> {
     if (entry.weight() == 1) {
       return true;
     }
-    long room = maximum - entry.weight();
-    while (weight > room && expire(now, 1) > 0) {}
-    return weight <= room || order.admits(entry, weight - room);
+    long maxOtherWeight = maximum - entry.weight();
+    while (weight > maxOtherWeight && expire(now, 1) > 0) {}
+    return weight <= maxOtherWeight || order.admits(entry, weight - maxOtherWeight);
   }
 
   /**
@@ -606,6 +607,7 @@ public final class EntryStore<K, V> {
         break;
       }
       if (isPinned(entry)) {
+        // Note that the entry has left the timer wheel, so that unpin() schedules it again.
         pinned.put(entry, true);
         continue;
       }

@@ -96,8 +96,8 @@ public final class RequestCounts {
   }
 
   public long hits() {
-    Shared all = shared;
-    long sum = all == null ? 0 : all.hits.sum();
+    Shared sharedCounts = shared;
+    long sum = sharedCounts == null ? 0 : sharedCounts.hits.sum();
     for (int i = 0; i < CELL_COUNT; i++) {
       Cell cell = cell(i);
       sum += cell == null ? 0 : (long) HITS.getOpaque(cell);
@@ -106,8 +106,8 @@ public final class RequestCounts {
   }
 
   public long misses() {
-    Shared all = shared;
-    long sum = all == null ? 0 : all.misses.sum();
+    Shared sharedCounts = shared;
+    long sum = sharedCounts == null ? 0 : sharedCounts.misses.sum();
     for (int i = 0; i < CELL_COUNT; i++) {
       Cell cell = cell(i);
       sum += cell == null ? 0 : (long) MISSES.getOpaque(cell);

@@ -27,7 +27,13 @@ public abstract class ClockNode<N extends ClockNode<N>> {
   /** The highest count of uses. */
   public static final int MAX_USES = 3;
 
+  /** The bits of {@link #hashAndUses} that hold the use count. */
   private static final int USES = 0x7F;
+
+  /**
+   * The bit that marks an entry as <em>watched</em>: its key is in the sample of the {@link
+   * WindowSizeTuner}, so every use has to be reported.
+   */
   private static final int WATCHED = 0x80;
 
   private int hashAndUses;

@@ -39,8 +39,12 @@ public final class FrequencySketch {
   /** The value at which a 4-bit counter saturates, and also the mask of one counter. */
   static final int MAX_COUNT = 15;
 
+  /** The lowest bit of each 4-bit counter. */
   private static final long ONE_IN_EACH = 0x1111_1111_1111_1111L;
+
+  /** Clears the bit that a right shift moves into each counter from its neighbor. */
   private static final long HALF_MASK = 0x7777_7777_7777_7777L;
+
   private static final int SAMPLES_PER_ENTRY = 10;
 
   private final int bytesPerEntry;
@@ -157,14 +161,14 @@ public final class FrequencySketch {
   }
 
   private void halve() {
-    long lost = 0;
+    long oddCounters = 0;
     for (int i = 0; i < table.length; i++) {
-      lost += Long.bitCount(table[i] & ONE_IN_EACH);
+      oddCounters += Long.bitCount(table[i] & ONE_IN_EACH);
       table[i] = table[i] >>> 1 & HALF_MASK;
     }
     // Halving an odd counter loses an additional half. A count increments at most four counters, so
     // a fourth of the odd ones never exceeds the number of counts.
-    counted = Math.max(0, counted - lost / COUNTERS) / 2; // may be negative after fadeFaster
+    counted = Math.max(0, counted - oddCounters / COUNTERS) / 2; // may be negative after fadeFaster
   }
 
   private void grow() {

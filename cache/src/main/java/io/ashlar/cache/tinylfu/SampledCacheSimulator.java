@@ -73,7 +73,7 @@ final class SampledCacheSimulator {
 
   /** Evicts an entry and returns it, or null if there is none. */
   private @Nullable Node evict() {
-    Node victim = clocks.evict(1);
+    Node victim = clocks.evict(/* newcomer= */ 1);
     if (victim == null) {
       return null;
     }

@@ -41,10 +41,11 @@ import org.jspecify.annotations.Nullable;
  *
  * If old keys return (loops, scans), a window of 1% is best. If new keys are popular for a while,
  * one of 50 or 80% is best. No fixed size is good everywhere. {@link WindowSizeTuner} determines
- * which one would have had the most hits recently, and the window moves there in small steps. No
- * entries are moved at that time. If the window is too large, its candidates enter main's free
- * space without a contest. If it is too small, it grows, because main gives up victims without a
- * contest.
+ * which size would have had the most hits recently, and the window moves there in small steps. No
+ * entries are moved at that time. Normally a candidate enters main only by winning a
+ * <em>contest</em>, the comparison of frequencies described above. If the window is too large, its
+ * candidates enter main's free space without a contest. If it is too small, it grows, because main
+ * gives up victims without a contest.
  *
  * <h2>Cost</h2>
  *
@@ -73,6 +74,8 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   private static final int SKETCH_BYTES_PER_ENTRY = 4;
   private static final int WARM_FREQUENCY = 6;
   private static final int RANDOM_ADMISSION_ONE_IN = 128;
+
+  /** The number of removed entries that may stay in the queues before removals clean up. */
   private static final int CLEANUP_THRESHOLD = 32;
 
   /**
@@ -111,7 +114,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   private long windowTarget;
 
   /** The number of removed entries whose nodes are still in the queues. */
-  private long gone;
+  private long removedNodes;
 
   /** Whether the next removal cleans the window, not main. */
   private boolean cleansWindow;
@@ -128,7 +131,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    * @param seed the seed for the few random decisions
    */
   public TinyLfuClocks(long maximum, long seed) {
-    this(maximum, seed, Double.NaN);
+    this(maximum, seed, /* fixedShare= */ Double.NaN);
   }
 
   /**
@@ -195,10 +198,10 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
 
   /** Records that an entry was removed. Its {@link ClockNode#isGone} already returns true. */
   public void removed() {
-    gone++;
-    if (gone > CLEANUP_THRESHOLD) {
+    removedNodes++;
+    if (removedNodes > CLEANUP_THRESHOLD) {
       ClockQueue<N> queue = cleansWindow ? window : main;
-      gone -= queue.clean(CLEANUP_BATCH);
+      removedNodes -= queue.clean(CLEANUP_BATCH);
       if (queue.isCleanCursorAtStart()) {
         cleansWindow = !cleansWindow;
       }
@@ -224,7 +227,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   public void clear() {
     window.clear();
     main.clear();
-    gone = 0;
+    removedNodes = 0;
   }
 
   /**
@@ -241,12 +244,14 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     if (newcomer.weight() <= windowTarget || requests == FrequencySketch.MAX_COUNT) {
       return true; // a count at the limit may stand for any number of requests
     }
-    int worth = requests - 1 + newcomer.uses();
+    // The newcomer's requests, minus the requests for the entries that it would displace. The first
+    // request for each key does not count, and neither does the first displaced entry.
+    int requestLead = requests - 1 + newcomer.uses();
     boolean first = true;
-    long left = missing;
+    long weightToFree = missing;
     ClockQueue<N> queue = window; // Its entries have to leave first, because the newcomer fills it.
     N node = queue.oldest();
-    while (worth >= 0 && left > 0) {
+    while (requestLead >= 0 && weightToFree > 0) {
       if (node == null) {
         if (queue == main) {
           break;
@@ -255,14 +260,14 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
         node = queue.oldest();
       } else {
         if (!node.isGone()) {
-          left -= node.weight();
-          worth -= first ? 0 : Math.max(0, sketch.frequency(node.hash()) - 1) + node.uses();
+          weightToFree -= node.weight();
+          requestLead -= first ? 0 : Math.max(0, sketch.frequency(node.hash()) - 1) + node.uses();
           first = false;
         }
         node = node.link;
       }
     }
-    return worth >= 0;
+    return requestLead >= 0;
   }
 
   /**
@@ -329,8 +334,8 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
    */
   private int requestsOfVictims(N victim, N candidate, int enough, long mainTarget) {
     int requests = sketch.frequency(victim.hash()) + victim.uses();
-    long room = Math.max(0, mainTarget - main.weight());
-    long missing = (long) candidate.weight() - victim.weight() - room;
+    long freeWeight = Math.max(0, mainTarget - main.weight());
+    long missing = (long) candidate.weight() - victim.weight() - freeWeight;
     N next = victim.link;
     while (next != null && missing > 0 && requests < enough && --stepsLeft > 0) {
       if (!next.isGone()) {
@@ -352,7 +357,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
     while (node != null) {
       if (node.isGone()) {
         queue.removeOldest(node);
-        gone--;
+        removedNodes--;
       } else {
         int uses = node.uses();
         if (uses == 0 || --stepsLeft < 0) {
@@ -419,7 +424,7 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
   }
 
   private long liveCount() {
-    return window.count() + main.count() - gone;
+    return window.count() + main.count() - removedNodes;
   }
 
   /**
@@ -454,10 +459,10 @@ public final class TinyLfuClocks<N extends ClockNode<N>> {
         }
       }
     }
-    if (found != live || weight != liveWeight || dead != gone) {
+    if (found != live || weight != liveWeight || dead != removedNodes) {
       throw new IllegalStateException(
           "queued=%d of %d, weight=%d of %d, gone=%d of %d"
-              .formatted(found, live, weight, liveWeight, dead, gone));
+              .formatted(found, live, weight, liveWeight, dead, removedNodes));
     }
   }
 }

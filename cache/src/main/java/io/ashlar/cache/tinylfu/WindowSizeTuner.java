@@ -37,10 +37,11 @@ import java.lang.invoke.VarHandle;
  *
  * <h2>Cost</h2>
  *
- * Each trial holds between 64 and 128 keys, whatever the size of the cache, so at most one key in
- * eight is in the sample. A key requested twice in a row counts as a hit in every trial and is
- * passed to none, so a very popular key in the sample costs hardly more than any other. A thread
- * that finds another one using the trials skips them, so no thread ever waits.
+ * Each trial holds between 64 and 128 keys, however large the cache is. At most one key in eight is
+ * in the sample, so the trials of a cache with fewer than 512 entries are smaller. If a key is
+ * requested twice in a row, the second request would be a hit in every trial, so it is not passed
+ * to them. A very popular key in the sample therefore costs hardly more than any other. A thread
+ * that finds another thread using the trials skips them, so no thread ever waits.
  *
  * <p>The sample is selected by differently mixed hash bits than those used by tables and sketches.
  * Otherwise it would consist of the keys in certain buckets.
@@ -49,9 +50,14 @@ final class WindowSizeTuner {
   /** The smallest cache for which trials are worthwhile. */
   static final long MIN_ENTRIES = 256;
 
+  /** The window size of each trial, as a fraction of its capacity. */
   private static final double[] SHARES = {0.01, 0.05, 0.2, 0.5, 0.8};
+
   private static final int TRIAL_ENTRIES = 64;
+
+  /** The lowest {@link #sampleShift}: at most one key in eight is sampled. */
   private static final int MIN_SHIFT = 3;
+
   private static final int PERIOD = 3;
   private static final double STEP = 0.2;
   private static final double NOISE = 1.0;
@@ -68,7 +74,10 @@ final class WindowSizeTuner {
 
   private final SampledCacheSimulator[] trials = new SampledCacheSimulator[SHARES.length];
   private final long cacheEntries;
+
+  /** One key in 2<sup>sampleShift</sup> is sampled. */
   private final int sampleShift;
+
   private final int period;
 
   /** Whether a thread is using the trials. The fields below belong to the thread that set this. */
@@ -77,14 +86,14 @@ final class WindowSizeTuner {
   private int requests;
   private double share;
 
-  /** The result, read by the thread that makes room. */
+  /** A copy of {@link #share} for the thread that evicts entries. */
   private volatile double publishedShare;
 
   /**
-   * The last key passed to the trials. Also read without owning them, which may save the attempt to
-   * acquire them.
+   * The last key that was passed to the trials. A thread reads it before it sets {@link #busy}, so
+   * that a repeated request needs no compare-and-set.
    */
-  private int last;
+  private int lastKey;
 
   /**
    * Creates the trials.
@@ -118,11 +127,11 @@ final class WindowSizeTuner {
   /** Passes a request for a sampled key to the trials, unless another thread is using them. */
   void request(int hash) {
     int key = hash & ClockNode.HASH_BITS;
-    if (key == last || !BUSY.compareAndSet(this, false, true)) {
+    if (key == lastKey || !BUSY.compareAndSet(this, false, true)) {
       return;
     }
     try {
-      last = key;
+      lastKey = key;
       for (SampledCacheSimulator trial : trials) {
         trial.request(key);
       }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@code Caching} finds this provider by itself. If there are others, select it by name: {@code
- * Caching.getCachingProvider("io.ashlar.cache.jcache.AshlarCachingProvider")}. *
+ * Caching.getCachingProvider("io.ashlar.cache.jcache.AshlarCachingProvider")}.
  *
  * <p>JSR-107 has no way to limit a cache's size, so a manager reads limits from a properties file
  * in UTF-8. Its URI names that file if it ends with {@code .properties}, or has the scheme {@code
@@ -114,23 +114,26 @@ public final class AshlarCachingProvider implements CachingProvider {
     close(manager -> uri.equals(manager.getURI()) && classLoader.equals(manager.getClassLoader()));
   }
 
-  private void close(Predicate<JCacheManager> which) {
+  private void close(Predicate<JCacheManager> filter) {
     List<JCacheManager> closing;
     lock.lock();
     try {
-      closing = managers.values().stream().flatMap(some -> some.values().stream()).toList();
+      closing =
+          managers.values().stream()
+              .flatMap(managersByUri -> managersByUri.values().stream())
+              .toList();
     } finally {
       lock.unlock();
     }
-    closing.stream().filter(which).forEach(JCacheManager::close);
+    closing.stream().filter(filter).forEach(JCacheManager::close);
   }
 
   void forget(JCacheManager manager) {
     lock.lock();
     try {
-      Map<URI, JCacheManager> some = managers.get(manager.getClassLoader());
-      if (some != null) {
-        some.remove(manager.getURI(), manager);
+      Map<URI, JCacheManager> managersByUri = managers.get(manager.getClassLoader());
+      if (managersByUri != null) {
+        managersByUri.remove(manager.getURI(), manager);
       }
     } finally {
       lock.unlock();

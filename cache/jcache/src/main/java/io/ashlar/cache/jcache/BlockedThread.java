@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Loads detect their own cycles; this graph finds those that include a key lock.
  */
 final class BlockedThread {
-  private static final Map<Thread, BlockedThread> ALL = new ConcurrentHashMap<>();
-  private static final Object CHOOSING_VICTIM = new Object();
+  private static final Map<Thread, BlockedThread> BY_THREAD = new ConcurrentHashMap<>();
+  private static final Object VICTIM_SELECTION_LOCK = new Object();
 
   private final Blocker blocker;
 
@@ -28,13 +28,13 @@ final class BlockedThread {
    */
   static BlockedThread begin(Blocker blocker) {
     BlockedThread blocked = new BlockedThread(blocker);
-    ALL.put(Thread.currentThread(), blocked);
+    BY_THREAD.put(Thread.currentThread(), blocked);
     return blocked;
   }
 
   /** Records that the wait is over. */
   void end() {
-    ALL.remove(Thread.currentThread(), this);
+    BY_THREAD.remove(Thread.currentThread(), this);
   }
 
   /**
@@ -46,8 +46,9 @@ final class BlockedThread {
     if (cycle.isEmpty()) {
       return false;
     }
-    synchronized (CHOOSING_VICTIM) {
-      // The edges were read one after another. Finding them again proves that they coexist.
+    synchronized (VICTIM_SELECTION_LOCK) {
+      // The edges were read one after another. Finding the same cycle again proves that they all
+      // exist at the same time.
       if (!cycle.equals(findCycle())) {
         return false;
       }
@@ -62,7 +63,7 @@ final class BlockedThread {
     while (next != null && !path.contains(next)) {
       path.add(next);
       Thread thread = next.blocker.thread();
-      next = thread == null ? null : ALL.get(thread);
+      next = thread == null ? null : BY_THREAD.get(thread);
     }
     return equals(next) ? path : List.of();
   }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 record CacheLimits(
     long maximumSize, @Nullable Duration expireAfterWrite, @Nullable Duration expireAfterAccess) {
   /**
-   * Shortens the lifetime that an expiry policy has chosen to what is left of the time after the
-   * write.
+   * Returns the lifetime that the expiry policy has chosen, capped at the remainder of {@code
+   * expireAfterWrite}.
    */
-  Duration cap(ExpiringValue<?> held) {
+  Duration cap(ExpiringValue<?> stored) {
     if (expireAfterWrite == null) {
-      return held.lifetime();
+      return stored.lifetime();
     }
-    Duration left = expireAfterWrite.minusNanos(System.nanoTime() - held.writtenNanos());
-    return held.lifetime().compareTo(left) < 0 ? held.lifetime() : left;
+    Duration left = expireAfterWrite.minusNanos(System.nanoTime() - stored.writtenNanos());
+    return stored.lifetime().compareTo(left) < 0 ? stored.lifetime() : left;
   }
 }

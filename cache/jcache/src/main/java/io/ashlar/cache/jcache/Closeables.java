@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 final class Closeables {
   private Closeables() {}
 
-  static void of(@Nullable Object... made) {
-    for (Object closing : made) {
+  static void closeAll(@Nullable Object... objects) {
+    for (Object object : objects) {
       try {
-        if (closing instanceof Closeable closeable) {
+        if (object instanceof Closeable closeable) {
           closeable.close();
         }
       } catch (Exception e) {
         System.getLogger(Closeables.class.getName())
-            .log(System.Logger.Level.WARNING, "Cannot close " + closing, e);
+            .log(System.Logger.Level.WARNING, "Cannot close " + object, e);
       }
     }
   }

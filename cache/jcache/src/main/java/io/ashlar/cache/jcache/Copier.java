@@ -15,7 +15,7 @@ import javax.cache.CacheException;
  * loader of the manager. Immutable objects of common types are not copied.
  */
 final class Copier implements UnaryOperator<Object> {
-  private static final Set<Class<?>> UNCHANGEABLE =
+  private static final Set<Class<?>> IMMUTABLE_TYPES =
       Set.of(
           String.class,
           Long.class,
@@ -35,7 +35,7 @@ final class Copier implements UnaryOperator<Object> {
 
   @Override
   public Object apply(Object original) {
-    if (UNCHANGEABLE.contains(original.getClass())) {
+    if (IMMUTABLE_TYPES.contains(original.getClass())) {
       return original;
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

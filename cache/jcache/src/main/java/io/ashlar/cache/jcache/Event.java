@@ -36,13 +36,13 @@ final class Event<K, V> extends CacheEntryEvent<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null where there is none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if there is no such value
   public V getValue() {
     return value;
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null where there is none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if there is no such value
   public V getOldValue() {
     return oldValue;
   }

@@ -23,6 +23,7 @@ final class EventDispatcher<K> {
   /** The deliveries of this thread's outermost operation, in any cache. */
   private static final ThreadLocal<@Nullable List<Delivery>> PENDING = new ThreadLocal<>();
 
+  /** The delivery whose listeners this thread is calling, if any. */
   private static final ThreadLocal<@Nullable Delivery> DELIVERING = new ThreadLocal<>();
 
   /** The last delivery of each key that has one in progress. */
@@ -33,7 +34,8 @@ final class EventDispatcher<K> {
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
     /**
-     * The next delivery, if it was left to this one's thread. This one itself once it has ended.
+     * The next delivery, if it was handed over to the thread that runs this one. Once this delivery
+     * has ended, the field refers to the delivery itself, which prevents a later handover.
      */
     private final AtomicReference<@Nullable Delivery> successor = new AtomicReference<>();
 
@@ -97,7 +99,10 @@ final class EventDispatcher<K> {
     }
   }
 
-  /** Runs all deliveries, because later ones wait for them, and then throws the first failure. */
+  /**
+   * Runs all deliveries even after a failure because later deliveries wait for them, and then
+   * throws the first failure.
+   */
   private static void deliver(List<Delivery> deliveries) {
     Throwable first = null;
     for (Delivery delivery : deliveries) {

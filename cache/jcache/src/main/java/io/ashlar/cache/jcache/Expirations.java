@@ -19,25 +19,26 @@ final class Expirations {
   }
 
   void close() {
-    Closeables.of(policy);
+    Closeables.closeAll(policy);
   }
 
-  Duration ofNew() {
-    Duration lifetime = ask(policy::getExpiryForCreation);
+  Duration afterCreation() {
+    Duration lifetime = queryPolicy(policy::getExpiryForCreation);
     return lifetime == null ? FOREVER : lifetime;
   }
 
   /** Returns the time to live after an update, or null to keep the current expiration time. */
   @Nullable Duration afterUpdate() {
-    return ask(policy::getExpiryForUpdate);
+    return queryPolicy(policy::getExpiryForUpdate);
   }
 
   /** Returns the time to live after an access, or null to keep the current expiration time. */
-  @Nullable Duration afterUse() {
-    return ask(policy::getExpiryForAccess);
+  @Nullable Duration afterAccess() {
+    return queryPolicy(policy::getExpiryForAccess);
   }
 
-  private static @Nullable Duration ask(Supplier<javax.cache.expiry.@Nullable Duration> getter) {
+  private static @Nullable Duration queryPolicy(
+      Supplier<javax.cache.expiry.@Nullable Duration> getter) {
     javax.cache.expiry.Duration duration;
     try {
       duration = getter.get();

@@ -83,18 +83,18 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   @SuppressWarnings("NullAway") // JSR-107 returns null for an absent key
   public V get(K key) {
-    long start = begin(key);
-    V value = find(key, start);
+    long startNanos = begin(key);
+    V value = find(key, startNanos);
     return value == null && loaderWriter.readsThrough() ? loadOnce(key) : value;
   }
 
-  private @Nullable V find(K key, long start) {
+  private @Nullable V find(K key, long startNanos) {
     return slots.reading(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           V value = slot.value();
-          slot.use();
+          slot.recordAccess();
           return value;
         });
   }
@@ -102,7 +102,7 @@ final class JCache<K, V> implements Cache<K, V> {
   /** Loads a missing value, or waits for another thread that is loading it. */
   @SuppressWarnings("NullAway") // a loader may return null, which is not stored
   private @Nullable V loadOnce(K key) {
-    return slots.share(
+    return slots.loadShared(
         key,
         missing ->
             slots.loading(
@@ -116,11 +116,11 @@ final class JCache<K, V> implements Cache<K, V> {
 
   @Override
   public Map<K, V> getAll(Set<? extends K> keys) {
-    long start = beginAll(keys);
+    long startNanos = beginAll(keys);
     Map<K, V> found = new HashMap<>();
     Set<K> missing = new HashSet<>();
     for (K key : keys) {
-      V value = find(key, start);
+      V value = find(key, startNanos);
       if (value == null) {
         missing.add(key);
       } else {
@@ -191,7 +191,7 @@ final class JCache<K, V> implements Cache<K, V> {
       return;
     }
     if (replaceExisting) {
-      slots.with(
+      slots.withLock(
           key,
           slot -> {
             slot.setLoaded(value, load);
@@ -210,49 +210,49 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   /** Calls the writer and then sets the value. Returns whether the value was stored. */
-  private boolean writeAndSet(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
+  private boolean writeAndSet(JCacheEntryStore<K, V>.Slot slot, V value, long startNanos) {
     loaderWriter.write(slot.key, value);
-    return setInCache(slot, value, start);
+    return setInCache(slot, value, startNanos);
   }
 
-  private boolean setInCache(JCacheEntryStore<K, V>.Slot slot, V value, long start) {
+  private boolean setInCache(JCacheEntryStore<K, V>.Slot slot, V value, long startNanos) {
     boolean stored = slot.set(value);
     if (stored) {
-      statistics.put(start);
+      statistics.recordPut(startNanos);
     }
     return stored;
   }
 
   /** Calls the writer and then removes the entry. Returns whether there was one. */
-  private boolean deleteAndRemove(JCacheEntryStore<K, V>.Slot slot, long start) {
+  private boolean deleteAndRemove(JCacheEntryStore<K, V>.Slot slot, long startNanos) {
     loaderWriter.delete(slot.key);
-    return removeFromCache(slot, start);
+    return removeFromCache(slot, startNanos);
   }
 
-  private boolean removeFromCache(JCacheEntryStore<K, V>.Slot slot, long start) {
+  private boolean removeFromCache(JCacheEntryStore<K, V>.Slot slot, long startNanos) {
     boolean removed = slot.remove();
     if (removed) {
-      statistics.removed(start);
+      statistics.recordRemoval(startNanos);
     }
     return removed;
   }
 
   @Override
   public void put(K key, V value) {
-    long start = begin(key, value);
-    slots.with(key, slot -> writeAndSet(slot, value, start));
+    long startNanos = begin(key, value);
+    slots.withLock(key, slot -> writeAndSet(slot, value, startNanos));
   }
 
   @Override
   @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndPut(K key, V value) {
-    long start = begin(key, value);
-    return slots.with(
+    long startNanos = begin(key, value);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           V old = slot.value();
-          writeAndSet(slot, value, start);
+          writeAndSet(slot, value, startNanos);
           return old;
         });
   }
@@ -261,13 +261,14 @@ final class JCache<K, V> implements Cache<K, V> {
   public void putAll(Map<? extends K, ? extends V> map) {
     requireOpen();
     beginAll(map.values());
-    long start = beginAll(map.keySet());
+    long startNanos = beginAll(map.keySet());
     Map<K, V> entries = new LinkedHashMap<>(map);
     changeAll(
         entries.keySet(),
         () -> {
           CacheException failure = loaderWriter.writeAll(entries);
-          entries.forEach((key, value) -> slots.with(key, slot -> setInCache(slot, value, start)));
+          entries.forEach(
+              (key, value) -> slots.withLock(key, slot -> setInCache(slot, value, startNanos)));
           return failure;
         });
   }
@@ -279,7 +280,9 @@ final class JCache<K, V> implements Cache<K, V> {
    */
   private void changeAll(Set<K> keys, Supplier<@Nullable CacheException> change) {
     CacheException failure =
-        settings.isWriteThrough() ? slots.withAll(keys, change) : EventDispatcher.deferring(change);
+        settings.isWriteThrough()
+            ? slots.withLocks(keys, change)
+            : EventDispatcher.deferring(change);
     if (failure != null) {
       throw failure;
     }
@@ -287,32 +290,32 @@ final class JCache<K, V> implements Cache<K, V> {
 
   @Override
   public boolean putIfAbsent(K key, V value) {
-    long start = begin(key, value);
-    return slots.with(
+    long startNanos = begin(key, value);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
-          return !slot.isPresent() && writeAndSet(slot, value, start);
+          statistics.recordGet(slot.isPresent(), startNanos);
+          return !slot.isPresent() && writeAndSet(slot, value, startNanos);
         });
   }
 
   @Override
   public boolean remove(K key) {
-    long start = begin(key);
-    return slots.with(key, slot -> deleteAndRemove(slot, start));
+    long startNanos = begin(key);
+    return slots.withLock(key, slot -> deleteAndRemove(slot, startNanos));
   }
 
   @Override
   public boolean remove(K key, V oldValue) {
-    long start = begin(key, oldValue);
-    return slots.with(
+    long startNanos = begin(key, oldValue);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           if (slot.holds(oldValue)) {
-            return deleteAndRemove(slot, start);
+            return deleteAndRemove(slot, startNanos);
           }
-          slot.use();
+          slot.recordAccess();
           return false;
         });
   }
@@ -320,29 +323,29 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndRemove(K key) {
-    long start = begin(key);
-    return slots.with(
+    long startNanos = begin(key);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           V old = slot.value();
-          deleteAndRemove(slot, start);
+          deleteAndRemove(slot, startNanos);
           return old;
         });
   }
 
   @Override
   public boolean replace(K key, V oldValue, V newValue) {
-    long start = begin(key, oldValue, newValue);
-    return slots.with(
+    long startNanos = begin(key, oldValue, newValue);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           if (slot.holds(oldValue)) {
-            writeAndSet(slot, newValue, start);
+            writeAndSet(slot, newValue, startNanos);
             return true;
           }
-          slot.use();
+          slot.recordAccess();
           return false;
         });
   }
@@ -355,14 +358,14 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   @SuppressWarnings("NullAway") // JSR-107 returns null if the key was absent
   public V getAndReplace(K key, V value) {
-    long start = begin(key, value);
-    return slots.with(
+    long startNanos = begin(key, value);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           V old = slot.value();
           if (old != null) {
-            writeAndSet(slot, value, start);
+            writeAndSet(slot, value, startNanos);
           }
           return old;
         });
@@ -370,13 +373,13 @@ final class JCache<K, V> implements Cache<K, V> {
 
   @Override
   public void removeAll(Set<? extends K> keys) {
-    long start = beginAll(keys);
+    long startNanos = beginAll(keys);
     Set<K> removable = new HashSet<>(keys);
     changeAll(
         removable,
         () -> {
           CacheException failure = loaderWriter.deleteAll(removable);
-          removable.forEach(key -> slots.with(key, slot -> removeFromCache(slot, start)));
+          removable.forEach(key -> slots.withLock(key, slot -> removeFromCache(slot, startNanos)));
           return failure;
         });
   }
@@ -397,16 +400,16 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   @SuppressWarnings("NullAway") // the processor may return null
   public <T> T invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
-    long start = begin(key, processor);
-    return slots.with(
+    long startNanos = begin(key, processor);
+    return slots.withLock(
         key,
         slot -> {
-          statistics.recordGet(slot.isPresent(), start);
+          statistics.recordGet(slot.isPresent(), startNanos);
           if (slot.isPresent() || !loaderWriter.readsThrough()) {
-            return process(slot, processor, arguments, start, null);
+            return process(slot, processor, arguments, startNanos, null);
           }
           return slots.loading(
-              Set.of(key), load -> process(slot, processor, arguments, start, load));
+              Set.of(key), load -> process(slot, processor, arguments, startNanos, load));
         });
   }
 
@@ -415,7 +418,7 @@ final class JCache<K, V> implements Cache<K, V> {
       JCacheEntryStore<K, V>.Slot slot,
       EntryProcessor<K, V, T> processor,
       Object[] arguments,
-      long start,
+      long startNanos,
       LoadRegistry.@Nullable Load<K> load) {
     ProcessedEntry<K, V> entry = new ProcessedEntry<>(slot.key, slot.value(), loaderWriter, slots);
     T result;
@@ -428,11 +431,11 @@ final class JCache<K, V> implements Cache<K, V> {
     }
     V value = entry.value();
     if (entry.change() == Change.REMOVED) {
-      deleteAndRemove(slot, start);
+      deleteAndRemove(slot, startNanos);
     } else if (entry.change() == Change.READ) {
-      slot.use();
+      slot.recordAccess();
     } else if (value != null && entry.change() == Change.SET) {
-      writeAndSet(slot, value, start);
+      writeAndSet(slot, value, startNanos);
     } else if (value != null && entry.change() == Change.LOADED) {
       slot.setLoaded(value, Objects.requireNonNull(load));
     }
@@ -482,18 +485,18 @@ final class JCache<K, V> implements Cache<K, V> {
 
       @Override
       public Entry<K, V> next() {
-        long start = begin();
+        long startNanos = begin();
         if (!hasNext()) {
           throw new NoSuchElementException();
         }
         Entry<K, V> current = Objects.requireNonNull(next);
-        slots.with(
+        slots.withLock(
             current.getKey(),
             slot -> {
-              slot.use();
+              slot.recordAccess();
               return null;
             });
-        statistics.recordGet(true, start);
+        statistics.recordGet(true, startNanos);
         last = current;
         next = null;
         return current;
@@ -556,7 +559,10 @@ final class JCache<K, V> implements Cache<K, V> {
     }
   }
 
-  /** Releases the entries and resources. This alone closes a cache that was never published. */
+  /**
+   * Releases the entries and resources. For a cache that the manager never registered, this is all
+   * that closing requires.
+   */
   void discard() {
     closed = true;
     slots.entries().invalidateAll();

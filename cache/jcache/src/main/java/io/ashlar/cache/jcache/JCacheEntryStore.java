@@ -40,8 +40,9 @@ final class JCacheEntryStore<K, V> {
   private final EventDispatcher<K> dispatcher = new EventDispatcher<>();
 
   /**
-   * Any access to the entries may remove expired ones of other keys. If a listener wants to know,
-   * this lock is held until their events are queued, so that no later change overtakes them.
+   * Any access to the entries may remove expired ones of other keys. If there is an expiration
+   * listener, this lock is held until the expiration events are queued, so that no later change
+   * overtakes them.
    */
   private final ReentrantLock expirationLock = new ReentrantLock();
 
@@ -61,9 +62,9 @@ final class JCacheEntryStore<K, V> {
   private final Map<K, Thread> loadingThreads = new ConcurrentHashMap<>();
 
   /**
-   * The calls of {@link #clear}, which locks no keys. An operation that overlaps such a call
-   * removes what it has stored, as if it had come first. Otherwise it could bring back a cleared
-   * value.
+   * Counts the calls of {@link #clear}, which locks no keys. An operation that overlaps such a call
+   * removes the value that it has stored, as if the operation had run before the clear. Otherwise
+   * it could bring back a cleared value.
    */
   private final AtomicLong clearsBegun = new AtomicLong();
 
@@ -84,8 +85,8 @@ final class JCacheEntryStore<K, V> {
         Cache.builder()
             .name(owner.getName())
             .maximumSize(limits.maximumSize())
-            .timeToLive((K key, ExpiringValue<V> held) -> limits.cap(held))
-            .removalListener(this::removed);
+            .timeToLive((K key, ExpiringValue<V> stored) -> limits.cap(stored))
+            .removalListener(this::onRemoval);
     Optional.ofNullable(limits.expireAfterAccess()).ifPresent(builder::expireAfterAccess);
     this.entries = builder.build();
   }
@@ -98,7 +99,7 @@ final class JCacheEntryStore<K, V> {
   /** Removes all entries without notifying listeners. */
   void clear() {
     supersedeLoads();
-    change(() -> {
+    runInEventOrder(() -> {
       clearsBegun.incrementAndGet();
       try {
         entries.invalidateAll();
@@ -116,11 +117,12 @@ final class JCacheEntryStore<K, V> {
 
   /** Returns a copy of the keys. */
   Set<K> keys() {
-    return access(() -> new HashSet<>(entries.asMap().keySet()));
+    return callInEventOrder(() -> new HashSet<>(entries.asMap().keySet()));
   }
 
-  private <T extends @Nullable Object> T access(Supplier<T> action) {
-    if (!listeners.want(EventType.EXPIRED)) {
+  /** Runs an action on the entries, holding {@link #expirationLock} if that is needed. */
+  private <T extends @Nullable Object> T callInEventOrder(Supplier<T> action) {
+    if (!listeners.anyWants(EventType.EXPIRED)) {
       return action.get();
     }
     return EventDispatcher.deferring(() -> {
@@ -133,14 +135,14 @@ final class JCacheEntryStore<K, V> {
     });
   }
 
-  private void change(Runnable action) {
-    access(() -> {
+  private void runInEventOrder(Runnable action) {
+    callInEventOrder(() -> {
       action.run();
       return true;
     });
   }
 
-  /** Runs a load, which may set what it finds by {@link Slot#setLoaded}. */
+  /** Registers and runs a load, which may store its results with {@link Slot#setLoaded}. */
   <T extends @Nullable Object> T loading(
       Collection<? extends K> keys, Function<LoadRegistry.Load<K>, T> load) {
     LoadRegistry.Load<K> open = loads.begin(keys);
@@ -151,19 +153,19 @@ final class JCacheEntryStore<K, V> {
     }
   }
 
-  private void removed(K key, ExpiringValue<V> held, RemovalCause cause) {
+  private void onRemoval(K key, ExpiringValue<V> stored, RemovalCause cause) {
     if (cause == RemovalCause.EXPIRED) {
       enqueue(
           key,
           () -> {
             try {
-              listeners.tell(event(EventType.EXPIRED, key, held.value(), held.value()));
+              listeners.deliver(event(EventType.EXPIRED, key, stored.value(), stored.value()));
             } catch (RuntimeException e) {
               Listeners.log(e); // The operation that noticed the expiry has not caused it.
             }
           });
     } else if (cause == RemovalCause.SIZE) {
-      owner.statistics().evicted();
+      owner.statistics().recordEviction();
     }
   }
 
@@ -175,7 +177,7 @@ final class JCacheEntryStore<K, V> {
 
   /** Returns null if no listener wants the event, which saves copying its values. */
   private @Nullable Event<K, V> eventIfWanted(EventType type, K key, V value, @Nullable V old) {
-    return listeners.want(type) ? event(type, key, value, old) : null;
+    return listeners.anyWants(type) ? event(type, key, value, old) : null;
   }
 
   private Event<K, V> event(EventType type, K key, @Nullable V value, @Nullable V old) {
@@ -192,7 +194,7 @@ final class JCacheEntryStore<K, V> {
   }
 
   /** Runs an operation on a key while no other thread can change it. */
-  <T extends @Nullable Object> T with(K key, Function<Slot, T> operation) {
+  <T extends @Nullable Object> T withLock(K key, Function<Slot, T> operation) {
     return EventDispatcher.deferring(() -> {
       locks.acquire(key);
       return applyAndRelease(key, operation);
@@ -237,7 +239,7 @@ final class JCacheEntryStore<K, V> {
   }
 
   /** Runs an operation while no other thread can change any of some keys. */
-  <T extends @Nullable Object> T withAll(Collection<K> keys, Supplier<T> operation) {
+  <T extends @Nullable Object> T withLocks(Collection<K> keys, Supplier<T> operation) {
     return EventDispatcher.deferring(() -> {
       List<K> locked = List.copyOf(keys);
       locks.acquireAll(locked);
@@ -253,11 +255,14 @@ final class JCacheEntryStore<K, V> {
    * Runs the load of a key, or joins one that began after the key's last change. Each caller gets
    * its own copy.
    */
-  @Nullable V share(K key, CacheLoader<K, V> load) {
+  @Nullable V loadShared(K key, CacheLoader<K, V> load) {
     return copyOrNull(EventDispatcher.deferring(() -> joinOrRun(key, load)));
   }
 
-  /** A thread that joins a load may hold a key lock which that load needs. */
+  /**
+   * Runs or joins a load. The wait is recorded for deadlock detection, because a thread that joins
+   * a load may hold a key lock which that load needs.
+   */
   private V joinOrRun(K key, CacheLoader<K, V> load) {
     Thread self = Thread.currentThread();
     BlockedThread blocked = BlockedThread.begin(() -> loadingThreads.get(key));
@@ -278,17 +283,17 @@ final class JCacheEntryStore<K, V> {
     }
   }
 
-  private void changed(K key) {
+  private void supersedeLoadsOf(K key) {
     loads.changed(key);
     sharedLoads.invalidate(key);
   }
 
   private @Nullable ExpiringValue<V> find(K key) {
-    ExpiringValue<V> held = entries.getIfPresent(key);
-    if (held == null && listeners.want(EventType.EXPIRED)) {
+    ExpiringValue<V> stored = entries.getIfPresent(key);
+    if (stored == null && listeners.anyWants(EventType.EXPIRED)) {
       entries.size(); // removes expired entries, perhaps this one, and notifies the listeners
     }
-    return held;
+    return stored;
   }
 
   /** Gives one operation access to the entry of a key. */
@@ -297,36 +302,37 @@ final class JCacheEntryStore<K, V> {
     private final boolean locked;
     private final @Nullable Slot enclosing;
     private final long earlierClears = clearsEnded.get();
-    private @Nullable ExpiringValue<V> held;
+    private @Nullable ExpiringValue<V> stored;
 
     private Slot(K key, boolean locked, @Nullable Slot enclosing) {
       this.enclosing = enclosing;
       this.locked = locked;
       this.key = key;
       if (locked) {
-        held = JCacheEntryStore.this.<@Nullable ExpiringValue<V>>access(() -> find(key));
+        stored =
+            JCacheEntryStore.this.<@Nullable ExpiringValue<V>>callInEventOrder(() -> find(key));
       }
     }
 
     boolean isPresent() {
-      return held != null;
+      return stored != null;
     }
 
-    /** A copy of the value, or null. */
+    /** Returns a copy of the value, or null if there is none. */
     @Nullable V value() {
-      return held == null ? null : copy(held.value());
+      return stored == null ? null : copy(stored.value());
     }
 
     /** Returns whether the entry is present and equal to the given value. */
     boolean holds(V value) {
-      return held != null && held.value().equals(value);
+      return stored != null && stored.value().equals(value);
     }
 
     /** Records an access, which may extend the entry's lifetime or expire it. */
-    void use() {
-      Duration lifetime = held == null ? null : expirations.afterUse();
-      if (held != null && lifetime != null) {
-        putOrExpire(held.afterRead(lifetime), null);
+    void recordAccess() {
+      Duration lifetime = stored == null ? null : expirations.afterAccess();
+      if (stored != null && lifetime != null) {
+        putOrExpire(stored.afterRead(lifetime), null);
       }
     }
 
@@ -336,22 +342,22 @@ final class JCacheEntryStore<K, V> {
         loads.setBy(load, key);
         store(value);
         if (!load.maySet(key)) {
-          change(() -> entries.invalidate(key)); // cleared at this very moment
+          runInEventOrder(() -> entries.invalidate(key)); // a concurrent clear superseded the load
         }
       }
     }
 
     /** Sets the value. Returns false if it expires immediately. */
     boolean set(V value) {
-      changed(key);
+      supersedeLoadsOf(key);
       return store(value);
     }
 
     private boolean store(V value) {
-      ExpiringValue<V> old = held;
+      ExpiringValue<V> old = stored;
       V copied = copy(value);
       if (old == null) {
-        Duration lifetime = expirations.ofNew();
+        Duration lifetime = expirations.afterCreation();
         if (hasExpired(lifetime)) {
           updateOpenSlots(null);
           return false;
@@ -370,13 +376,13 @@ final class JCacheEntryStore<K, V> {
 
     private void putOrExpire(ExpiringValue<V> next, @Nullable Event<K, V> event) {
       if (hasExpired(next.lifetime())) {
-        change(() -> entries.invalidate(key));
+        runInEventOrder(() -> entries.invalidate(key));
         publish(event);
         publish(eventIfWanted(EventType.EXPIRED, key, next.value(), next.value()));
         updateOpenSlots(null);
       } else {
         K copied = copy(key);
-        change(() -> {
+        runInEventOrder(() -> {
           entries.put(copied, next);
           publish(event);
           if (clearsBegun.get() != earlierClears) {
@@ -389,13 +395,13 @@ final class JCacheEntryStore<K, V> {
 
     private void updateOpenSlots(@Nullable ExpiringValue<V> next) {
       for (Slot slot = this; slot != null; slot = slot.enclosing) {
-        slot.held = next;
+        slot.stored = next;
       }
     }
 
     private void publish(@Nullable Event<K, V> event) {
       if (event != null) {
-        enqueue(key, () -> listeners.tell(event));
+        enqueue(key, () -> listeners.deliver(event));
       }
     }
 
@@ -405,13 +411,13 @@ final class JCacheEntryStore<K, V> {
 
     /** Removes the value, if there is one. */
     boolean remove() {
-      changed(key);
-      ExpiringValue<V> old = held;
+      supersedeLoadsOf(key);
+      ExpiringValue<V> old = stored;
       updateOpenSlots(null);
       if (old == null) {
         return false;
       }
-      change(() -> entries.invalidate(key));
+      runInEventOrder(() -> entries.invalidate(key));
       publish(eventIfWanted(EventType.REMOVED, key, old.value(), old.value()));
       return true;
     }

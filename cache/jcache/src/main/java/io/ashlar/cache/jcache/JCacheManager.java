@@ -65,16 +65,16 @@ final class JCacheManager implements CacheManager {
     return (Cache<K, V>) cache;
   }
 
-  private static void requireType(String what, Class<?> configured, Class<?> asked) {
-    if (!configured.equals(asked)) {
+  private static void requireType(String role, Class<?> configured, Class<?> requested) {
+    if (!configured.equals(requested)) {
       throw new ClassCastException(
           "%sType=%s, but the configured type is %s"
-              .formatted(what, asked.getName(), configured.getName()));
+              .formatted(role, requested.getName(), configured.getName()));
     }
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the caller has to know, as the standard has it
+  @SuppressWarnings("unchecked") // JSR-107 makes the caller responsible for the types
   public <K, V> @Nullable Cache<K, V> getCache(String name) {
     requireOpen();
     return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "name"));

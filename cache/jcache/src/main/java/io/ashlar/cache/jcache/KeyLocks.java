@@ -53,32 +53,33 @@ final class KeyLocks<K> {
    * #acquire}, it is reentrant and not interruptible.
    *
    * @param key the key
-   * @param givesUp tested before waiting, and then every 10 milliseconds; must not throw
+   * @param shouldGiveUp tested before waiting, and then every 10 milliseconds; must not throw
    * @return whether the key was locked
    * @throws IllegalStateException if waiting would deadlock
    */
-  boolean acquireUnless(K key, Predicate<K> givesUp) {
-    return lock(key, givesUp, RECHECK_MILLIS);
+  boolean acquireUnless(K key, Predicate<K> shouldGiveUp) {
+    return lock(key, shouldGiveUp, RECHECK_MILLIS);
   }
 
-  private boolean lock(K key, Predicate<K> givesUp, long intervalMillis) {
-    KeyLock lock = use(key);
+  private boolean lock(K key, Predicate<K> shouldGiveUp, long intervalMillis) {
+    KeyLock lock = addUser(key);
     boolean locked = false;
     try {
-      locked = lock.tryLock() || await(lock, key, givesUp, intervalMillis);
+      locked = lock.tryLock() || await(lock, key, shouldGiveUp, intervalMillis);
       return locked;
     } finally {
       if (!locked) {
-        endUse(key);
+        removeUser(key);
       }
     }
   }
 
-  private boolean await(KeyLock lock, K key, Predicate<K> givesUp, long intervalMillis) {
+  private boolean await(KeyLock lock, K key, Predicate<K> shouldGiveUp, long intervalMillis) {
     boolean interrupted = false;
-    BlockedThread blocked = BlockedThread.begin(() -> givesUp.test(key) ? null : lock.holder());
+    BlockedThread blocked =
+        BlockedThread.begin(() -> shouldGiveUp.test(key) ? null : lock.holder());
     try {
-      while (!givesUp.test(key)) {
+      while (!shouldGiveUp.test(key)) {
         try {
           if (lock.tryLock(intervalMillis, TimeUnit.MILLISECONDS)) {
             return true;
@@ -107,12 +108,12 @@ final class KeyLocks<K> {
    * @param keys the keys, each of which must be released
    */
   void acquireAll(List<K> keys) {
-    K busy = tryAll(keys);
-    while (busy != null) {
-      K awaited = busy;
+    K busyKey = tryAll(keys);
+    while (busyKey != null) {
+      K awaited = busyKey;
       acquire(awaited);
       try {
-        busy = tryAll(keys);
+        busyKey = tryAll(keys);
       } finally {
         release(awaited);
       }
@@ -124,8 +125,8 @@ final class KeyLocks<K> {
     int locked = 0;
     try {
       for (K key : keys) {
-        if (!use(key).tryLock()) {
-          endUse(key);
+        if (!addUser(key).tryLock()) {
+          removeUser(key);
           return key;
         }
         locked++;
@@ -138,13 +139,13 @@ final class KeyLocks<K> {
     }
   }
 
-  private KeyLock use(K key) {
+  private KeyLock addUser(K key) {
     return locks.compute(
         key,
         (k, present) -> {
-          KeyLock mine = present == null ? new KeyLock() : present;
-          mine.users++;
-          return mine;
+          KeyLock keyLock = present == null ? new KeyLock() : present;
+          keyLock.users++;
+          return keyLock;
         });
   }
 
@@ -155,10 +156,10 @@ final class KeyLocks<K> {
    */
   void release(K key) {
     Objects.requireNonNull(locks.get(key)).unlock();
-    endUse(key);
+    removeUser(key);
   }
 
-  private void endUse(K key) {
+  private void removeUser(K key) {
     locks.computeIfPresent(key, (k, lock) -> --lock.users == 0 ? null : lock);
   }
 

@@ -38,7 +38,7 @@ final class Listeners<K, V> {
     }
 
     @SuppressWarnings("unchecked") // a listener for supertypes takes these events, too
-    void tell(CacheEntryEvent<K, V> event) {
+    void deliver(CacheEntryEvent<K, V> event) {
       if (!wants(event.getEventType()) || (filter != null && !filter.evaluate(event))) {
         return;
       }
@@ -74,13 +74,14 @@ final class Listeners<K, V> {
     removeIf(known -> true);
   }
 
-  private void removeIf(Predicate<Registration<K, V>> which) {
-    List<Registration<K, V>> gone = registrations.stream().filter(which).toList();
-    registrations.removeAll(gone);
-    gone.forEach(registration -> Closeables.of(registration.listener, registration.filter));
+  private void removeIf(Predicate<Registration<K, V>> predicate) {
+    List<Registration<K, V>> removed = registrations.stream().filter(predicate).toList();
+    registrations.removeAll(removed);
+    removed.forEach(
+        registration -> Closeables.closeAll(registration.listener, registration.filter));
   }
 
-  boolean want(EventType type) {
+  boolean anyWants(EventType type) {
     for (Registration<K, V> registration : registrations) {
       if (registration.wants(type)) {
         return true;
@@ -90,14 +91,14 @@ final class Listeners<K, V> {
   }
 
   /** Calls all listeners, and then throws the first failure of a synchronous one. */
-  void tell(CacheEntryEvent<K, V> event) {
-    CacheEntryListenerException first = null;
+  void deliver(CacheEntryEvent<K, V> event) {
+    CacheEntryListenerException firstFailure = null;
     for (Registration<K, V> registration : registrations) {
       try {
-        registration.tell(event);
+        registration.deliver(event);
       } catch (Exception e) {
-        if (first == null && registration.configuration.isSynchronous()) {
-          first =
+        if (firstFailure == null && registration.configuration.isSynchronous()) {
+          firstFailure =
               e instanceof CacheEntryListenerException own
                   ? own
                   : new CacheEntryListenerException("a listener failed", e);
@@ -106,8 +107,8 @@ final class Listeners<K, V> {
         }
       }
     }
-    if (first != null) {
-      throw first;
+    if (firstFailure != null) {
+      throw firstFailure;
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The in-flight loads, each with the keys it may still set. A value read by a load is older than
  * every change made since that load began, and older than a value read by a later load.
  *
- * <p>Thread-safe; but a key is changed by one thread at a time.
+ * <p>Thread-safe, provided that only one thread at a time changes a given key.
  */
 final class LoadRegistry<K> {
   /** The loads in flight, oldest first. */

@@ -35,17 +35,18 @@ final class LoaderWriterAdapter<K, V> {
   }
 
   @Nullable V load(K key) {
-    CacheLoader<K, V> from = loader;
-    return from == null ? null : loading(() -> from.load(key));
+    CacheLoader<K, V> configuredLoader = loader;
+    return configuredLoader == null ? null : callLoader(() -> configuredLoader.load(key));
   }
 
   Map<K, V> loadAll(Iterable<? extends K> keys) {
-    CacheLoader<K, V> from = loader;
-    Map<K, V> loaded = from == null ? null : loading(() -> from.loadAll(keys));
+    CacheLoader<K, V> configuredLoader = loader;
+    Map<K, V> loaded =
+        configuredLoader == null ? null : callLoader(() -> configuredLoader.loadAll(keys));
     return loaded == null ? Map.of() : loaded;
   }
 
-  private static <T> @Nullable T loading(Supplier<@Nullable T> load) {
+  private static <T> @Nullable T callLoader(Supplier<@Nullable T> load) {
     try {
       return load.get();
     } catch (CacheLoaderException e) {
@@ -57,13 +58,13 @@ final class LoaderWriterAdapter<K, V> {
 
   void write(K key, V value) {
     if (writer != null) {
-      writing(() -> writer.write(new JCacheEntry<>(key, value)));
+      callWriter(() -> writer.write(new JCacheEntry<>(key, value)));
     }
   }
 
   void delete(K key) {
     if (writer != null) {
-      writing(() -> writer.delete(key));
+      callWriter(() -> writer.delete(key));
     }
   }
 
@@ -75,13 +76,13 @@ final class LoaderWriterAdapter<K, V> {
     if (writer == null || entries.isEmpty()) {
       return null;
     }
-    Collection<Cache.Entry<? extends K, ? extends V>> left = new ArrayList<>();
-    entries.forEach((key, value) -> left.add(new JCacheEntry<>(key, value)));
+    Collection<Cache.Entry<? extends K, ? extends V>> unprocessed = new ArrayList<>();
+    entries.forEach((key, value) -> unprocessed.add(new JCacheEntry<>(key, value)));
     try {
-      writing(() -> writer.writeAll(left));
+      callWriter(() -> writer.writeAll(unprocessed));
       return null;
     } catch (CacheException e) {
-      left.forEach(entry -> entries.remove(entry.getKey()));
+      unprocessed.forEach(entry -> entries.remove(entry.getKey()));
       return e;
     }
   }
@@ -91,21 +92,21 @@ final class LoaderWriterAdapter<K, V> {
     if (writer == null || keys.isEmpty()) {
       return null;
     }
-    Collection<K> left = new ArrayList<>(keys);
+    Collection<K> unprocessed = new ArrayList<>(keys);
     try {
-      writing(() -> writer.deleteAll(left));
+      callWriter(() -> writer.deleteAll(unprocessed));
       return null;
     } catch (CacheException e) {
-      keys.removeAll(left);
+      keys.removeAll(unprocessed);
       return e;
     }
   }
 
   void close() {
-    Closeables.of(loader, writer);
+    Closeables.closeAll(loader, writer);
   }
 
-  private static void writing(Runnable write) {
+  private static void callWriter(Runnable write) {
     try {
       write.run();
     } catch (CacheWriterException e) {

@@ -59,8 +59,8 @@ final class MBeanRegistrar {
               "javax.cache:type=%s,CacheManager=%s,Cache=%s"
                   .formatted(
                       type,
-                      safe(cache.getCacheManager().getURI().toString()),
-                      safe(cache.getName())));
+                      sanitizeForObjectName(cache.getCacheManager().getURI().toString()),
+                      sanitizeForObjectName(cache.getName())));
       if (SERVER.isRegistered(name)) {
         SERVER.unregisterMBean(name);
       }
@@ -74,7 +74,7 @@ final class MBeanRegistrar {
     }
   }
 
-  private static String safe(String text) {
+  private static String sanitizeForObjectName(String text) {
     return text.replaceAll("[,:=\n\"*?]", ".");
   }
 }

@@ -45,7 +45,7 @@ final class ManagerConfiguration {
 
   /**
    * Hibernate keeps the time of each table's last change in this region. If such an entry is lost,
-   * it takes outdated query results for current ones, so the defaults must not apply.
+   * Hibernate treats outdated query results as current, so the defaults must not apply.
    */
   private static final String HIBERNATE_TIMESTAMPS = "default-update-timestamps-region";
 
@@ -61,11 +61,11 @@ final class ManagerConfiguration {
     if (FILE.matcher(uri.toString()).matches()) {
       read(uri, classLoader).forEach((key, value) -> add(key.toString(), value, uri));
     }
-    Map<Object, Object> own = new HashMap<>(properties); // Its values need not be strings.
+    Map<Object, Object> overrides = new HashMap<>(properties); // Its values need not be strings.
     properties
         .stringPropertyNames()
-        .forEach(key -> own.putIfAbsent(key, properties.getProperty(key)));
-    own.forEach((key, value) -> {
+        .forEach(key -> overrides.putIfAbsent(key, properties.getProperty(key)));
+    overrides.forEach((key, value) -> {
       if (key.toString().startsWith("ashlar.")) {
         add(key.toString(), value, "the manager's properties");
       }

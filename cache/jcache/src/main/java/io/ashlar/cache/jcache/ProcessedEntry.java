@@ -50,7 +50,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
 
   @Override
   public void remove() {
-    // An entry that was made here and removed again has never been.
+    // If the processor removes an entry that it has just created, there is no net change.
     change = change == Change.SET && !existed ? Change.NONE : Change.REMOVED;
     existed |= change == Change.REMOVED;
     value = null;
@@ -71,7 +71,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // null if there is none, as the standard has it
+  @SuppressWarnings("NullAway") // JSR-107 returns null if there is no value
   public V getValue() {
     if (change == Change.NONE) {
       if (value != null) {

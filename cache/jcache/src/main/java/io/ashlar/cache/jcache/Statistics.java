@@ -15,35 +15,35 @@ final class Statistics implements CacheStatisticsMXBean {
   private final LongAdder getNanos = new LongAdder();
   private final LongAdder putNanos = new LongAdder();
   private final LongAdder removeNanos = new LongAdder();
-  private volatile boolean on;
+  private volatile boolean isEnabled;
 
   void enable(boolean enabled) {
-    on = enabled;
+    isEnabled = enabled;
   }
 
   void recordGet(boolean found, long startNanos) {
-    if (on) {
+    if (isEnabled) {
       (found ? hits : misses).increment();
       getNanos.add(System.nanoTime() - startNanos);
     }
   }
 
-  void put(long startNanos) {
-    if (on) {
+  void recordPut(long startNanos) {
+    if (isEnabled) {
       puts.increment();
       putNanos.add(System.nanoTime() - startNanos);
     }
   }
 
-  void removed(long startNanos) {
-    if (on) {
+  void recordRemoval(long startNanos) {
+    if (isEnabled) {
       removals.increment();
       removeNanos.add(System.nanoTime() - startNanos);
     }
   }
 
-  void evicted() {
-    if (on) {
+  void recordEviction() {
+    if (isEnabled) {
       evictions.increment();
     }
   }
@@ -105,20 +105,20 @@ final class Statistics implements CacheStatisticsMXBean {
 
   @Override
   public float getAverageGetTime() {
-    return micros(getNanos, getCacheGets());
+    return averageMicros(getNanos, getCacheGets());
   }
 
   @Override
   public float getAveragePutTime() {
-    return micros(putNanos, getCachePuts());
+    return averageMicros(putNanos, getCachePuts());
   }
 
   @Override
   public float getAverageRemoveTime() {
-    return micros(removeNanos, getCacheRemovals());
+    return averageMicros(removeNanos, getCacheRemovals());
   }
 
-  private static float micros(LongAdder nanos, long times) {
-    return times == 0 ? 0 : nanos.sum() / NANOS_PER_MICRO / times;
+  private static float averageMicros(LongAdder nanos, long operations) {
+    return operations == 0 ? 0 : nanos.sum() / NANOS_PER_MICRO / operations;
   }
 }

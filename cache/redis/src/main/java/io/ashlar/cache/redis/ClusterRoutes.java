@@ -29,12 +29,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topology of a Redis Cluster: a tracked link to each primary, and the owner of each slot.
+ * The topology of a Redis Cluster: a tracking connection (a <i>link</i>) to each primary, and the
+ * primary that owns each hash slot.
  *
  * <p>The topology is read at every heartbeat, and immediately when a server replies {@code MOVED}.
- * After a change, the server that tracked a copy may no longer own its key, so all copies are
- * dropped. Any server can report the topology: an owner that is up, or one of the seed addresses,
- * whose links serve no other purpose.
+ * After a change, the server that tracked a locally cached key may no longer own it, so all local
+ * copies are dropped. Any server can report the topology: an owner that is up, or one of the seed
+ * addresses, whose links serve no other purpose.
  */
 final class ClusterRoutes implements RedisRoutes {
   private final RedisClient client;
@@ -42,7 +43,7 @@ final class ClusterRoutes implements RedisRoutes {
   private final ScheduledExecutorService scheduler;
   private final long heartbeatMillis;
   private final ConnectionStateTracker states;
-  private final List<TrackingConnection> guides = new ArrayList<>();
+  private final List<TrackingConnection> seedLinks = new ArrayList<>();
 
   /** Held while the topology is replaced. No thread waits for a server while holding it. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -72,7 +73,7 @@ final class ClusterRoutes implements RedisRoutes {
     this.heartbeatMillis = heartbeatMillis;
     this.states = states;
     for (RedisURI uri : seeds) {
-      guides.add(
+      seedLinks.add(
           new TrackingConnection(client, uri, scheduler, heartbeatMillis, new NoOpListener()));
     }
   }
@@ -93,14 +94,14 @@ final class ClusterRoutes implements RedisRoutes {
   public CompletionStage<?> open() {
     heartbeats =
         scheduler.scheduleWithFixedDelay(
-            this::readMap, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
-    CompletableFuture<?>[] tries =
-        guides.stream()
-            .map(guide -> guide.open().toCompletableFuture())
+            this::refreshTopology, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
+    CompletableFuture<?>[] firstAttempts =
+        seedLinks.stream()
+            .map(seedLink -> seedLink.open().toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(tries)
+    return CompletableFuture.allOf(firstAttempts)
         .handle((ok, failure) -> null) // one seed is enough
-        .thenCompose(ok -> readMap())
+        .thenCompose(ok -> refreshTopology())
         .thenCompose(ok -> allReady());
   }
 
@@ -129,7 +130,7 @@ final class ClusterRoutes implements RedisRoutes {
       Throwable failure) {
     String redirection = redirection(failure);
     if (redirection.startsWith("MOVED ")) {
-      return readMap().thenCompose(ok -> sendToOwner(slot, request));
+      return refreshTopology().thenCompose(ok -> sendToOwner(slot, request));
     }
     if (redirection.startsWith("ASK ")) {
       return ask(redirection.substring(redirection.lastIndexOf(' ') + 1), request);
@@ -145,16 +146,17 @@ final class ClusterRoutes implements RedisRoutes {
   }
 
   /**
-   * Sends a request to the server that is just taking over a slot. {@code ASKING} applies to the
-   * next command on its connection only, so this uses a connection of its own, which is closed
-   * after the response. That connection is not tracked, so a value read here must not be kept
-   * ({@link RedisStore#get}).
+   * Sends a request to the server that is importing a slot, after an {@code ASK} redirection.
+   * {@code ASKING} applies to the next command on its connection only, so this uses a connection of
+   * its own, which is closed after the response. That connection is not tracked, so a value read
+   * here must not be cached locally (see {@link RedisStore#get}).
    */
   @SuppressWarnings("FutureReturnValueIgnored") // only the responses to the request matter
   private <T> CompletionStage<T> ask(
       String address, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> request) {
     int colon = address.lastIndexOf(':');
-    RedisURI uri = at(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    RedisURI uri =
+        uriOf(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     return client
         .connectAsync(ByteArrayCodec.INSTANCE, uri)
         .thenCompose(connection -> {
@@ -174,39 +176,39 @@ final class ClusterRoutes implements RedisRoutes {
   }
 
   /** Reads the topology from the first server that is up and knows it, and applies it. */
-  private CompletionStage<Void> readMap() {
+  private CompletionStage<Void> refreshTopology() {
     CompletionStage<Void> read =
         CompletableFuture.failedFuture(new IllegalStateException("no server of the cluster"));
-    for (TrackingConnection link : informants()) {
+    for (TrackingConnection link : topologySources()) {
       if (link.isUp()) {
-        read = read.exceptionallyCompose(failure -> readMap(link));
+        read = read.exceptionallyCompose(failure -> refreshTopology(link));
       }
     }
     return read;
   }
 
-  private CompletionStage<Void> readMap(TrackingConnection link) {
+  private CompletionStage<Void> refreshTopology(TrackingConnection link) {
     return link.send(RedisAsyncCommands::clusterSlots)
         .thenAccept(slots -> {
           if (slots.isEmpty()) {
             throw new IllegalStateException(
                 link + " knows no slots: it is not part of a cluster yet");
           }
-          apply(ClusterSlotsParser.parse((List<?>) texts(slots)));
+          apply(ClusterSlotsParser.parse((List<?>) decodeStrings(slots)));
         });
   }
 
   /** Converts the byte arrays in a response to strings, as the parser requires. */
-  private static Object texts(Object response) {
+  private static Object decodeStrings(Object response) {
     if (response instanceof List<?> list) {
-      return list.stream().map(ClusterRoutes::texts).toList();
+      return list.stream().map(ClusterRoutes::decodeStrings).toList();
     }
     return response instanceof byte[] bytes ? new String(bytes, US_ASCII) : response;
   }
 
-  private List<TrackingConnection> informants() {
+  private List<TrackingConnection> topologySources() {
     List<TrackingConnection> all = new ArrayList<>(links());
-    all.addAll(guides);
+    all.addAll(seedLinks);
     return all;
   }
 
@@ -228,6 +230,7 @@ final class ClusterRoutes implements RedisRoutes {
         return;
       }
       owners = next;
+      // Null invalidates all keys.
       states.invalidated(null);
       for (String name : List.copyOf(links.keySet())) {
         if (!addresses.contains(name)) {
@@ -243,7 +246,7 @@ final class ClusterRoutes implements RedisRoutes {
     return links.computeIfAbsent(
         name,
         absent -> {
-          RedisURI uri = at(address.getHost(), address.getPort());
+          RedisURI uri = uriOf(address.getHost(), address.getPort());
           TrackingConnection link =
               new TrackingConnection(client, uri, scheduler, heartbeatMillis, states);
           link.open();
@@ -252,7 +255,7 @@ final class ClusterRoutes implements RedisRoutes {
   }
 
   /** Returns another address with the same credentials and options. */
-  private RedisURI at(String host, int port) {
+  private RedisURI uriOf(String host, int port) {
     RedisURI uri = RedisURI.builder(seed).build();
     uri.setHost(host);
     uri.setPort(port);
@@ -283,9 +286,9 @@ final class ClusterRoutes implements RedisRoutes {
 
   @Override
   public void stop() {
-    ScheduledFuture<?> beats = heartbeats;
-    if (beats != null) {
-      beats.cancel(false);
+    ScheduledFuture<?> heartbeatTask = heartbeats;
+    if (heartbeatTask != null) {
+      heartbeatTask.cancel(false);
     }
     lock.lock();
     try {
@@ -294,6 +297,6 @@ final class ClusterRoutes implements RedisRoutes {
     } finally {
       lock.unlock();
     }
-    guides.forEach(TrackingConnection::stop);
+    seedLinks.forEach(TrackingConnection::stop);
   }
 }

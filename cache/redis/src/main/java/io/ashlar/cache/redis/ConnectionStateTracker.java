@@ -21,7 +21,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
   /** The links that are down. Guarded by the lock. */
   private final Set<TrackingConnection> down = new HashSet<>();
 
-  /** Whether the links are gone for good. Guarded by the lock. */
+  /** Whether the links are permanently closed. Guarded by the lock. */
   private boolean isClosed;
 
   /** The listener of each store that uses these links. Listeners are added under the lock. */
@@ -52,7 +52,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     }
   }
 
-  /** Ends a store's notifications, and tells its listener that changes go unnoticed from now on. */
+  /** Unsubscribes a store, and notifies its listener that it will miss changes from now on. */
   void stopListening(Object store) {
     lock.lock();
     try {
@@ -75,7 +75,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     lock.lock();
     try {
       if (link.isClosed()) {
-        return; // forgotten or about to be
+        return; // A closed link is no longer needed, so it does not count as down.
       }
       down.add(link);
       notifyListeners(RemoteListener::lost);
@@ -89,7 +89,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     lock.lock();
     try {
       down.remove(link);
-      tellUp();
+      notifyLinkNoLongerDown();
     } finally {
       lock.unlock();
     }
@@ -100,7 +100,7 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     lock.lock();
     try {
       if (down.remove(link)) {
-        tellUp();
+        notifyLinkNoLongerDown();
       }
     } finally {
       lock.unlock();
@@ -118,7 +118,8 @@ final class ConnectionStateTracker implements TrackingConnection.Owner {
     }
   }
 
-  private void tellUp() {
+  /** Reports that tracking is restored or, while other links are down, only drops all copies. */
+  private void notifyLinkNoLongerDown() {
     if (!isClosed && down.isEmpty()) {
       notifyListeners(RemoteListener::restored);
     } else {

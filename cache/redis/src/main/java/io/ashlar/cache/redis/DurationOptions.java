@@ -6,9 +6,8 @@ import java.util.Objects;
 /**
  * Validates durations given as options and converts them to nanoseconds.
  *
- * <p>Durations above 146 years are reduced to that. Such a number can be added to a time of a
- * nanosecond ticker, and the sum can be compared with another time by subtraction, without
- * overflow.
+ * <p>Durations are capped at 146 years. A capped duration can be added to a nanosecond timestamp,
+ * and the sum can be compared with another timestamp by subtraction, without overflow.
  */
 final class DurationOptions {
   /** 146 years in nanoseconds. */

@@ -15,14 +15,17 @@ final class MeterSet {
   private static final Logger LOG = LoggerFactory.getLogger(MeterSet.class);
 
   private final MeterRegistry registry;
-  private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Meter> registered = Collections.newSetFromMap(new IdentityHashMap<>());
   private boolean hasWarned;
 
   MeterSet(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  /** Registers a meter in place of its predecessor, which Micrometer would otherwise keep. */
+  /**
+   * Registers a meter. An existing meter with the same name and tags is removed first, because
+   * Micrometer would otherwise keep it and ignore the new one.
+   */
   synchronized void add(String name, Tags tags, Supplier<Meter> registration) {
     Meter predecessor =
         registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
@@ -33,12 +36,12 @@ final class MeterSet {
               + " give each a name of its own",
           predecessor.getId());
     }
-    own.add(registration.get());
+    registered.add(registration.get());
   }
 
-  /** Removes the meters, except those that a successor has replaced. */
+  /** Removes the meters, except those that another object has since replaced with its own. */
   synchronized void remove() {
-    registry.getMeters().stream().filter(own::contains).forEach(registry::remove);
-    own.clear();
+    registry.getMeters().stream().filter(registered::contains).forEach(registry::remove);
+    registered.clear();
   }
 }

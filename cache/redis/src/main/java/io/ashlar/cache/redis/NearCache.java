@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol for keeping local copies of remote values: it defines the reaction to each event. It
- * performs no I/O, never blocks and has no threads, so tests can play any order of events.
+ * performs no I/O, never blocks and has no threads, so tests can replay events in any order.
  *
  * <h2>The race</h2>
  *
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>So each read has a <b>token</b>, from before the request is sent until its response is stored.
  * An invalidation removes the token of its key, and a response without its token is returned to the
  * caller but not stored. (The token is the future of the callers that wait for the response. A
- * caller that requests the same key meanwhile joins them; one that comes after an invalidation does
- * not.)
+ * caller that requests the same key meanwhile shares that future, unless the key has been
+ * invalidated since.)
  *
  * <h2>Without a lock</h2>
  *
@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When changes go unnoticed</h2>
  *
- * After {@link #lost}, copies are shown for a limited time only. {@link #restored} drops all copies
- * and tokens, since each may have missed its invalidation.
+ * After {@link #lost}, copies are served for a limited time only. {@link #restored} drops all
+ * copies and tokens, since each may have missed its invalidation.
  */
 final class NearCache<K, V> {
   private final Cache<K, NearCacheEntry<V>> local;
@@ -61,9 +61,9 @@ final class NearCache<K, V> {
   private volatile @Nullable Long lostAt;
 
   /**
-   * Creates the protocol without copies.
+   * Creates an empty near cache.
    *
-   * @param staleNanos how long copies are shown while changes may go unnoticed
+   * @param staleNanos how long copies are served while changes may go unnoticed
    * @param ticker monotonic nanoseconds; read only while changes may go unnoticed
    */
   NearCache(Cache<K, NearCacheEntry<V>> local, long staleNanos, LongSupplier ticker) {
@@ -83,7 +83,7 @@ final class NearCache<K, V> {
 
   /**
    * Registers the token of a request before it is sent. If a request for the key is in flight,
-   * returns that one's token instead.
+   * returns the token of that request instead. Otherwise returns null.
    */
   @Nullable CompletableFuture<@Nullable V> begin(K key, CompletableFuture<@Nullable V> token) {
     return tokens.putIfAbsent(key, token);
@@ -125,7 +125,7 @@ final class NearCache<K, V> {
   }
 
   void restored() {
-    invalidateAll(); // before copies are shown without limit again
+    invalidateAll(); // must come first, because clearing lostAt lets all copies be served again
     lostAt = null;
   }
 

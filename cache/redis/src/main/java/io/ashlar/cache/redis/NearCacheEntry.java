@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
  * is certain that the key was not invalidated meanwhile.
  */
 final class NearCacheEntry<V> {
-  /** About the memory of an entry beyond its value. It also keeps empty values evictable. */
+  /**
+   * The approximate memory of an entry, excluding its value. It also gives empty values a weight,
+   * so that they can be evicted.
+   */
   private static final int OVERHEAD_BYTES = 100;
 
   private final long lifetimeNanos;

@@ -9,7 +9,10 @@ import java.util.function.Function;
 /** Determines which server owns a key. */
 interface RedisRoutes {
 
-  /** Starts to connect. Returns a stage that completes when all links have tried once. */
+  /**
+   * Starts to connect. Returns a stage that completes when every link has made its first connection
+   * attempt.
+   */
   CompletionStage<?> open();
 
   /** Sends a request about a key to the server that owns it. */

@@ -42,11 +42,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Changes are reported by Redis's own tracking ({@code CLIENT TRACKING}, in RESP3), so other
  * programs may change the keys with any command except {@code SWAPDB}, which Redis does not report.
- * The time to live is that of Redis, to the millisecond. {@link TrackingConnection} explains how
- * lost connections are handled, and {@link ClusterRoutes} how moved slots are. There is one case to
- * prepare for: an old primary may be cut off from its Sentinels but not from this process, which
- * then continues to use it until the Sentinels reach it again. Set {@code min-replicas-to-write},
- * so that at least it accepts no writes meanwhile.
+ * Redis enforces the time to live, with millisecond precision. {@link TrackingConnection} explains
+ * how lost connections are handled, and {@link ClusterRoutes} how moved slots are handled. There is
+ * one case to prepare for: an old primary may be cut off from its Sentinels but not from this
+ * process, which then continues to use it until the Sentinels reach it again. Set {@code
+ * min-replicas-to-write}, so that at least it accepts no writes meanwhile.
  *
  * <p>Thread-safe. Requires {@code io.lettuce:lettuce-core}, which is an optional dependency of this
  * module.
@@ -55,13 +55,16 @@ public final class RedisStore extends RemoteStore {
   private static final Logger LOG = LoggerFactory.getLogger(RedisStore.class);
 
   /**
-   * Longer than the timeout of a command, because a process that has just started is still
-   * compiling its code while it connects.
+   * The connect timeout is longer than the command timeout, because a process that has just started
+   * runs slowly until the JIT compiler has warmed up.
    */
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Compares a value and, if it matches, sets the new one, or removes the key if there is none. */
-  private static final String REPLACE =
+  /**
+   * A compare-and-set script. ARGV[1] is the expected value and ARGV[3] the new one. ARGV[2] is
+   * {@code remove} to delete the key, empty for no expiration, or the time to live in milliseconds.
+   */
+  private static final String REPLACE_SCRIPT =
       """
       if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
       if ARGV[2] == 'remove' then redis.call('DEL', KEYS[1])
@@ -98,12 +101,12 @@ public final class RedisStore extends RemoteStore {
             .autoReconnect(false)
             .sslOptions(options.ssl)
             .timeoutOptions(TimeoutOptions.enabled(options.timeout))
-            .socketOptions(SocketOptions.builder().connectTimeout(CONNECT_LIMIT).build())
+            .socketOptions(SocketOptions.builder().connectTimeout(CONNECT_TIMEOUT).build())
             .build());
     long heartbeatMillis = options.heartbeat.toMillis();
     for (RedisURI uri : options.uris) {
-      uri.setTimeout(CONNECT_LIMIT);
-      uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(CONNECT_LIMIT));
+      uri.setTimeout(CONNECT_TIMEOUT);
+      uri.getSentinels().forEach(sentinel -> sentinel.setTimeout(CONNECT_TIMEOUT));
     }
     routes =
         options.cluster
@@ -123,7 +126,7 @@ public final class RedisStore extends RemoteStore {
 
   private void awaitFirstAttempt() {
     try {
-      routes.open().toCompletableFuture().get(CONNECT_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+      routes.open().toCompletableFuture().get(CONNECT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("Redis is not reachable yet, retrying: {}", String.valueOf(e.getCause()));
     } catch (InterruptedException e) {
@@ -201,22 +204,23 @@ public final class RedisStore extends RemoteStore {
    * Converts a response. Redis returns a remaining time of -1 for a value without expiration and -2
    * if the key has disappeared meanwhile; 0 stands for unknown.
    */
-  private static @Nullable RemoteValue value(byte @Nullable [] bytes, long lifeMillis) {
+  private static @Nullable RemoteValue value(byte @Nullable [] bytes, long ttlMillis) {
     if (bytes == null) {
       return null;
     }
     return new RemoteValue(
-        bytes, lifeMillis == -1 ? RemoteValue.FOREVER : Duration.ofMillis(lifeMillis));
+        bytes, ttlMillis == -1 ? RemoteValue.FOREVER : Duration.ofMillis(ttlMillis));
   }
 
   @Override
   CompletionStage<Void> put(byte[] key, byte[] value, Duration ttl) {
     byte[] redisKey = prefixed(key);
     return write(
-        redisKey, commands -> commands.set(redisKey, value, lasting(ttl)).thenApply(ok -> null));
+        redisKey,
+        commands -> commands.set(redisKey, value, setArgsWithTtl(ttl)).thenApply(ok -> null));
   }
 
-  private static SetArgs lasting(Duration ttl) {
+  private static SetArgs setArgsWithTtl(Duration ttl) {
     SetArgs arguments = new SetArgs();
     return isForever(ttl) ? arguments : arguments.px(millis(ttl));
   }
@@ -245,20 +249,22 @@ public final class RedisStore extends RemoteStore {
       return write(
           redisKey,
           commands ->
-              commands.eval(REPLACE, ScriptOutputType.BOOLEAN, new byte[][] {redisKey}, arguments));
+              commands.eval(
+                  REPLACE_SCRIPT, ScriptOutputType.BOOLEAN, new byte[][] {redisKey}, arguments));
     }
     if (value == null) {
       throw new IllegalArgumentException("the expected and the new value are both null");
     }
     return write(
         redisKey,
-        commands -> commands.set(redisKey, value, lasting(ttl).nx()).thenApply("OK"::equals));
+        commands ->
+            commands.set(redisKey, value, setArgsWithTtl(ttl).nx()).thenApply("OK"::equals));
   }
 
   /**
    * Sends a write. Redis reports the change to this connection after the write's response, so a
-   * pipelined ping makes the caller wait for that report. It cannot then cancel the caller's next
-   * read.
+   * pipelined ping makes the caller wait for that report. Otherwise the report could arrive during
+   * the caller's next read, and keep its result from being cached.
    */
   private <T> CompletionStage<T> write(
       byte[] redisKey, Function<RedisAsyncCommands<byte[], byte[]>, CompletionStage<T>> command) {
@@ -268,8 +274,8 @@ public final class RedisStore extends RemoteStore {
   }
 
   /**
-   * Returns whether there is a prefix that ends with a delimiter, so that {@code user} does not
-   * cover {@code users}.
+   * Returns whether there is a prefix that ends with a delimiter, because the prefix {@code user}
+   * would also match the keys of the prefix {@code users}.
    */
   @Override
   boolean ownsAllKeys() {
@@ -277,7 +283,7 @@ public final class RedisStore extends RemoteStore {
   }
 
   @Override
-  CompletionStage<List<byte[]>> keys(int most) {
+  CompletionStage<List<byte[]>> keys(int maxKeys) {
     if (isClosed) {
       return CompletableFuture.failedFuture(new IllegalStateException("closed"));
     }
@@ -287,25 +293,27 @@ public final class RedisStore extends RemoteStore {
           new IllegalStateException("some slots of the cluster have no known owner"));
     }
     for (TrackingConnection link : routes.links()) {
-      all = all.thenCompose(found -> scan(link, ScanCursor.INITIAL, most, found));
+      all = all.thenCompose(found -> scan(link, ScanCursor.INITIAL, maxKeys, found));
     }
     return all;
   }
 
   private CompletionStage<List<byte[]>> scan(
-      TrackingConnection link, ScanCursor cursor, int most, List<byte[]> found) {
-    if (found.size() >= most || cursor.isFinished()) {
+      TrackingConnection link, ScanCursor cursor, int maxKeys, List<byte[]> found) {
+    if (found.size() >= maxKeys || cursor.isFinished()) {
       return CompletableFuture.completedFuture(found);
     }
-    return link.send(commands -> commands.scan(cursor, ofTexts()))
+    return link.send(commands -> commands.scan(cursor, prefixScanArgs()))
         .thenCompose((KeyScanCursor<byte[]> next) -> {
-          next.getKeys().stream().limit(most - found.size()).forEach(key -> found.add(strip(key)));
-          return scan(link, next, most, found);
+          next.getKeys().stream()
+              .limit(maxKeys - found.size())
+              .forEach(key -> found.add(withoutPrefix(key)));
+          return scan(link, next, maxKeys, found);
         });
   }
 
   /** Returns arguments that select all string values whose key has the prefix. */
-  private KeyScanArgs ofTexts() {
+  private KeyScanArgs prefixScanArgs() {
     String quoted = new String(prefix, UTF_8).replaceAll("([*?\\[\\]\\\\])", "\\\\$1");
     return new KeyScanArgs().type("string").match(quoted + "*").limit(1_000);
   }
@@ -316,7 +324,7 @@ public final class RedisStore extends RemoteStore {
     return redisKey;
   }
 
-  private byte[] strip(byte[] redisKey) {
+  private byte[] withoutPrefix(byte[] redisKey) {
     return Arrays.copyOfRange(redisKey, prefix.length, redisKey.length);
   }
 
@@ -327,7 +335,7 @@ public final class RedisStore extends RemoteStore {
     disconnect.run();
   }
 
-  /** Lettuce 7 has this option and enables it by default. Lettuce 6 lacks its class. */
+  /** Disables maintenance notifications, which Lettuce 7 enables by default and Lettuce 6 lacks. */
   private static ClientOptions.Builder withoutMaintenanceNotifications(
       ClientOptions.Builder options) {
     try {
@@ -337,14 +345,20 @@ public final class RedisStore extends RemoteStore {
     }
   }
 
-  /** The thread inherits no thread-locals, because it outlives the request that has connected. */
+  /**
+   * Creates the heartbeat thread. It inherits no thread-locals, because it outlives the application
+   * request during which the store was connected.
+   */
   private static Thread heartbeatThread(Runnable task) {
     Thread thread = new Thread(null, task, "redis-heartbeat", 0, false);
     thread.setDaemon(true);
     return thread;
   }
 
-  /** The parser's exception quotes the address with its password, so it must not be the cause. */
+  /**
+   * Parses an address. The parser's exception is not attached as the cause, because its message
+   * includes the password.
+   */
   private static RedisURI parseUri(String uri) {
     try {
       return RedisURI.create(uri);

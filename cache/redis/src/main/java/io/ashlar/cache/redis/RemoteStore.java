@@ -73,7 +73,7 @@ abstract class RemoteStore implements AutoCloseable {
 
   /**
    * {@return false if {@link #keys} can include keys of other applications} {@link
-   * TieredCache#invalidateAll} is then rejected.
+   * TieredCache#invalidateAll} is rejected in that case.
    */
   boolean ownsAllKeys() {
     return true;
@@ -82,10 +82,10 @@ abstract class RemoteStore implements AutoCloseable {
   /**
    * Returns some of the keys that have a value.
    *
-   * @param most the maximum number of keys
+   * @param maxKeys the maximum number of keys
    * @return a stage with the keys, in unspecified order; a key may occur twice
    */
-  abstract CompletionStage<List<byte[]>> keys(int most);
+  abstract CompletionStage<List<byte[]>> keys(int maxKeys);
 
   /** Closes the store. Later requests fail. Idempotent; returns within a bounded time. */
   @Override

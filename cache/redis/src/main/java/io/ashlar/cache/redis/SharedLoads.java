@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Lets the threads that miss a key share one load. After a change of the key, later callers must
  * not share a load that began before it. Thread-safe.
  *
- * <p>The remote level also reports a load's own lease as a change. Such a report cannot be told
- * from others, but none of them matters while the lease is being acquired: the remote level had no
- * value, and the loader has not been called yet.
+ * <p>The remote level also reports the write of a load's own lease as a change, and that report
+ * looks like any other. Reports can safely be ignored while the lease is being acquired, because
+ * the remote level had no value and the loader has not been called yet.
  */
 final class SharedLoads<K, V> {
   /** Stores nothing. It shares in-flight loads, and detects cycles of loads. */
@@ -21,7 +21,7 @@ final class SharedLoads<K, V> {
 
   private final ConcurrentMap<K, Counts> counts = new ConcurrentHashMap<>();
 
-  /** The loads of a key, and how many of them are acquiring a lease. */
+  /** The number of running loads of a key, and how many of them are acquiring a lease. */
   private record Counts(int running, int acquiring) {}
 
   SharedLoads(String name) {
@@ -33,26 +33,26 @@ final class SharedLoads<K, V> {
     return loads.get(
         key,
         same -> {
-          count(key, 1, 0);
+          addToCounts(key, 1, 0);
           try {
             return loader.load(key);
           } finally {
-            count(key, -1, 0);
+            addToCounts(key, -1, 0);
           }
         });
   }
 
   /** Runs the acquisition of a lease inside a load. */
   boolean acquire(K key, BooleanSupplier acquisition) {
-    count(key, 0, 1);
+    addToCounts(key, 0, 1);
     try {
       return acquisition.getAsBoolean();
     } finally {
-      count(key, 0, -1);
+      addToCounts(key, 0, -1);
     }
   }
 
-  private void count(K key, int running, int acquiring) {
+  private void addToCounts(K key, int running, int acquiring) {
     counts.merge(
         key,
         new Counts(running, acquiring),
@@ -68,8 +68,8 @@ final class SharedLoads<K, V> {
 
   /** Handles a report of the remote level, which a load's own lease may have caused. */
   void reported(K key) {
-    Counts now = counts.get(key);
-    if (now == null || now.acquiring < now.running) {
+    Counts current = counts.get(key);
+    if (current == null || current.acquiring < current.running) {
       invalidate(key);
     }
   }

@@ -56,7 +56,10 @@ import org.slf4j.LoggerFactory;
 public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TieredCache.class);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The number of requests that bulk operations pipeline in one batch. */
   private static final int MAX_IN_FLIGHT = 256;
+
   private static final Duration MAX_TIME_TO_LIVE = Duration.ofNanos(DurationOptions.MAX_NANOS);
 
   private final Cache<K, NearCacheEntry<V>> local;
@@ -101,7 +104,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     this.copies = new NearCache<>(local, options.staleNanos, options.ticker);
     this.loads = new SharedLoads<>(local.name());
     nextWarningNanos = new AtomicLong(options.ticker.getAsLong());
-    remote.listen(new Changes());
+    remote.listen(new InvalidationListener());
   }
 
   /**
@@ -187,24 +190,25 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   private @Nullable V load(K key, CacheLoader<? super K, ? extends @Nullable V> loader)
       throws Exception {
     byte[] lease = Lease.next(options.random);
-    boolean granted;
+    boolean hasLease;
     try {
-      V known = readOrClear(key);
-      if (known != null) {
-        return known;
+      V remoteValue = readOrClear(key);
+      if (remoteValue != null) {
+        return remoteValue;
       }
-      granted = loads.acquire(key, () -> await(replace(key, null, lease, options.leaseTime)));
-      if (!granted) {
-        // The write that came first has ended the tracking of the key, and a read resumes it.
-        known = readOrClear(key);
-        if (known != null) {
-          return known;
+      hasLease = loads.acquire(key, () -> await(replace(key, null, lease, options.leaseTime)));
+      if (!hasLease) {
+        // Another client wrote the key first, which ended its tracking. Reading it again resumes
+        // the tracking.
+        remoteValue = readOrClear(key);
+        if (remoteValue != null) {
+          return remoteValue;
         }
       }
     } catch (RemoteStoreException e) {
       return loader.load(key); // the failure has been counted
     }
-    if (granted) {
+    if (hasLease) {
       trackDuringLoad(key, lease);
     }
     V loaded = null;
@@ -212,7 +216,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
       loaded = loader.load(key);
       return loaded;
     } finally {
-      if (granted) {
+      if (hasLease) {
         byte[] value = loaded == null ? null : codec.encodeValue(loaded);
         replace(key, lease, value, options.remoteTimeToLive);
       }
@@ -245,7 +249,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
         .get(codec.encodeKey(key))
         .thenAccept(response -> {
           if (response == null || !Arrays.equals(response.bytes(), lease)) {
-            forget(key); // it had changed before this read
+            forget(key); // the key changed before this read resumed its tracking
           }
         });
   }
@@ -378,8 +382,8 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   }
 
   /**
-   * Returns how long a value is kept locally: no longer than it lives remotely. The remote time may
-   * have been read at the start of the request, so the elapsed time is subtracted.
+   * Returns how long a value is kept locally: no longer than it lives remotely. The remote time to
+   * live may have been read at the start of the request, so the elapsed time is subtracted.
    */
   private long localTimeToLive(Duration remoteTimeToLive, long elapsedNanos) {
     boolean expires = remoteTimeToLive.compareTo(MAX_TIME_TO_LIVE) < 0;
@@ -584,7 +588,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
   }
 
   /** Handles notifications of changes, in the thread that reads the connection. */
-  private final class Changes implements RemoteListener {
+  private final class InvalidationListener implements RemoteListener {
     @Override
     public void invalidated(byte[] key) {
       counts.invalidations.increment();

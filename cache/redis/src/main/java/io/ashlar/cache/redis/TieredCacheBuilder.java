@@ -22,7 +22,10 @@ public final class TieredCacheBuilder<K, V> {
   final CacheCodec<K, V> codec;
   Duration remoteTimeToLive = RemoteValue.FOREVER;
   Duration leaseTime = Duration.ofSeconds(10);
+
+  /** Negative if the local level's builder sets the bound instead. */
   long maxLocalBytes = -1;
+
   long localNanos = DurationOptions.MAX_NANOS;
   long staleNanos;
   double jitter;
@@ -37,8 +40,8 @@ public final class TieredCacheBuilder<K, V> {
   }
 
   /**
-   * Sets the time to live of values in the remote level, which also limits that of local copies.
-   * Default: values do not expire.
+   * Sets the time to live of values in the remote level, which also limits how long local copies
+   * are kept. Default: values do not expire.
    *
    * @param duration a positive duration
    * @return this builder
@@ -86,7 +89,7 @@ public final class TieredCacheBuilder<K, V> {
    *
    * @param fraction the maximum reduction, as a fraction of the time to live, from 0 to less than 1
    * @return this builder
-   * @throws IllegalArgumentException if the share is out of range
+   * @throws IllegalArgumentException if the fraction is out of range
    */
   public TieredCacheBuilder<K, V> jitter(double fraction) {
     if (!(fraction >= 0 && fraction < 1)) {

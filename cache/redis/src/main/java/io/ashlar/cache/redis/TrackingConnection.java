@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Why not Lettuce's own reconnect.</b> Lettuce resends in-flight commands as soon as it has
  * reconnected, but tracking is off on a new connection. A value read at that moment would never be
- * invalidated. This class never reconnects a connection. It opens a new one, enables tracking, has
- * all earlier copies dropped, and only then uses the new connection.
+ * invalidated. This class never reconnects a connection. It opens a new one, enables tracking,
+ * makes the cache drop all earlier copies, and only then uses the new connection.
  *
  * <p><b>Why not {@code NOLOOP}.</b> That option also suppresses the notifications for other keys
  * that Redis evicts during a command of this connection. Their copies would stay forever.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TrackingConnection {
   private static final Logger LOG = LoggerFactory.getLogger(TrackingConnection.class);
-  private static final long FIRST_PAUSE_MILLIS = 20;
+  private static final long INITIAL_BACKOFF_MILLIS = 20;
 
   /**
    * Receives the events of a link. Calls of {@link #down} and {@link #up} alternate, beginning with
@@ -69,8 +69,8 @@ final class TrackingConnection {
       new AtomicReference<>();
 
   /**
-   * The connection that requests wait for. Pending only during the very first attempt, so that
-   * later requests fail immediately.
+   * The connection that requests wait for. The future is pending only during the very first
+   * attempt. After that, requests fail immediately while there is no connection.
    */
   private volatile CompletableFuture<StatefulRedisConnection<byte[], byte[]>> ready =
       new CompletableFuture<>();
@@ -105,19 +105,19 @@ final class TrackingConnection {
     owner.down(this);
     heartbeats =
         scheduler.scheduleWithFixedDelay(
-            this::beat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
-    connect(FIRST_PAUSE_MILLIS);
+            this::sendHeartbeat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
+    connect(INITIAL_BACKOFF_MILLIS);
     return firstAttempt;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // the result is handled in whenComplete
-  private void connect(long pauseMillis) {
+  private void connect(long backoffMillis) {
     if (closed) {
       return;
     }
     client
         .connectAsync(ByteArrayCodec.INSTANCE, uri)
-        .thenCompose(this::track)
+        .thenCompose(this::enableTracking)
         .whenComplete((connection, failure) -> {
           if (failure == null) {
             use(connection);
@@ -126,17 +126,18 @@ final class TrackingConnection {
           }
           fail(failure);
           if (!closed) {
-            LOG.debug("no connection to {}, next attempt in {} ms", uri, pauseMillis, failure);
-            long nextPause = Math.min(heartbeatMillis, 2 * pauseMillis);
-            scheduler.schedule(() -> connect(nextPause), pauseMillis, TimeUnit.MILLISECONDS);
+            LOG.debug("no connection to {}, next attempt in {} ms", uri, backoffMillis, failure);
+            long nextBackoffMillis = Math.min(heartbeatMillis, 2 * backoffMillis);
+            scheduler.schedule(
+                () -> connect(nextBackoffMillis), backoffMillis, TimeUnit.MILLISECONDS);
           }
         });
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // no need to wait for a connection to close
-  private CompletionStage<StatefulRedisConnection<byte[], byte[]>> track(
+  private CompletionStage<StatefulRedisConnection<byte[], byte[]>> enableTracking(
       StatefulRedisConnection<byte[], byte[]> connection) {
-    connection.addListener(this::pushed);
+    connection.addListener(this::onPushMessage);
     connection.addListener(
         new RedisConnectionStateListener() {
           @Override
@@ -161,8 +162,11 @@ final class TrackingConnection {
     if (!ready.complete(connection)) {
       ready = CompletableFuture.completedFuture(connection);
     }
-    current.set(connection); // last: dropping it also reverts the writes above
-    if (closed || !connection.isOpen()) { // closed before it could be dropped
+    // Publish the connection last, because drop() can run from now on and must override the writes
+    // above.
+    current.set(connection);
+    // drop() ignored a disconnect before the connection was published.
+    if (closed || !connection.isOpen()) {
       drop(connection);
     }
   }
@@ -178,7 +182,7 @@ final class TrackingConnection {
       if (connection.isOpen()) {
         connection.closeAsync();
       }
-      connect(FIRST_PAUSE_MILLIS);
+      connect(INITIAL_BACKOFF_MILLIS);
     }
   }
 
@@ -189,7 +193,7 @@ final class TrackingConnection {
     firstAttempt.completeExceptionally(cause);
   }
 
-  private void beat() {
+  private void sendHeartbeat() {
     StatefulRedisConnection<byte[], byte[]> connection = current.get();
     if (connection != null) {
       connection
@@ -203,7 +207,7 @@ final class TrackingConnection {
     }
   }
 
-  private void pushed(PushMessage message) {
+  private void onPushMessage(PushMessage message) {
     if (message.getType().equals("invalidate")) {
       List<Object> content = message.getContent(ByteArrayCodec.INSTANCE::decodeKey);
       owner.invalidated((List<?>) content.get(1));
@@ -229,9 +233,9 @@ final class TrackingConnection {
   /** Stops opening connections. */
   void stop() {
     closed = true;
-    ScheduledFuture<?> beats = heartbeats;
-    if (beats != null) {
-      beats.cancel(false);
+    ScheduledFuture<?> heartbeatTask = heartbeats;
+    if (heartbeatTask != null) {
+      heartbeatTask.cancel(false);
     }
     fail(new IllegalStateException("closed"));
   }
