@@ -19,7 +19,7 @@ public final class CallAbandonedException extends ResilienceException {
    * @param cause the cause, for example an {@link InterruptedException}, or null
    */
   public CallAbandonedException(String message, @Nullable Throwable cause) {
-    super(message, cause, false);
+    super(message, cause, /* stackTrace= */ false);
   }
 
   @Override

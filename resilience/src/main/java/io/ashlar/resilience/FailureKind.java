@@ -33,22 +33,28 @@ import org.slf4j.LoggerFactory;
 public record FailureKind(
     Outcome outcome, boolean retryable, boolean maybeExecuted, boolean errorReply) {
   /** The service failed. This is the default for unrecognized exceptions. */
-  public static final FailureKind FAILED = new FailureKind(Outcome.FAILURE, true, true);
+  public static final FailureKind FAILED =
+      new FailureKind(Outcome.FAILURE, /* retryable= */ true, /* maybeExecuted= */ true);
 
   /** The service did not respond in time. */
-  public static final FailureKind TIMED_OUT = new FailureKind(Outcome.TIMEOUT, true, true);
+  public static final FailureKind TIMED_OUT =
+      new FailureKind(Outcome.TIMEOUT, /* retryable= */ true, /* maybeExecuted= */ true);
 
   /** The service could not take the call, and has not executed it. */
-  public static final FailureKind UNAVAILABLE = new FailureKind(Outcome.FAILURE, true, false);
+  public static final FailureKind UNAVAILABLE =
+      new FailureKind(Outcome.FAILURE, /* retryable= */ true, /* maybeExecuted= */ false);
 
   /** The service failed and may have executed the call, so it is not safe to retry. */
-  public static final FailureKind UNCERTAIN = new FailureKind(Outcome.FAILURE, false, true);
+  public static final FailureKind UNCERTAIN =
+      new FailureKind(Outcome.FAILURE, /* retryable= */ false, /* maybeExecuted= */ true);
 
   /** The call was not made, for a reason on the caller's side. */
-  public static final FailureKind REJECTED = new FailureKind(Outcome.NONE, false, false);
+  public static final FailureKind REJECTED =
+      new FailureKind(Outcome.NONE, /* retryable= */ false, /* maybeExecuted= */ false);
 
   /** The caller stopped waiting. */
-  public static final FailureKind ABANDONED = new FailureKind(Outcome.NONE, false, true);
+  public static final FailureKind ABANDONED =
+      new FailureKind(Outcome.NONE, /* retryable= */ false, /* maybeExecuted= */ true);
 
   /**
    * The service works and has responded with an error, such as "not found". Guards treat it like
@@ -56,11 +62,12 @@ public record FailureKind(
    * errors.
    */
   public static final FailureKind APPLICATION_ERROR =
-      new FailureKind(Outcome.NONE, false, true, true);
+      new FailureKind(
+          Outcome.NONE, /* retryable= */ false, /* maybeExecuted= */ true, /* errorReply= */ true);
 
   private static final int MAX_CAUSES = 32;
 
-  /** The latest first. */
+  /** The registered rules, with the most recently registered one first. */
   private static final List<Rule<?>> RULES = new CopyOnWriteArrayList<>();
 
   /**
@@ -91,7 +98,7 @@ public record FailureKind(
    *     retryable
    */
   public FailureKind(Outcome outcome, boolean retryable, boolean maybeExecuted) {
-    this(outcome, retryable, maybeExecuted, false);
+    this(outcome, retryable, maybeExecuted, /* errorReply= */ false);
   }
 
   /**

@@ -18,12 +18,12 @@ public abstract class ResilienceException extends RuntimeException {
    * @param stackTrace whether to fill in the stack trace, which takes microseconds and a kilobyte
    */
   protected ResilienceException(String message, @Nullable Throwable cause, boolean stackTrace) {
-    super(message, cause, true, stackTrace);
+    super(message, cause, /* enableSuppression= */ true, stackTrace);
   }
 
   /** Creates a rejection, which has neither a stack trace nor suppressed exceptions. */
   ResilienceException(String message, @Nullable Throwable cause) {
-    super(message, cause, false, false);
+    super(message, cause, /* enableSuppression= */ false, /* writableStackTrace= */ false);
   }
 
   /**

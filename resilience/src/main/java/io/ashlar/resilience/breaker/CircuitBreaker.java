@@ -125,7 +125,10 @@ public final class CircuitBreaker implements Guard {
     this.failedCallbacks = new CallbackFailures(LOG, "breaker", name);
     this.ticker = options.ticker();
     long now = ticker.getAsLong();
-    this.phase = new Phase.Passing(options, CircuitState.CLOSED, 0, 0, now, options.newWindow(now));
+    CallWindow window = options.newWindow(now);
+    this.phase =
+        new Phase.Passing(
+            options, CircuitState.CLOSED, /* number= */ 0, /* openings= */ 0, now, window);
   }
 
   /**
@@ -165,7 +168,7 @@ public final class CircuitBreaker implements Guard {
 
   @Override
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-    return call(call, null);
+    return call(call, /* innerStartNanos= */ null);
   }
 
   private <T extends @Nullable Object, X extends Exception> T call(
@@ -174,7 +177,7 @@ public final class CircuitBreaker implements Guard {
     long permit = acquire();
     long start = startNanos();
     CallContext caller = CallContext.current();
-    boolean isLate = caller.hasExpired();
+    boolean wasAlreadyExpired = caller.hasExpired();
     T result;
     try {
       result = Calls.make(call);
@@ -183,7 +186,7 @@ public final class CircuitBreaker implements Guard {
           permit,
           start,
           innerStartNanos,
-          isLate ? Outcome.NONE : outcomeFor(caller, null, failure),
+          wasAlreadyExpired ? Outcome.NONE : outcomeFor(caller, null, failure),
           null,
           failure);
       throw failure;
@@ -192,7 +195,7 @@ public final class CircuitBreaker implements Guard {
         permit,
         start,
         innerStartNanos,
-        isLate ? Outcome.NONE : outcomeOf(result, null),
+        wasAlreadyExpired ? Outcome.NONE : outcomeOf(result, null),
         result,
         null);
     return result;
@@ -201,7 +204,7 @@ public final class CircuitBreaker implements Guard {
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> callAsync(
       Call<? extends CompletionStage<T>, ?> call) {
-    return callAsync(call, null);
+    return callAsync(call, /* innerStartNanos= */ null);
   }
 
   private <T extends @Nullable Object> CompletableFuture<T> callAsync(
@@ -216,7 +219,7 @@ public final class CircuitBreaker implements Guard {
       return CompletableFuture.failedFuture(rejection);
     }
     CallContext caller = CallContext.current();
-    boolean isLate = caller.hasExpired();
+    boolean wasAlreadyExpired = caller.hasExpired();
     return GuardFuture.observing(
         Calls.<T>begin(call),
         (result, failure) ->
@@ -224,12 +227,15 @@ public final class CircuitBreaker implements Guard {
                 permit,
                 start,
                 innerStartNanos,
-                isLate ? Outcome.NONE : outcomeFor(caller, result, failure),
+                wasAlreadyExpired ? Outcome.NONE : outcomeFor(caller, result, failure),
                 result,
                 failure));
   }
 
-  /** The expiry of the caller's time limit can surface as any exception of the client. */
+  /**
+   * Classifies a call, but ignores its exception if the caller's own time limit has expired,
+   * because a client can report that expiry as any exception.
+   */
   private Outcome outcomeFor(
       CallContext caller, @Nullable Object result, @Nullable Throwable failure) {
     boolean isCutShort =
@@ -316,7 +322,7 @@ public final class CircuitBreaker implements Guard {
         continue;
       }
       expired.add(halfOpen.expire(nowNanos));
-      conclude(halfOpen);
+      transitionIfProbesDecided(halfOpen);
       if (phase == halfOpen) {
         return reject();
       }
@@ -364,7 +370,7 @@ public final class CircuitBreaker implements Guard {
   public Outcome outcomeOf(@Nullable Object result, @Nullable Throwable failure) {
     if (failure == null) {
       Predicate<? super @Nullable Object> failed = options.failureIfResult();
-      return failed != null && testOrDefault(failed, result, false)
+      return failed != null && testOrDefault(failed, result, /* otherwise= */ false)
           ? Outcome.FAILURE
           : Outcome.SUCCESS;
     }
@@ -374,13 +380,13 @@ public final class CircuitBreaker implements Guard {
     if ((ignores == null && failed == null) || Calls.isRejectedOrCancelled(failure)) {
       return byDefault;
     }
-    if (ignores != null && testOrDefault(ignores, Calls.cause(failure), false)) {
+    if (ignores != null && testOrDefault(ignores, Calls.cause(failure), /* otherwise= */ false)) {
       return Outcome.NONE;
     }
     if (failed == null) {
       return byDefault;
     }
-    if (!testOrDefault(failed, Calls.cause(failure), true)) {
+    if (!testOrDefault(failed, Calls.cause(failure), /* otherwise= */ true)) {
       return Outcome.SUCCESS;
     }
     return byDefault.isFailure() ? byDefault : Outcome.FAILURE;
@@ -391,7 +397,7 @@ public final class CircuitBreaker implements Guard {
     try {
       return predicate.test(subject);
     } catch (Throwable failure) {
-      // Any exception: the call has ended, and its own outcome must reach the caller.
+      // Catch everything, because the call's own outcome must still reach the caller.
       failedCallbacks.add("a predicate failed", failure);
       return otherwise;
     }
@@ -406,7 +412,13 @@ public final class CircuitBreaker implements Guard {
    * @param outcome the outcome; {@link Outcome#NONE} returns the permit without counting the call
    */
   public void release(long permit, long startNanos, Outcome outcome) {
-    finish(permit, startNanos, null, outcome, null, null);
+    finish(
+        permit,
+        startNanos,
+        /* innerStartNanos= */ null,
+        outcome,
+        /* result= */ null,
+        /* failure= */ null);
   }
 
   /**
@@ -458,7 +470,7 @@ public final class CircuitBreaker implements Guard {
   private boolean report(Phase current, long permit, int outcome, long startNanos, long nowNanos) {
     int failed = outcome & CallWindow.FAILED;
     if (PermitEncoding.phase(permit) != current.permit) {
-      learnLatency(failed, startNanos, nowNanos);
+      updateProbeLatency(failed, startNanos, nowNanos);
       stale.increment();
       return false;
     }
@@ -470,9 +482,9 @@ public final class CircuitBreaker implements Guard {
       return true;
     }
     if (current instanceof HalfOpenPhase halfOpen) {
-      learnLatency(failed, startNanos, nowNanos);
+      updateProbeLatency(failed, startNanos, nowNanos);
       if (halfOpen.report(permit, outcome)) {
-        conclude(halfOpen);
+        transitionIfProbesDecided(halfOpen);
         return true;
       }
       stale.increment();
@@ -480,11 +492,15 @@ public final class CircuitBreaker implements Guard {
     return false;
   }
 
-  /** A probe that succeeds after its lease has ended shows that the lease was too short. */
-  private void learnLatency(int failed, long startNanos, long nowNanos) {
+  /**
+   * Updates the latency estimate, which sets the length of probe leases. Stale successes count too,
+   * because a probe that succeeds after its lease has expired shows that the lease was too short.
+   */
+  private void updateProbeLatency(int failed, long startNanos, long nowNanos) {
     if (failed == CallWindow.GOOD && startNanos != UNTIMED) {
-      long known = slowestProbeNanos;
-      slowestProbeNanos = Math.max(nowNanos - startNanos, known - known / 8);
+      long previousPeak = slowestProbeNanos;
+      // The peak decays by an eighth with each success, so that one outlier is soon forgotten.
+      slowestProbeNanos = Math.max(nowNanos - startNanos, previousPeak - previousPeak / 8);
     }
   }
 
@@ -495,11 +511,12 @@ public final class CircuitBreaker implements Guard {
       return;
     }
     long now = ticker.getAsLong();
+    // After a long enough closed period, the wait starts again from its shortest value.
     int openings = now - closed.since >= options.stableNanos() ? 1 : closed.openings + 1;
     replace(closed, waiting(CircuitState.OPEN, closed, openings, now), counts.toString());
   }
 
-  private void conclude(HalfOpenPhase halfOpen) {
+  private void transitionIfProbesDecided(HalfOpenPhase halfOpen) {
     HalfOpenPhase.ProbeResult verdict = halfOpen.verdict(options.thresholds());
     if (verdict == HalfOpenPhase.ProbeResult.UNDECIDED) {
       return;
@@ -546,18 +563,21 @@ public final class CircuitBreaker implements Guard {
     Objects.requireNonNull(state, "state");
     while (true) {
       Phase before = phase;
-      if (replace(before, begin(state, before, ticker.getAsLong()), "set manually")) {
+      if (replace(before, newPhase(state, before, ticker.getAsLong()), "set manually")) {
         return;
       }
     }
   }
 
-  private Phase begin(CircuitState state, Phase before, long nowNanos) {
+  private Phase newPhase(CircuitState state, Phase before, long nowNanos) {
     int number = nextPhaseNumber(before);
     return switch (state) {
       case CLOSED, METRICS_ONLY ->
-          new Phase.Passing(options, state, number, 0, nowNanos, options.newWindow(nowNanos));
-      case DISABLED -> new Phase.Passing(options, state, number, 0, nowNanos, null);
+          new Phase.Passing(
+              options, state, number, /* openings= */ 0, nowNanos, options.newWindow(nowNanos));
+      case DISABLED ->
+          new Phase.Passing(
+              options, state, number, /* openings= */ 0, nowNanos, /* window= */ null);
       case OPEN, FORCED_OPEN -> waiting(state, before, before.openings + 1, nowNanos);
       case HALF_OPEN -> newHalfOpenPhase(before, nowNanos);
     };
@@ -595,7 +615,7 @@ public final class CircuitBreaker implements Guard {
       try {
         listener.accept(event);
       } catch (Throwable failure) {
-        // Any exception: the event has happened, and the caller's call is not affected.
+        // Catch everything, because a listener must not affect the caller's call.
         failedCallbacks.add("a listener failed", failure);
       }
     }

@@ -433,9 +433,9 @@ public final class CircuitBreakerBuilder {
         List.copyOf(failureListeners));
   }
 
-  private static int inRange(String option, int value, int most) {
-    if (value < 1 || value > most) {
-      throw new IllegalArgumentException(option + "=" + value + ", must be from 1 to " + most);
+  private static int inRange(String option, int value, int max) {
+    if (value < 1 || value > max) {
+      throw new IllegalArgumentException(option + "=" + value + ", must be from 1 to " + max);
     }
     return value;
   }

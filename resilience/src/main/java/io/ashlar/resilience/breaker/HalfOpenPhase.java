@@ -33,7 +33,9 @@ final class HalfOpenPhase extends Phase {
     FAILED
   }
 
+  /** Each slot holds null if it is free, and otherwise a {@link Lease} or a {@link Decided}. */
   private final AtomicReferenceArray<@Nullable Object> slots;
+
   private final long leaseNanos;
   private final AtomicInteger stamps = new AtomicInteger();
 
@@ -48,7 +50,10 @@ final class HalfOpenPhase extends Phase {
     this.leaseNanos = leaseNanos;
   }
 
-  /** Leases a free slot. */
+  /**
+   * Leases a free slot, and returns the probe's permit. Returns {@link PermitEncoding#NONE} if no
+   * slot is free.
+   */
   long tryLease(long nowNanos) {
     for (int slot = 0; slot < slots.length(); slot++) {
       if (slots.get(slot) == null) {
@@ -92,19 +97,22 @@ final class HalfOpenPhase extends Phase {
     return expired;
   }
 
-  /** Returns the nanoseconds until the next lease expires, or 0 if a slot is free. */
+  /**
+   * Returns the nanoseconds until the next lease expires, or 0 if a slot is free or no slot is
+   * leased.
+   */
   long leftNanos(long nowNanos) {
-    long least = Long.MAX_VALUE;
+    long minLeftNanos = Long.MAX_VALUE;
     for (int slot = 0; slot < slots.length(); slot++) {
       Object content = slots.get(slot);
       if (content == null) {
         return 0;
       }
       if (content instanceof Lease lease) {
-        least = Math.min(least, Math.max(lease.deadline - nowNanos, 0));
+        minLeftNanos = Math.min(minLeftNanos, Math.max(lease.deadline - nowNanos, 0));
       }
     }
-    return least == Long.MAX_VALUE ? 0 : least;
+    return minLeftNanos == Long.MAX_VALUE ? 0 : minLeftNanos;
   }
 
   int leased() {
@@ -122,11 +130,11 @@ final class HalfOpenPhase extends Phase {
    * it.
    */
   ProbeResult verdict(Thresholds thresholds) {
-    int all = slots.length();
+    int probeCount = slots.length();
     int undecided = 0;
     int failed = 0;
     int slow = 0;
-    for (int slot = 0; slot < all; slot++) {
+    for (int slot = 0; slot < probeCount; slot++) {
       if (slots.get(slot) instanceof Decided decided) {
         failed += decided.outcome & CallWindow.FAILED;
         slow += (decided.outcome & CallWindow.SLOW) / CallWindow.SLOW;
@@ -134,10 +142,10 @@ final class HalfOpenPhase extends Phase {
         undecided++;
       }
     }
-    if (thresholds.areReached(all, failed, slow)) {
+    if (thresholds.areReached(probeCount, failed, slow)) {
       return ProbeResult.FAILED;
     }
-    return thresholds.areReached(all, failed + undecided, slow + undecided)
+    return thresholds.areReached(probeCount, failed + undecided, slow + undecided)
         ? ProbeResult.UNDECIDED
         : ProbeResult.HEALTHY;
   }

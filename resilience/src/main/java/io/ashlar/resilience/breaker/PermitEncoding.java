@@ -11,7 +11,7 @@ package io.ashlar.resilience.breaker;
  * </pre>
  */
 final class PermitEncoding {
-  /** The result of a breaker that rejects. */
+  /** Returned instead of a permit when the breaker rejects a call. */
   static final long NONE = 0;
 
   private static final int SLOT_SHIFT = 1;
@@ -23,12 +23,16 @@ final class PermitEncoding {
 
   private PermitEncoding() {}
 
-  /** The permit of a call in a phase; also the phase's own name. */
+  /** Returns the permit for the ordinary calls of a phase. It also identifies the phase. */
   static long of(int number) {
     return ((long) number << NUMBER_SHIFT) | 1;
   }
 
-  /** The permit of a probe in a phase. */
+  /**
+   * Returns the permit for a probe.
+   *
+   * @param stamp a counter that distinguishes successive probes in the same slot
+   */
   static long ofProbe(long phase, int slot, int stamp) {
     long nonZero = Integer.remainderUnsigned(stamp, STAMPS) + 1L;
     return phase | ((long) slot << SLOT_SHIFT) | (nonZero << STAMP_SHIFT);

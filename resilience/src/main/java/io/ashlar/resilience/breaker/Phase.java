@@ -17,7 +17,10 @@ abstract sealed class Phase permits Phase.Passing, Phase.Waiting, HalfOpenPhase 
   /** Whether slow calls are detected. Copied from the options, because each call reads it. */
   final boolean timesCalls;
 
-  /** Whether the start of calls is needed: also for probes, whose latency sets the next lease. */
+  /**
+   * Whether the start time of calls is needed, either to detect slow calls or to measure probes,
+   * whose latency determines the length of later leases.
+   */
   final boolean timesStarts;
 
   /** Whether the end time of calls is needed, for slow calls or for a time-based window. */
@@ -26,7 +29,7 @@ abstract sealed class Phase permits Phase.Passing, Phase.Waiting, HalfOpenPhase 
   /** How often the circuit has opened without having been stable since. */
   final int openings;
 
-  /** When it began. */
+  /** When this phase began, in the ticker's nanoseconds. */
   final long since;
 
   Phase(
@@ -73,7 +76,7 @@ abstract sealed class Phase permits Phase.Passing, Phase.Waiting, HalfOpenPhase 
 
   /** No call passes: open until a time, or forced open. */
   static final class Waiting extends Phase {
-    /** When the wait is over; not looked at if forced. */
+    /** When the wait ends, in the ticker's nanoseconds. Ignored if the circuit is forced open. */
     final long until;
 
     Waiting(

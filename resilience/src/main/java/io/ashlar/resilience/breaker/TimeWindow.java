@@ -37,6 +37,10 @@ final class TimeWindow extends CallWindow {
    */
   private static final int MAX_SHUFFLES = 16;
 
+  /**
+   * The slice number of an event that has not happened. It is half of the minimum, so that
+   * subtracting it from a real slice number does not overflow.
+   */
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   static {
@@ -99,7 +103,7 @@ final class TimeWindow extends CallWindow {
    */
   private volatile long latest;
 
-  /** The latest slice with a bad outcome. Lags behind by a race at worst. */
+  /** The latest slice with a failed or slow call. If threads race, it may be slightly outdated. */
   private volatile long lastBadSlice = NEVER;
 
   /** The latest slice in which the window held the minimum number of calls. */
@@ -153,11 +157,14 @@ final class TimeWindow extends CallWindow {
       resolveContention(number);
     }
     if (outcome == GOOD) {
+      // A good call can open the circuit only by bringing a window that already holds bad calls up
+      // to the minimum number of calls.
       return number - lastBadSlice < slices
           && lastSliceWithMinimum != number
           && tryMarkMinimumReached(number);
     }
-    // After the total: a thread that reads the bad ones first never finds more of them than calls.
+    // These counts are incremented after the total, and sum() reads them before the total. It
+    // therefore never sees more failed or slow calls than calls.
     if ((outcome & FAILED) != 0) {
       FAILED_CALLS.getAndAdd(slice, 1L);
     }

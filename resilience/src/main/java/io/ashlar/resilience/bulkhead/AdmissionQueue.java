@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>The next request</h2>
  *
- * More critical requests go first. But priority alone would starve the others: while there are
- * enough requests of higher classes, lower ones would get nothing. So a class that was passed over
- * {@value #MAX_SKIPS} times gets the next permit. Only the critical class can prevent that: while
- * its oldest request has waited longer than the target, no other class goes before it. So all
- * critical requests are served as long as they fit into the capacity.
+ * Each {@link Criticality} is a <em>class</em> of requests and has its own queue, called a
+ * <em>lane</em>. More critical requests go first. But priority alone would starve the others: while
+ * there are enough requests of higher classes, lower ones would get nothing. So a class that was
+ * passed over {@value #MAX_SKIPS} times gets the next permit. Only the critical class can prevent
+ * that: while its oldest request has waited longer than the target delay, or has used half of its
+ * allowed wait, no other class goes before it. So all critical requests are served as long as they
+ * fit into the capacity.
  *
  * <h2>Rejected requests</h2>
  *
@@ -39,7 +41,7 @@ final class AdmissionQueue {
   private final int[] skips = new int[CLASSES.length];
   private int size;
 
-  /** Requests that must be notified of their outcome, in order. */
+  /** The requests that were admitted or rejected but not yet notified, in order. */
   private final List<Waiter> settled = new ArrayList<>();
 
   /**
@@ -88,14 +90,15 @@ final class AdmissionQueue {
   }
 
   private boolean tryMakeRoom(Criticality newcomer, long nowNanos) {
+    // Only a critical request may displace the only request of a lower class.
     int minLaneSize = newcomer == Criticality.CRITICAL ? 1 : 2;
     for (int i = 0; i < rank(newcomer); i++) {
       if (lanes[i].size() >= minLaneSize) {
         return tryEvict(lanes[i].last(nowNanos));
       }
     }
-    CoDelQueue own = lane(newcomer);
-    return own.isNewestFirst(nowNanos) && tryEvict(own.oldest());
+    CoDelQueue newcomerLane = lane(newcomer);
+    return newcomerLane.isNewestFirst(nowNanos) && tryEvict(newcomerLane.oldest());
   }
 
   private boolean tryEvict(@Nullable Waiter victim) {
@@ -128,7 +131,7 @@ final class AdmissionQueue {
     return false;
   }
 
-  /** Returns the number of the class that is served next, or -1. */
+  /** Returns the index of the lane that is served next, or -1 if all lanes are empty. */
   private int nextLaneIndex(long nowNanos) {
     if (!isCriticalLate(nowNanos)) {
       for (int i = 0; i < lanes.length; i++) {

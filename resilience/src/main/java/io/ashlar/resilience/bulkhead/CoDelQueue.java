@@ -3,7 +3,10 @@ package io.ashlar.resilience.bulkhead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting requests of one class, in the order of arrival.
+ * The waiting requests of one {@link Criticality}, in the order of arrival. Following CoDel
+ * (controlled delay), a request may normally wait for the <em>interval</em>. Once the queue is
+ * <em>standing</em>, which means that it has not been empty for a whole interval, a request may
+ * wait only for the <em>target</em> delay.
  *
  * <p>The queue remembers when it was last empty; that is all the state that the server variant of
  * CoDel needs (Maurer 2015; RFC 8289, section 3.1 uses the shortest wait of an interval instead,

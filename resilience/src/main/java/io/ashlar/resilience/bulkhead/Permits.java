@@ -91,7 +91,8 @@ final class Permits {
   }
 
   /**
-   * Acquires permits for admitted callers and changes the number of waiting ones. Under the lock.
+   * Adds to the numbers of running calls and of waiting callers in one atomic step. Called with the
+   * lock held.
    */
   void add(int admitted, int waiting) {
     STATE.getAndAdd(this, ((long) waiting << WAITING_SHIFT) + admitted);
@@ -100,11 +101,12 @@ final class Permits {
   /** Acquires a permit if one is free and no caller waits. */
   boolean tryAcquire() {
     while (true) {
-      long now = state;
-      if (now >= limit) { // a waiting caller makes the state larger than any limit
+      long current = state;
+      // A waiting caller sets bits in the upper half, which makes the state exceed any limit.
+      if (current >= limit) {
         return false;
       }
-      if (STATE.compareAndSet(this, now, now + 1)) {
+      if (STATE.compareAndSet(this, current, current + 1)) {
         return true;
       }
     }
@@ -113,11 +115,11 @@ final class Permits {
   /** Releases a permit. If a caller waits, it gets the permit. */
   void release() {
     while (true) {
-      long now = state;
-      if ((int) now == 0) {
+      long current = state;
+      if ((int) current == 0) {
         checkInFlight();
-      } else if (STATE.compareAndSet(this, now, now - 1)) {
-        if (now >>> WAITING_SHIFT != 0) {
+      } else if (STATE.compareAndSet(this, current, current - 1)) {
+        if (current >>> WAITING_SHIFT != 0) {
           admitWaiting.run();
         }
         return;
@@ -125,7 +127,10 @@ final class Permits {
     }
   }
 
-  /** Reads under the lock, because a caller may see its admission before its permit is counted. */
+  /**
+   * Throws if no permit is in use. The count is read under the lock, because a waiting caller may
+   * see that it was admitted, and release its permit, before that permit has been counted.
+   */
   private void checkInFlight() {
     lock.lock();
     try {
@@ -139,7 +144,8 @@ final class Permits {
 
   @Override
   public String toString() {
-    long now = state;
-    return "limit=" + limit + ", inFlight=" + (int) now + ", waiting=" + (now >>> WAITING_SHIFT);
+    long current = state;
+    long waiting = current >>> WAITING_SHIFT;
+    return "limit=" + limit + ", inFlight=" + (int) current + ", waiting=" + waiting;
   }
 }

@@ -53,7 +53,7 @@ abstract class Waiter {
     return nowNanos - deadlineNanos >= 0;
   }
 
-  /** Returns whether more than half of its time is used. */
+  /** Returns whether the request has waited for more than half of the time that it may wait. */
   final boolean hasUsedHalfOfItsWait(long nowNanos) {
     return nowNanos - sinceNanos > deadlineNanos - nowNanos;
   }

@@ -105,8 +105,8 @@ public final class Attempt {
 
   /** Returns whether the attempt was stopped, or is about to be because its limit has passed. */
   public boolean hasExpired() {
-    Object now = state.get();
-    return now == null ? limit.hasPassed() : now != ENDED;
+    Object current = state.get();
+    return current == null ? limit.hasPassed() : current != ENDED;
   }
 
   /**

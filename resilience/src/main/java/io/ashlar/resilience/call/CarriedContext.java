@@ -25,7 +25,7 @@ public final class CarriedContext {
     return context;
   }
 
-  /** Makes a call in this context, and restores that of the thread afterwards. */
+  /** Makes a call in this context, and then restores the thread's previous context. */
   public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
     Runnable restore = threadLocals.attach();
     Thread thread = Thread.currentThread();

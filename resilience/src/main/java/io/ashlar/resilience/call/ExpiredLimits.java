@@ -6,11 +6,13 @@ import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule for a limit that expires, which time limiters and pipelines share. To everything outside
- * a limit, its expiry is a timeout. If the caller's earlier limit expires, the call is abandoned.
+ * Decides how the expiry of a time limit is reported. Time limiters and pipelines share these
+ * rules. If a guard's own limit expires, the code outside that guard sees a timeout. If an earlier
+ * limit of the guard's caller expires instead, the call is reported as abandoned.
  *
- * <p>A client inside sees only the earliest deadline, and cannot tell whose it is. It always
- * reports that its caller gave up, so the guard that owns a limit must translate that report.
+ * <p>A client that runs inside several limits sees only the earliest deadline, and cannot tell
+ * which guard has set it. The client therefore always reports that its caller gave up, and the
+ * guard that owns the limit must translate that report into a timeout.
  */
 public final class ExpiredLimits {
   private ExpiredLimits() {}
@@ -41,7 +43,10 @@ public final class ExpiredLimits {
     return abandoned("the deadline passed during the call", new DeadlineCancellation(), failure);
   }
 
-  /** Returns an exception that takes the place of the call's own, if it has one, and keeps it. */
+  /**
+   * Returns an exception that reports a call as abandoned. If the call has thrown an exception of
+   * its own, that {@code failure} is attached as a suppressed exception.
+   */
   public static CallAbandonedException abandoned(
       String reason, @Nullable Throwable cause, @Nullable Throwable failure) {
     CallAbandonedException abandoned = new CallAbandonedException(describe(reason, failure), cause);

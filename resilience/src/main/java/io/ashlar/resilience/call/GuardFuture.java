@@ -105,7 +105,8 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
 
   /** Signals that the result of a stage is unwanted, if the stage is the future of a guard. */
   public static void abandon(CompletionStage<?> stage) {
-    // All are marked first, so that a permit which one attempt frees cannot start another one.
+    // Mark all futures before notifying any. Otherwise a permit that one attempt releases could
+    // start another attempt that is not yet marked as unwanted.
     List<GuardFuture<?>> futures = new ArrayList<>();
     markUnwanted(stage, futures);
     futures.forEach(GuardFuture::onUnwanted);
@@ -125,7 +126,10 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
     return stage == null ? List.of() : List.of(stage);
   }
 
-  /** Stops the work first, because completion runs the caller's callbacks, which may be slow. */
+  /**
+   * Completes this future on behalf of the caller. The result is marked as unwanted first, which
+   * stops the work, because completion runs the caller's callbacks, and those may be slow.
+   */
   private boolean takeOver(BooleanSupplier completion) {
     if (isDone()) {
       return false;

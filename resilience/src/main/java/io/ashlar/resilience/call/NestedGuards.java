@@ -18,7 +18,7 @@ public class NestedGuards implements Guard {
     this.inner = Objects.requireNonNull(inner, "inner");
   }
 
-  /** Returns whether a guard has a type, or was nested from one that has. */
+  /** Returns whether a guard, or any of the guards nested in it, is of the given type. */
   public static boolean contains(Guard guard, Class<? extends Guard> type) {
     return guard instanceof NestedGuards nested
         ? contains(nested.outer, type) || contains(nested.inner, type)

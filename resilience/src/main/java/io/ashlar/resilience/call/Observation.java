@@ -10,9 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, as seen by a load balancer. The time limiter of its endpoints can only be outside it,
- * so unlike a circuit breaker it must heed enclosing limits. It gets exactly one report. That is
- * usually the call's own result or exception, but an enclosing time limit may end the call first:
+ * Determines the outcome of one call for a load balancer. The time limiter for a balancer's
+ * endpoints has to be outside the balancer. Unlike a circuit breaker, the balancer must therefore
+ * take enclosing time limits into account. Each call is reported exactly once, usually with its own
+ * result or exception, but an enclosing time limit may end the call first:
  *
  * <ul>
  *   <li>A call that had at least half of that limit is reported as timed out as soon as the limit
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Observation {
   /**
-   * Receives the outcome of a call. A call that is excused fails with a {@link
-   * CallAbandonedException}.
+   * Receives the outcome of a call. If the call is not to blame for the expiry of a time limit, the
+   * reported failure is a {@link CallAbandonedException}.
    */
   @FunctionalInterface
   public interface Report {
@@ -86,7 +87,10 @@ public final class Observation {
     }
   }
 
-  /** Returns the outermost one, because its expiry also ends those inside it. */
+  /**
+   * Returns the outermost enclosing attempt that has expired, or null if none has. The outermost
+   * one matters because its expiry also ends the attempts inside it.
+   */
   private @Nullable Attempt expiredAttempt() {
     Attempt expired = null;
     for (Attempt each = context.attempt(); each != null; each = each.outer()) {

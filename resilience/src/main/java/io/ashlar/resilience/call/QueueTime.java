@@ -15,7 +15,13 @@ public final class QueueTime {
 
   private final AtomicReference<State> state = new AtomicReference<>(State.NO_WAITS);
 
-  /** The number of waiting calls, and the times that were left and spent when it last changed. */
+  /**
+   * The state at the moment when a call last entered or left a queue.
+   *
+   * @param waiting the number of waiting calls
+   * @param leftNanos the time that was left until the deadline
+   * @param waitedNanos the time that had been spent waiting
+   */
   private record State(int waiting, long leftNanos, long waitedNanos) {
     static final State NO_WAITS = new State(0, 0, 0);
 
@@ -42,7 +48,7 @@ public final class QueueTime {
 
   /** Returns the time spent so far, including a wait that has not ended. */
   public long nanos() {
-    return Objects.requireNonNull(state.get()).next(0, leftNanos()).waitedNanos();
+    return Objects.requireNonNull(state.get()).next(/* change= */ 0, leftNanos()).waitedNanos();
   }
 
   private long leftNanos() {

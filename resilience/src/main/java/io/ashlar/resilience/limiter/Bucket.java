@@ -14,15 +14,15 @@ package io.ashlar.resilience.limiter;
  * the permits granted in any interval of length W have disjoint stretches inside W + allowance, and
  * there are at most (W + allowance) / spacing of them.
  *
- * @param terms the parameters of the limit
+ * @param parameters the parameters of the limit
  * @param atNanos the time at which the debt was computed. For earlier times the debt is the same,
  *     so a clock that moves backward grants nothing twice
  * @param debt in the units of the emission interval
  */
-record Bucket(BucketParameters terms, long atNanos, long debt) {
+record Bucket(BucketParameters parameters, long atNanos, long debt) {
   /** Returns the debt at another time. */
   long debtAt(long nowNanos) {
-    return Math.max(debt - terms.spacing().toUnits(Math.max(nowNanos - atNanos, 0)), 0);
+    return Math.max(debt - parameters.spacing().toUnits(Math.max(nowNanos - atNanos, 0)), 0);
   }
 
   /**
@@ -30,31 +30,35 @@ record Bucket(BucketParameters terms, long atNanos, long debt) {
    * RateLimiter#NEVER}.
    */
   long waitFor(long permits, long nowNanos) {
-    if (permits > terms.maxPermits()) {
+    if (permits > parameters.maxPermits()) {
       return RateLimiter.NEVER;
     }
-    long cost = terms.cost(permits);
-    long excess = debtAt(nowNanos) + cost - terms.allowance(cost);
-    return excess <= 0 ? 0 : terms.spacing().toNanos(excess) + Math.max(atNanos - nowNanos, 0);
+    long cost = parameters.cost(permits);
+    long excess = debtAt(nowNanos) + cost - parameters.allowance(cost);
+    return excess <= 0 ? 0 : parameters.spacing().toNanos(excess) + Math.max(atNanos - nowNanos, 0);
   }
 
   /** Returns the bucket after permits were taken or reserved. */
   Bucket charge(long permits, long nowNanos) {
     return new Bucket(
-        terms, nowNanos - atNanos < 0 ? atNanos : nowNanos, debtAt(nowNanos) + terms.cost(permits));
+        parameters,
+        nowNanos - atNanos < 0 ? atNanos : nowNanos,
+        debtAt(nowNanos) + parameters.cost(permits));
   }
 
   long availablePermits(long nowNanos) {
-    return Math.max(terms.capacity() - debtAt(nowNanos), 0) / terms.spacing().units();
+    return Math.max(parameters.capacity() - debtAt(nowNanos), 0) / parameters.spacing().units();
   }
 
   /** Returns this bucket under another limit, which takes effect after the last reservation. */
-  Bucket under(BucketParameters other, long nowNanos) {
+  Bucket withParameters(BucketParameters other, long nowNanos) {
     long owed = debtAt(nowNanos);
-    long reserved =
-        terms.spacing().toNanos(Math.max(owed - terms.capacity(), 0))
+    long reservedNanos =
+        parameters.spacing().toNanos(Math.max(owed - parameters.capacity(), 0))
             + Math.max(atNanos - nowNanos, 0);
     return new Bucket(
-        other, nowNanos + reserved, reserved > 0 ? other.capacity() : terms.debtFor(other, owed));
+        other,
+        nowNanos + reservedNanos,
+        reservedNanos > 0 ? other.capacity() : parameters.debtFor(other, owed));
   }
 }

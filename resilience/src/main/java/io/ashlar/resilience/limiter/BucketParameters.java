@@ -32,7 +32,10 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
     return allowance(spacing.units());
   }
 
-  /** Returns how many units after now a stretch may end; without a tolerance it must begin now. */
+  /**
+   * Returns how far in the future, in units, the time that a request occupies may end (see {@link
+   * Bucket}). Without a tolerance, this is the request's own cost, so its time must begin now.
+   */
   long allowance(long cost) {
     return Math.max(tolerance, cost);
   }
@@ -53,7 +56,7 @@ record BucketParameters(Limit limit, EmissionInterval spacing, long tolerance) {
         BigInteger.valueOf(debt)
             .multiply(BigInteger.valueOf(other.spacing.units()))
             .divideAndRemainder(BigInteger.valueOf(spacing.units()));
-    BigInteger up = units[1].signum() == 0 ? units[0] : units[0].add(BigInteger.ONE);
-    return up.min(BigInteger.valueOf(other.capacity())).longValueExact();
+    BigInteger roundedUp = units[1].signum() == 0 ? units[0] : units[0].add(BigInteger.ONE);
+    return roundedUp.min(BigInteger.valueOf(other.capacity())).longValueExact();
   }
 }

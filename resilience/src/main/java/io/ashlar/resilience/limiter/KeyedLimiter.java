@@ -60,12 +60,12 @@ public final class KeyedLimiter {
     this.ticker = ticker;
     this.hash = hash;
     this.limit = limit;
-    BucketParameters terms = termsOf(limit);
+    BucketParameters parameters = parametersOf(limit);
     this.stripes = new Stripe[Integer.highestOneBit(Math.max(capacity / KEYS_PER_STRIPE, 1))];
-    Arrays.setAll(stripes, index -> new Stripe(terms, capacity / stripes.length + 1));
+    Arrays.setAll(stripes, index -> new Stripe(parameters, capacity / stripes.length + 1));
   }
 
-  private BucketParameters termsOf(Limit tokenBucket) {
+  private BucketParameters parametersOf(Limit tokenBucket) {
     tokenBucket.burstFor("keyed limiter \"" + name + "\"");
     return BucketParameters.of(tokenBucket);
   }
@@ -86,7 +86,8 @@ public final class KeyedLimiter {
     private final ReentrantLock lock = new ReentrantLock();
 
     /**
-     * A sweep starts at half above the stripe's share of the capacity, and leaves a quarter above.
+     * This stripe's share of the limiter's capacity, in keys. When the stripe holds more than 1.5
+     * times this number, it removes buckets until at most 1.25 times this number remain.
      */
     private final int share;
 
@@ -94,10 +95,10 @@ public final class KeyedLimiter {
     private final Map<Long, Bucket> buckets = new HashMap<>();
 
     @GuardedBy("lock")
-    private BucketParameters terms;
+    private BucketParameters parameters;
 
-    Stripe(BucketParameters terms, int share) {
-      this.terms = terms;
+    Stripe(BucketParameters parameters, int share) {
+      this.parameters = parameters;
       this.share = share;
     }
 
@@ -107,7 +108,7 @@ public final class KeyedLimiter {
         Bucket bucket = buckets.get(key);
         if (bucket == null) {
           makeRoom(nowNanos);
-          bucket = new Bucket(terms, nowNanos, 0);
+          bucket = new Bucket(parameters, nowNanos, /* debt= */ 0);
         }
         long wait = bucket.waitFor(permits, nowNanos);
         if (wait == 0) {
@@ -138,12 +139,12 @@ public final class KeyedLimiter {
       }
     }
 
-    void setTerms(BucketParameters changed) {
+    void setParameters(BucketParameters changed) {
       lock.lock();
       try {
         long now = ticker.getAsLong();
-        buckets.replaceAll((key, bucket) -> bucket.under(changed, now));
-        terms = changed;
+        buckets.replaceAll((key, bucket) -> bucket.withParameters(changed, now));
+        parameters = changed;
       } finally {
         lock.unlock();
       }
@@ -243,11 +244,11 @@ public final class KeyedLimiter {
    *     range; in that case, nothing changes
    */
   public void setLimit(Limit limit) {
-    BucketParameters terms = termsOf(limit);
+    BucketParameters parameters = parametersOf(limit);
     changing.lock();
     try {
       for (Stripe stripe : stripes) {
-        stripe.setTerms(terms);
+        stripe.setParameters(parameters);
       }
       this.limit = limit;
     } finally {

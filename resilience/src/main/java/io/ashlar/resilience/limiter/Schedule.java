@@ -12,9 +12,11 @@ import java.util.function.LongSupplier;
 /** The permits that a rate limiter has granted or reserved. Implementations are thread-safe. */
 sealed interface Schedule {
   /**
-   * Books the next moment at which permits are free, unless that is too far away.
+   * Reserves permits for the earliest moment at which they are free, unless the wait would be too
+   * long.
    *
-   * @return the nanoseconds until that moment if it was booked, and otherwise their negative
+   * @return the wait in nanoseconds, 0 or more, if the permits were reserved; otherwise the wait
+   *     that would have been necessary, negated
    */
   long reserve(long permits, long maxWaitNanos);
 
@@ -43,7 +45,8 @@ sealed interface Schedule {
     OfBucket(Limit limit, LongSupplier ticker) {
       this.ticker = ticker;
       this.state =
-          new AtomicReference<>(new Bucket(BucketParameters.of(limit), ticker.getAsLong(), 0));
+          new AtomicReference<>(
+              new Bucket(BucketParameters.of(limit), ticker.getAsLong(), /* debt= */ 0));
     }
 
     private Bucket bucket() {
@@ -56,7 +59,7 @@ sealed interface Schedule {
         Bucket bucket = bucket();
         long now = ticker.getAsLong();
         long wait = bucket.waitFor(permits, now);
-        if (wait > 0 && (wait > maxWaitNanos || wait > bucket.terms().longestWaitNanos())) {
+        if (wait > 0 && (wait > maxWaitNanos || wait > bucket.parameters().longestWaitNanos())) {
           return -wait;
         }
         if (state.compareAndSet(bucket, bucket.charge(permits, now))) {
@@ -79,13 +82,13 @@ sealed interface Schedule {
 
     @Override
     public Limit limit() {
-      return bucket().terms().limit();
+      return bucket().parameters().limit();
     }
 
     @Override
     public void setLimit(Limit limit) {
-      BucketParameters terms = BucketParameters.of(limit);
-      state.updateAndGet(bucket -> bucket.under(terms, ticker.getAsLong()));
+      BucketParameters parameters = BucketParameters.of(limit);
+      state.updateAndGet(bucket -> bucket.withParameters(parameters, ticker.getAsLong()));
     }
   }
 

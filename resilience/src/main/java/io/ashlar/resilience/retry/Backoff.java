@@ -93,8 +93,8 @@ public interface Backoff {
   static Backoff equalJitter(Duration initialDelay, Duration maxDelay) {
     ExponentialDelay ceiling = ExponentialDelay.doubling(initialDelay, maxDelay);
     return (attempt, lastNanos, random) -> {
-      long all = ceiling.nanos(attempt);
-      return all - all / 2 + ExponentialDelay.upTo(all / 2, random);
+      long maxNanos = ceiling.nanos(attempt);
+      return maxNanos - maxNanos / 2 + ExponentialDelay.upTo(maxNanos / 2, random);
     };
   }
 

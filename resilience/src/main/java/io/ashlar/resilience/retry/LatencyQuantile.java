@@ -14,12 +14,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * thread that ends a generation takes a lock, if it is free.
  */
 final class LatencyQuantile {
+  /** Each power of two is divided into 2<sup>SUB_BITS</sup> buckets. */
   private static final int SUB_BITS = 3;
+
   private static final int BUCKETS = (Long.SIZE - SUB_BITS) << SUB_BITS;
   private static final int TOTAL_INDEX = BUCKETS;
 
   private final double quantile;
+
+  /** The number of samples after which a generation ends. */
   private final int generation;
+
   private final int firstGeneration;
   private final ReentrantLock lock = new ReentrantLock();
 

@@ -131,8 +131,8 @@ public final class Retry implements Guard {
     CallContext before = CallContext.current().trackingEndpoints().enter();
     try {
       AttemptResult<T> first = attempt(call);
-      if (!tryFinish(first.result(), first.failure(), false)) {
-        return repeat(call, start, first).<X>get();
+      if (!tryFinish(first.result(), first.failure(), /* isRetry= */ false)) {
+        return retryAfterFirstAttempt(call, start, first).<X>get();
       }
       return (first.failure() == null ? first : giveUp(1, first)).<X>get();
     } finally {
@@ -153,7 +153,7 @@ public final class Retry implements Guard {
   }
 
   /** Makes the attempts after a first one that has failed, and returns the outcome of the call. */
-  private <T extends @Nullable Object> AttemptResult<T> repeat(
+  private <T extends @Nullable Object> AttemptResult<T> retryAfterFirstAttempt(
       Call<T, ?> call, long startNanos, AttemptResult<T> first) {
     AttemptResult<T> last = first;
     AttemptResult<T> executed = null;
@@ -164,9 +164,9 @@ public final class Retry implements Guard {
         return giveUp(attempt, last.after(executed));
       }
       executed = last.maybeExecuted() ? last : executed;
-      CallContext.current().forNextAttempt().enter(); // restored with the first one
+      CallContext.current().forNextAttempt().enter(); // call() restores the caller's context
       last = attempt(call);
-      if (tryFinish(last.result(), last.failure(), true)) {
+      if (tryFinish(last.result(), last.failure(), /* isRetry= */ true)) {
         return last.failure() == null ? last : giveUp(attempt + 1, last.after(executed));
       }
     }
@@ -202,8 +202,9 @@ public final class Retry implements Guard {
     }
 
     /**
-     * Returns the outcome of a call that ends with this attempt. It must not say "not executed" if
-     * an earlier attempt may have been.
+     * Returns the outcome of a call that ends with this attempt. If this attempt was rejected but
+     * an earlier one may have been executed, the earlier one determines the outcome. Otherwise the
+     * caller would wrongly conclude that the call had no effect.
      */
     AttemptResult<T> after(@Nullable AttemptResult<T> executed) {
       if (executed == null || maybeExecuted()) {
@@ -274,6 +275,7 @@ public final class Retry implements Guard {
   /** Explains to the log and to the caller why there are fewer attempts than configured. */
   private void reportEmptyBudget(int attempt, @Nullable Throwable failure) {
     long count = deniedByBudget.incrementAndGet();
+    // Log only when the count is a power of two, so that an outage does not flood the log.
     if ((count & (count - 1)) == 0) {
       LOG.warn(
           "the budget of retry {} is empty, {} calls were not retried so far",
@@ -290,14 +292,14 @@ public final class Retry implements Guard {
    * Returns true if an attempt ends the call, because its result is acceptable or its failure is
    * not retryable. An acceptable result is recorded as a success, which credits the budget.
    */
-  boolean tryFinish(@Nullable Object result, @Nullable Throwable failure, boolean repeated) {
+  boolean tryFinish(@Nullable Object result, @Nullable Throwable failure, boolean isRetry) {
     if (failure != null) {
       return !isRetryable(failure);
     }
     if (!isAcceptable(result)) {
       return false;
     }
-    if (repeated) {
+    if (isRetry) {
       recovered.increment();
     }
     creditBudget();
@@ -328,8 +330,8 @@ public final class Retry implements Guard {
     }
     try {
       return options.retryIf().test(Calls.cause(failure));
-    } catch (Throwable broken) {
-      failedCallbacks.add("the predicate for exceptions failed", broken);
+    } catch (Throwable callbackFailure) {
+      failedCallbacks.add("the predicate for exceptions failed", callbackFailure);
       return false;
     }
   }
@@ -341,8 +343,8 @@ public final class Retry implements Guard {
           Math.max(options.backoff().nanos(attempt, previousDelayNanos, options.random()), 0);
       Duration retryAfter = retryAfter(last);
       return retryAfter == null ? backoffNanos : Math.max(backoffNanos, saturatedNanos(retryAfter));
-    } catch (Throwable broken) {
-      failedCallbacks.add("the backoff or the retry-after function failed", broken);
+    } catch (Throwable callbackFailure) {
+      failedCallbacks.add("the backoff or the retry-after function failed", callbackFailure);
       return backoffNanos;
     }
   }
@@ -379,8 +381,8 @@ public final class Retry implements Guard {
     for (Consumer<? super E> listener : listeners) {
       try {
         listener.accept(event);
-      } catch (Throwable broken) {
-        failedCallbacks.add("a listener failed", broken);
+      } catch (Throwable callbackFailure) {
+        failedCallbacks.add("a listener failed", callbackFailure);
       }
     }
   }

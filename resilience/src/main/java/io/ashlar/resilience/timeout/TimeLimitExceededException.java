@@ -35,15 +35,15 @@ public final class TimeLimitExceededException extends ResilienceException {
    * @param limit the limit
    */
   public TimeLimitExceededException(String name, Duration limit) {
-    this(name, limit, true, null);
+    this(name, limit, /* retryable= */ true, /* failure= */ null);
   }
 
   private TimeLimitExceededException(
       String name, Duration limit, boolean retryable, @Nullable Throwable failure) {
     super(
         ExpiredLimits.describe("time limit " + name + " exceeded, limit=" + limit, failure),
-        null,
-        false);
+        /* cause= */ null,
+        /* stackTrace= */ false);
     this.name = Objects.requireNonNull(name, "name");
     this.limit = limit;
     this.retryable = retryable;
@@ -60,7 +60,7 @@ public final class TimeLimitExceededException extends ResilienceException {
    */
   public static TimeLimitExceededException ofPipeline(Duration limit, Throwable failure) {
     return new TimeLimitExceededException(
-        "pipeline", limit, false, Objects.requireNonNull(failure, "failure"));
+        "pipeline", limit, /* retryable= */ false, Objects.requireNonNull(failure, "failure"));
   }
 
   /** Returns the same timeout for a call that has ended with an exception. */

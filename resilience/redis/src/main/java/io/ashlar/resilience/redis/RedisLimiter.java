@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Limits.</b> The limit must be a {@link Limit#tokenBucket} or a {@link Limit#slidingLog}. A
  * sliding log is counted in 64 slices of time, so it never exceeds its limit but can stay about 2%
  * below it. Limiters with the same name and the same limit share their keys. A changed limit starts
- * with new counts, and processes that still have the old one keep it. During a rolling deployment,
- * a key can therefore get the sum of both limits.
+ * with new counts, while processes that still have the old limit continue to use the old counts.
+ * During a rolling deployment, a key can therefore get the sum of both limits.
  *
  * <p><b>While Redis is unavailable</b>, each process enforces a {@linkplain
  * RedisLimiterBuilder#degraded local limit}. A circuit breaker detects that Redis is unavailable,
@@ -47,18 +47,24 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Methods block until Redis responds or the {@linkplain RedisLimiterBuilder#maxWait
  * longest wait} ends. After an interrupt, the local limit decides, and the interrupt flag stays
- * set. A closer deadline of the caller does not shorten the wait.
+ * set. The caller's deadline does not shorten the wait.
  */
 public final class RedisLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLimiter.class);
 
-  /** Returned instead of a wait if Redis has not responded or was not asked. */
+  /**
+   * Returned instead of a wait time if Redis did not respond, or the circuit breaker rejected the
+   * request.
+   */
   private static final long NO_RESPONSE = -1;
+
+  /** The result of {@link CircuitBreaker#tryAcquire} when the breaker rejects a call. */
+  private static final long NO_BREAKER_PERMIT = 0;
 
   private final String name;
   private final String prefix;
   private final ScriptArguments arguments;
-  private final String[] onePermit;
+  private final String[] onePermitArguments;
   private final Script script;
   private final CircuitBreaker breaker;
   private final KeyedLimiter localLimiter;
@@ -73,7 +79,8 @@ public final class RedisLimiter {
       CircuitBreaker breaker,
       KeyedLimiter localLimiter) {
     this.name = name;
-    // Otherwise the key "login:ann" of "api" would be the key "ann" of "api:login".
+    // Colons in the name are escaped. Otherwise the key "login:ann" of the limiter "api" would
+    // collide with the key "ann" of the limiter "api:login".
     this.prefix =
         arguments.keyPrefix()
             + name.replace("%", "%25").replace(":", "%3A")
@@ -81,7 +88,7 @@ public final class RedisLimiter {
             + String.join("/", arguments.limitArguments())
             + ":";
     this.arguments = arguments;
-    this.onePermit = arguments.forPermits(1);
+    this.onePermitArguments = arguments.forPermits(1);
     this.script = script;
     this.breaker = breaker;
     this.localLimiter = localLimiter;
@@ -124,9 +131,9 @@ public final class RedisLimiter {
    * @throws RateLimitedException if it is not free
    */
   public void acquire(String key) {
-    long wait = request(key, 1);
-    if (wait != 0) {
-      throw new RateLimitedException(name, 1, wait);
+    long waitNanos = request(key, 1);
+    if (waitNanos != 0) {
+      throw new RateLimitedException(name, 1, waitNanos);
     }
   }
 
@@ -150,39 +157,45 @@ public final class RedisLimiter {
     return decideWait(key, permits, askRedis(key, permits));
   }
 
-  /** Returns the response of Redis or, without one, that of the local limit. Counts rejections. */
+  /**
+   * Returns the wait in nanoseconds that Redis reported or, if it did not respond, the wait that
+   * the local limit imposes. Counts rejections.
+   */
   private long decideWait(String key, long permits, long response) {
-    long wait = response;
-    if (wait < 0) {
+    long waitNanos = response;
+    if (waitNanos < 0) {
       localDecisions.increment();
-      wait = localLimiter.request(key, permits, localLimiter.now());
-      if (wait == RateLimiter.NEVER) {
-        wait = Math.max(breaker.retryAfterNanos(), 1); // Redis may grant it later
+      waitNanos = localLimiter.request(key, permits, localLimiter.now());
+      if (waitNanos == RateLimiter.NEVER) {
+        // The request exceeds the local limit's capacity, but Redis may grant it once it has
+        // recovered.
+        waitNanos = Math.max(breaker.retryAfterNanos(), 1);
       }
     }
-    if (wait != 0) {
+    if (waitNanos != 0) {
       rejected.increment();
     }
-    return wait;
+    return waitNanos;
   }
 
   /** Returns the same as {@link #request}, or {@link #NO_RESPONSE}. */
   private long askRedis(String key, long permits) {
-    long permit = breaker.tryAcquire();
-    if (permit == 0) {
+    long breakerPermit = breaker.tryAcquire();
+    if (breakerPermit == NO_BREAKER_PERMIT) {
       return NO_RESPONSE;
     }
     long startNanos = breaker.startNanos();
     try {
       long micros =
-          script.run(prefix + key, permits == 1 ? onePermit : arguments.forPermits(permits));
-      breaker.release(permit, startNanos, Outcome.SUCCESS);
+          script.run(
+              prefix + key, permits == 1 ? onePermitArguments : arguments.forPermits(permits));
+      breaker.release(breakerPermit, startNanos, Outcome.SUCCESS);
       return micros * 1_000;
     } catch (RedisCommandInterruptedException e) {
-      breaker.release(permit, startNanos, Outcome.NONE);
+      breaker.release(breakerPermit, startNanos, Outcome.NONE);
       return NO_RESPONSE;
-    } catch (RuntimeException e) { // also of a connection that is being closed
-      breaker.release(permit, startNanos, Outcome.FAILURE);
+    } catch (RuntimeException e) { // includes the failures of a connection that is being closed
+      breaker.release(breakerPermit, startNanos, Outcome.FAILURE);
       logFailure(e);
       return NO_RESPONSE;
     }
@@ -190,15 +203,16 @@ public final class RedisLimiter {
 
   /** Starts the request of one permit, and returns the wait as {@link #request} does. */
   private CompletableFuture<Long> requestAsync(String key) {
-    long permit = breaker.tryAcquire();
-    if (permit == 0) {
+    long breakerPermit = breaker.tryAcquire();
+    if (breakerPermit == NO_BREAKER_PERMIT) {
       return CompletableFuture.completedFuture(decideWait(key, 1, NO_RESPONSE));
     }
     long startNanos = breaker.startNanos();
     return script
-        .start(prefix + key, onePermit)
+        .start(prefix + key, onePermitArguments)
         .handle((micros, failure) -> {
-          breaker.release(permit, startNanos, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
+          breaker.release(
+              breakerPermit, startNanos, failure == null ? Outcome.SUCCESS : Outcome.FAILURE);
           if (failure != null) {
             logFailure(failure);
           }
@@ -208,7 +222,7 @@ public final class RedisLimiter {
 
   /**
    * Starts an asynchronous call when Redis has granted a permit. Neither the caller's thread nor
-   * that of the Redis client is blocked by it.
+   * the Redis client's thread is blocked by the call.
    */
   private <T extends @Nullable Object> CompletableFuture<T> callAsync(
       String key, Call<? extends CompletionStage<T>, ?> call) {
@@ -217,16 +231,17 @@ public final class RedisLimiter {
     if (response.isDone()) {
       admit(future, response.join());
     } else {
-      var unused = response.thenAcceptAsync(wait -> admit(future, wait), SharedThreads.WORKERS);
+      var unused =
+          response.thenAcceptAsync(waitNanos -> admit(future, waitNanos), SharedThreads.WORKERS);
     }
     return future;
   }
 
-  private void admit(QueuedFuture<?> future, long wait) {
-    if (wait == 0) {
+  private void admit(QueuedFuture<?> future, long waitNanos) {
+    if (waitNanos == 0) {
       future.admit();
     } else {
-      future.reject(new RateLimitedException(name, 1, wait));
+      future.reject(new RateLimitedException(name, 1, waitNanos));
     }
   }
 

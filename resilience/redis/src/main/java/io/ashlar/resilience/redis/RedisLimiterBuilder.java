@@ -63,13 +63,13 @@ public final class RedisLimiterBuilder {
     return this;
   }
 
-  /** Returns a token bucket that keeps the limit in this process, for each key. */
+  /** Returns a token bucket that enforces the limit within this process, for each key. */
   private Limit localLimit() {
     if (!limit.isSlidingLog()) {
       return limit;
     }
-    // A bucket with a half of the permits and a rate of the other half keeps the window's limit,
-    // too.
+    // Approximate the window with a bucket. Within one window, a bucket grants its burst plus its
+    // refill, so each of them gets about half of the window's permits.
     Rate rate = limit.rate();
     long half = rate.permits() / 2;
     return Limit.tokenBucket(Rate.of(Math.max(rate.permits() - half, 1), rate.period()), half + 1);
@@ -84,7 +84,7 @@ public final class RedisLimiterBuilder {
    */
   public RedisLimiter build() {
     ScriptArguments arguments = ScriptArguments.of(limit);
-    CircuitBreaker guard =
+    CircuitBreaker redisBreaker =
         breaker != null
             ? breaker
             : CircuitBreaker.builder(name + " redis")
@@ -96,6 +96,6 @@ public final class RedisLimiterBuilder {
     KeyedLimiter local =
         degraded != null ? degraded : KeyedLimiter.builder(localLimit()).name(name).build();
     return new RedisLimiter(
-        name, arguments, new Script(redis, maxWait, arguments.file()), guard, local);
+        name, arguments, new Script(redis, maxWait, arguments.file()), redisBreaker, local);
   }
 }

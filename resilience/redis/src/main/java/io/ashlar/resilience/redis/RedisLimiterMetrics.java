@@ -30,17 +30,18 @@ public final class RedisLimiterMetrics implements MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    MeterSet set = new MeterSet(Objects.requireNonNull(registry, "registry"));
-    bound.add(set);
-    count(set, "rejected", "Requests rejected", RedisLimiter::rejected);
-    count(set, "local", "Requests decided without Redis", RedisLimiter::decidedLocally);
+    MeterSet meters = new MeterSet(Objects.requireNonNull(registry, "registry"));
+    bound.add(meters);
+    registerCounter(meters, "rejected", "Requests rejected", RedisLimiter::rejected);
+    registerCounter(
+        meters, "local", "Requests decided without Redis", RedisLimiter::decidedLocally);
   }
 
-  private void count(
-      MeterSet set, String what, String description, ToDoubleFunction<RedisLimiter> value) {
-    String name = "ashlar.resilience.redislimiter." + what;
+  private void registerCounter(
+      MeterSet meters, String suffix, String description, ToDoubleFunction<RedisLimiter> value) {
+    String name = "ashlar.resilience.redislimiter." + suffix;
     Tags tags = Tags.of("name", limiter.name());
-    set.add(
+    meters.add(
         name,
         tags,
         FunctionCounter.builder(name, limiter, value).tags(tags).description(description)

@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Lua script with one key that returns an integer. It is called by its hash; a server that does
- * not know it, because it is new or was restarted, gets the text.
+ * A Lua script with one key that returns an integer. It is invoked by its hash ({@code EVALSHA}).
+ * If the server has not cached the script, for example after a restart, the full text is sent
+ * ({@code EVAL}).
  */
 final class Script {
   private final RedisScriptingAsyncCommands<String, String> redis;
@@ -33,7 +34,7 @@ final class Script {
   /**
    * Creates a script.
    *
-   * @param file its name next to this class
+   * @param file the name of the script's resource, in the package of this class
    */
   Script(RedisScriptingAsyncCommands<String, String> redis, Duration timeout, String file) {
     this.redis = redis;
@@ -54,7 +55,8 @@ final class Script {
   /**
    * Runs the script and waits for the result.
    *
-   * @throws RedisException if there is none in time, or it is an error; the script may have run
+   * @throws RedisException if the result does not arrive in time, or Redis reports an error. The
+   *     script may still have run
    */
   long run(String key, String... arguments) {
     String[] keys = {key};
@@ -70,24 +72,25 @@ final class Script {
     String[] keys = {key};
     CompletableFuture<Long> response = new CompletableFuture<>();
     try {
-      RedisFuture<Long> known = redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments);
-      known.handle((result, failure) -> {
+      RedisFuture<Long> byHash = redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments);
+      byHash.handle((result, failure) -> {
         if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
-          RedisFuture<Long> sent = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
-          return sent.handle((later, again) -> settle(response, later, again));
+          RedisFuture<Long> byText = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
+          return byText.handle(
+              (retryResult, retryFailure) -> settle(response, retryResult, retryFailure));
         }
         // The timer reports a cancelled command as a timeout.
-        return known.isCancelled() || settle(response, result, failure);
+        return byHash.isCancelled() || settle(response, result, failure);
       });
       Future<?> timer =
           SharedThreads.TIMER.schedule(
               () -> {
-                known.cancel(true); // Otherwise the client would send it after it has reconnected.
+                byHash.cancel(true); // Otherwise the client would send it after it has reconnected.
                 settle(response, null, new RedisCommandTimeoutException("no response in time"));
               },
               timeoutNanos,
               TimeUnit.NANOSECONDS);
-      var unusedToo = response.handle((result, failure) -> timer.cancel(false));
+      var unused = response.handle((result, failure) -> timer.cancel(false));
     } catch (RuntimeException closed) {
       settle(response, null, closed);
     }
@@ -104,7 +107,7 @@ final class Script {
     return LettuceFutures.awaitOrCancel(response, timeoutNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Checks a time: from 1 millisecond to 1 minute. */
+  /** Returns {@code maxWait} after checking that it is from 1 millisecond to 1 minute. */
   static Duration checkMaxWait(Duration maxWait) {
     Objects.requireNonNull(maxWait, "maxWait");
     if (maxWait.compareTo(Duration.ofMillis(1)) < 0

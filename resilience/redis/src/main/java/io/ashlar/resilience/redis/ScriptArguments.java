@@ -16,10 +16,15 @@ import java.util.stream.Stream;
  */
 record ScriptArguments(
     String file, String keyPrefix, long maxPermits, List<String> limitArguments) {
-  /** Sums of two such numbers are exact in Lua, whose numbers are doubles. */
+  /**
+   * The largest number passed to a script. Lua's numbers are doubles, which still represent the sum
+   * of two such numbers exactly.
+   */
   private static final BigInteger MAX_EXACT = BigInteger.ONE.shiftLeft(52);
 
+  /** The number of time slices in which a sliding window counts its permits. */
   private static final int SLICES = 64;
+
   private static final int MAX_SLICES = 100;
 
   /** Returns the arguments for a limit. */
@@ -31,35 +36,39 @@ record ScriptArguments(
 
   /**
    * Returns the arguments of a token bucket. A permit costs {@code period / permits} microseconds,
-   * a ratio of two integers: a number of parts, some of which make a microsecond. It is exact
-   * unless Lua could not count the cost of the burst; then it is rounded up as little as necessary.
+   * which need not be a whole number. The script therefore divides a microsecond into <i>parts</i>,
+   * chosen so that a permit costs a whole number of them. If the cost of a full burst would then
+   * exceed {@link #MAX_EXACT}, fewer parts are used and the cost of a permit is rounded up.
    */
   static ScriptArguments tokenBucket(Rate rate, long burst) {
     if (burst < 1) {
       throw new IllegalArgumentException("burst=" + burst + ", must be >= 1");
     }
-    BigInteger nanos = BigInteger.valueOf(rate.period().toNanos());
+    BigInteger periodNanos = BigInteger.valueOf(rate.period().toNanos());
     BigInteger divisor = BigInteger.valueOf(rate.permits()).multiply(BigInteger.valueOf(1_000));
-    BigInteger parts = divisor.divide(divisor.gcd(nanos));
-    BigInteger cost = cost(nanos, parts, divisor);
-    BigInteger bucket = BigInteger.valueOf(burst);
-    while (parts.max(cost.multiply(bucket)).compareTo(MAX_EXACT) > 0) {
-      if (parts.equals(BigInteger.ONE)) {
+    BigInteger partsPerMicro = divisor.divide(divisor.gcd(periodNanos));
+    BigInteger cost = cost(periodNanos, partsPerMicro, divisor);
+    BigInteger burstPermits = BigInteger.valueOf(burst);
+    while (partsPerMicro.max(cost.multiply(burstPermits)).compareTo(MAX_EXACT) > 0) {
+      if (partsPerMicro.equals(BigInteger.ONE)) {
         throw new IllegalArgumentException(
             "burst=" + burst + " at " + rate + " is too large: must refill within 142 years");
       }
-      parts = parts.shiftRight(1);
-      cost = cost(nanos, parts, divisor);
+      partsPerMicro = partsPerMicro.shiftRight(1);
+      cost = cost(periodNanos, partsPerMicro, divisor);
     }
     return new ScriptArguments(
         "token-bucket.lua",
         "ashlar:limit:",
         burst,
-        List.of(cost.toString(), parts.toString(), cost.multiply(bucket).toString()));
+        List.of(cost.toString(), partsPerMicro.toString(), cost.multiply(burstPermits).toString()));
   }
 
-  private static BigInteger cost(BigInteger nanos, BigInteger parts, BigInteger divisor) {
-    BigInteger[] quotientAndRemainder = nanos.multiply(parts).divideAndRemainder(divisor);
+  /** Returns the cost of one permit in parts of a microsecond, rounded up. */
+  private static BigInteger cost(
+      BigInteger periodNanos, BigInteger partsPerMicro, BigInteger divisor) {
+    BigInteger[] quotientAndRemainder =
+        periodNanos.multiply(partsPerMicro).divideAndRemainder(divisor);
     return quotientAndRemainder[1].signum() == 0
         ? quotientAndRemainder[0]
         : quotientAndRemainder[0].add(BigInteger.ONE);
@@ -67,20 +76,21 @@ record ScriptArguments(
 
   /** Returns the arguments of a sliding window. Its slices are rounded up to microseconds. */
   static ScriptArguments slidingWindow(Rate rate, int slices) {
-    long nanos = rate.period().toNanos();
-    if (slices < 1 || slices > MAX_SLICES || slices * 1_000L > nanos) {
+    long periodNanos = rate.period().toNanos();
+    if (slices < 1 || slices > MAX_SLICES || slices * 1_000L > periodNanos) {
       throw new IllegalArgumentException(
           "slices=" + slices + ", must be from 1 to " + MAX_SLICES + " microseconds of " + rate);
     }
     if (rate.permits() > MAX_EXACT.longValue()) {
       throw new IllegalArgumentException("permits=" + rate.permits() + ", must be <= " + MAX_EXACT);
     }
-    long micros = (nanos + slices * 1_000L - 1) / (slices * 1_000L);
+    long sliceMicros = (periodNanos + slices * 1_000L - 1) / (slices * 1_000L);
     return new ScriptArguments(
         "sliding-window.lua",
         "ashlar:window:",
         rate.permits(),
-        List.of(Long.toString(rate.permits()), Integer.toString(slices), Long.toString(micros)));
+        List.of(
+            Long.toString(rate.permits()), Integer.toString(slices), Long.toString(sliceMicros)));
   }
 
   /** Returns all arguments of the script for one request. */

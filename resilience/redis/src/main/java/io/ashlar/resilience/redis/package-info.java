@@ -4,7 +4,7 @@
  *
  * <p>Each request is one script on one key, which Redis runs atomically. So nothing has to be
  * retried when many callers want the same key. (Limiters that use compare-and-set serve a hot key
- * at a fifth of the speed.) The time is that of the Redis server, because the clocks of clients
+ * at a fifth of the speed.) Time comes from the Redis server's clock, because the clocks of clients
  * differ. Each key has a time to live. A cluster needs no hash tags, because no script touches two
  * keys.
  *
