@@ -18,8 +18,8 @@ record CallReport<T extends @Nullable Object>(Lease lease, Predicate<? super T> 
   private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);
 
   /**
-   * Returns what closes the lease when its call has ended. A time limit may report the outcome
-   * earlier.
+   * Returns the callback that closes the lease when its call has ended. If an enclosing time limit
+   * expires first, the outcome may be reported before that callback runs.
    */
   Observation.Report begin() {
     Observation.Report outcome =
@@ -27,7 +27,7 @@ record CallReport<T extends @Nullable Object>(Lease lease, Predicate<? super T> 
             ? new Observation(lease.member(), this::report)::end
             : this::report;
     return (result, failure) -> {
-      lease.leave();
+      lease.endInFlight();
       outcome.accept(result, failure);
     };
   }

@@ -73,7 +73,7 @@ final class Cluster implements HealthEvaluator {
 
   /** Changes that are not published yet. */
   @GuardedBy("lock")
-  private int unpublished;
+  private int unpublishedChanges;
 
   /** In panic mode, the successes minus the failures at the last evaluation or publication. */
   @GuardedBy("lock")
@@ -291,8 +291,9 @@ final class Cluster implements HealthEvaluator {
       return;
     }
     try {
-      unpublished += followCircuit(member) ? 1 : 0;
-      if (unpublished > 0 && unpublished * MEMBERS_PER_CHANGE >= membership.members().size()) {
+      unpublishedChanges += followCircuit(member) ? 1 : 0;
+      if (unpublishedChanges > 0
+          && unpublishedChanges * MEMBERS_PER_CHANGE >= membership.members().size()) {
         publish(now);
       }
     } catch (Throwable e) {
@@ -316,8 +317,8 @@ final class Cluster implements HealthEvaluator {
       for (Member member : membership.members()) {
         changed |= tryReadmit(member) || followCircuit(member);
       }
-      unpublished += changed ? 1 : 0;
-      if (unpublished > 0 || !hasCurrentWeights(view.snapshot(), now)) {
+      unpublishedChanges += changed ? 1 : 0;
+      if (unpublishedChanges > 0 || !hasCurrentWeights(view.snapshot(), now)) {
         publish(now);
       }
     } catch (Throwable e) {
@@ -420,23 +421,25 @@ final class Cluster implements HealthEvaluator {
   }
 
   /**
-   * If the policy throws, the previous view stays, and the next evaluation of all members retries.
+   * Builds and publishes a new view. If the policy throws, the previous view stays in place, and
+   * the next evaluation of all members tries again.
    */
   @GuardedBy("lock")
-  private void publish(long now, BalancingPolicy latest, String name) {
+  private void publish(long now, BalancingPolicy nextPolicy, String name) {
     if (!closed) {
-      unpublished = Math.max(1, unpublished);
-      view = route(now, latest, name);
+      // Stays positive if route() throws, which makes evaluateAll() publish again.
+      unpublishedChanges = Math.max(1, unpublishedChanges);
+      view = route(now, nextPolicy, name);
       clusterContext.setPeers(PeerGroup.of(view.snapshot(), options.zone));
       panicBalance = view.snapshot().isPanic() ? successesMinusFailures() : 0;
-      policy = latest;
+      policy = nextPolicy;
       policyName = name;
-      unpublished = 0;
+      unpublishedChanges = 0;
     }
   }
 
   @GuardedBy("lock")
-  private RoutingSnapshot route(long now, BalancingPolicy latest, String name) {
+  private RoutingSnapshot route(long now, BalancingPolicy nextPolicy, String name) {
     List<Member> members = membership.members();
     Tiers tiers = Tiers.of(members, options.zone);
     weightAdjuster.serve(
@@ -450,7 +453,7 @@ final class Cluster implements HealthEvaluator {
             tiers.serving().stream().mapToInt(Integer::intValue).toArray(),
             tiers.isPanic());
     return new RoutingSnapshot(
-        snapshot, latest.picker(snapshot), name, tiers, membership.indices());
+        snapshot, nextPolicy.picker(snapshot), name, tiers, membership.indices());
   }
 
   void close() {

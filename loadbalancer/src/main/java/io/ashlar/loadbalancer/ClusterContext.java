@@ -9,9 +9,10 @@ import java.util.function.LongSupplier;
  * The state that the members of one balancer share: the ticker, their mean latency, and what they
  * need to compare their errors.
  *
- * <p>Reading the clock costs as much as picking an endpoint. Only the calls whose latency is
- * measured therefore read it. They store the time here as a <i>tick</i>, which is precise to about
- * a millisecond, and the other readers use that. Thread-safe.
+ * <p>Reading the clock costs as much as picking an endpoint, so the clock is read mainly to measure
+ * the latency of calls. Each reading is stored here as a <i>tick</i>, a coarse time in units of
+ * about a millisecond (see {@link PackedEwma#tick}). Code that needs only an approximate time uses
+ * the stored tick. Thread-safe.
  */
 final class ClusterContext {
   private static final VarHandle MEAN_LATENCY;
@@ -45,11 +46,13 @@ final class ClusterContext {
   private volatile PeerGroup peers = PeerGroup.EMPTY;
 
   /**
-   * Counts calls only while a penalty waits for them, so that healthy traffic does not contend
-   * here.
+   * The number of calls that the policy has routed while some {@link ErrorPenalty} was waiting for
+   * its pause to end. Other calls are not counted, so that healthy traffic does not contend on this
+   * counter.
    */
   private final AtomicLong calls = new AtomicLong();
 
+  /** The value of {@link #calls} at which counting stops, because the last pause ends there. */
   private final AtomicLong lastCallToCount = new AtomicLong();
 
   ClusterContext(LongSupplier ticker, long latencyLifeNanos, HealthEvaluator healthEvaluator) {
@@ -101,7 +104,10 @@ final class ClusterContext {
     return calls.get();
   }
 
-  /** Makes sure that this many more calls are counted, and returns the number after them. */
+  /**
+   * Ensures that the next {@code count} calls are counted, and returns the value that {@link
+   * #calls()} will have after them.
+   */
   long countNextCalls(long count) {
     long end = calls.get() + count;
     lastCallToCount.accumulateAndGet(end, Math::max);
@@ -125,15 +131,15 @@ final class ClusterContext {
   }
 
   /** Adds a latency to the mean. Only the first one of each tick counts. */
-  void observe(float latencyNanos, int now) {
+  void observe(float latencyNanos, int nowTick) {
     long before = meanLatency;
-    int age = PackedEwma.age(now, before);
+    int age = PackedEwma.age(nowTick, before);
     if (before == 0) {
-      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(latencyNanos, now));
+      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(latencyNanos, nowTick));
     } else if (age > 0) {
-      float kept = PackedEwma.remaining(age, latencyDecayTicks);
-      float mean = kept * PackedEwma.value(before) + (1 - kept) * latencyNanos;
-      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(mean, now));
+      float retention = PackedEwma.remaining(age, latencyDecayTicks);
+      float mean = retention * PackedEwma.value(before) + (1 - retention) * latencyNanos;
+      MEAN_LATENCY.compareAndSet(this, before, PackedEwma.pack(mean, nowTick));
     }
   }
 }

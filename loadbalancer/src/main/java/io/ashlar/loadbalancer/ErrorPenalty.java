@@ -27,6 +27,8 @@ record ErrorPenalty(double factor, int rounds, long endCall, int startTick) {
 
   private static final double MAX_FACTOR_AFTER_SUCCESS = 4;
   private static final double NEGLIGIBLE_FACTOR = 1.1;
+
+  /** The {@code endCall} of a penalty that allows a trial call immediately. */
   private static final long NO_PAUSE = 0;
 
   /**

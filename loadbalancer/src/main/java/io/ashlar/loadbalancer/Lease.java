@@ -23,8 +23,11 @@ public final class Lease implements AutoCloseable {
   /** The value of the start time after the lease was closed. */
   private static final long CLOSED = Long.MIN_VALUE;
 
-  /** Stands for the time since the beginning of the call. */
-  private static final long MEASURED = -1;
+  /**
+   * Passed instead of a latency when the caller has not reported one. {@link Member#recordOutcome}
+   * then measures the time since the lease began.
+   */
+  private static final long LATENCY_NOT_REPORTED = -1;
 
   private static final VarHandle START;
 
@@ -41,7 +44,7 @@ public final class Lease implements AutoCloseable {
   /** The permit of the circuit breaker. */
   private final long permit;
 
-  /** Replaced by the thread that closes the lease. */
+  /** When the call began. The thread that closes the lease replaces it with {@link #CLOSED}. */
   private volatile long startNanos;
 
   /** Changed only before the call is made, by the thread that took the lease. */
@@ -49,6 +52,7 @@ public final class Lease implements AutoCloseable {
 
   Lease(Member member, long startNanos, long permit, CallOrigin origin) {
     this.member = member;
+    // The ticker may return any value, including the one that marks a closed lease.
     this.startNanos = startNanos == CLOSED ? CLOSED + 1 : startNanos;
     this.permit = permit;
     this.origin = origin;
@@ -93,7 +97,7 @@ public final class Lease implements AutoCloseable {
    * @return false if the lease was already closed
    */
   public boolean close(Outcome outcome) {
-    return end(outcome, false, MEASURED);
+    return end(outcome, /* isErrorReply= */ false, LATENCY_NOT_REPORTED);
   }
 
   /**
@@ -106,7 +110,7 @@ public final class Lease implements AutoCloseable {
    * @throws IllegalArgumentException if the latency is negative; the lease stays open
    */
   public boolean close(Outcome outcome, long latencyNanos) {
-    return end(outcome, false, checked(latencyNanos));
+    return end(outcome, /* isErrorReply= */ false, checked(latencyNanos));
   }
 
   /**
@@ -120,7 +124,7 @@ public final class Lease implements AutoCloseable {
    * @return false if the lease was already closed
    */
   public boolean closeWithErrorReply(Outcome outcome) {
-    return end(outcome, !outcome.isFailure(), MEASURED);
+    return end(outcome, !outcome.isFailure(), LATENCY_NOT_REPORTED);
   }
 
   /**
@@ -147,25 +151,25 @@ public final class Lease implements AutoCloseable {
     if (start == CLOSED) {
       return false;
     }
-    member.leave(); // first, before anything that may throw
+    member.endInFlight(); // first, before anything that may throw
     member.recordOutcome(this, outcome, isErrorReply, start, latencyNanos);
     return true;
   }
 
   /**
-   * Reports the outcome of a call whose work goes on. The call counts as running until {@link
-   * #leave}.
+   * Reports the outcome of a call that may still be running, for example after a timeout. The call
+   * counts as in flight until {@link #endInFlight} is called.
    */
   void report(Outcome outcome, boolean isErrorReply) {
     long start = (long) START.getAndSet(this, CLOSED);
     if (start != CLOSED) {
-      member.recordOutcome(this, outcome, isErrorReply, start, MEASURED);
+      member.recordOutcome(this, outcome, isErrorReply, start, LATENCY_NOT_REPORTED);
     }
   }
 
-  /** Ends the work of a call whose outcome was {@linkplain #report reported}. */
-  void leave() {
-    member.leave();
+  /** Stops counting the call as in flight. Its outcome is passed separately to {@link #report}. */
+  void endInFlight() {
+    member.endInFlight();
   }
 
   /**

@@ -177,7 +177,7 @@ public final class LoadBalancer implements AutoCloseable {
     long start = clusterContext.now();
     RoutingSnapshot view = cluster.view();
     int index = requirePicked(view.picker().pick(), view);
-    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, false);
+    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, /* ignoresCircuit= */ false);
     if (lease != null) {
       return lease;
     }
@@ -196,7 +196,7 @@ public final class LoadBalancer implements AutoCloseable {
     long start = clusterContext.now();
     RoutingSnapshot view = cluster.view();
     int index = requirePicked(view.picker().pick(hash), view);
-    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, false);
+    Lease lease = begin(view, index, start, CallOrigin.CHOSEN, /* ignoresCircuit= */ false);
     return lease == null ? beginElsewhere(view, index, start, hash, any -> true) : lease;
   }
 
@@ -245,7 +245,8 @@ public final class LoadBalancer implements AutoCloseable {
     if (index == Picker.NONE) {
       return beginEjected(view, start, hash, allowed);
     }
-    Lease lease = begin(view, index, start, originOf(view, forbidden), false);
+    CallOrigin origin = originOf(view, forbidden);
+    Lease lease = begin(view, index, start, origin, /* ignoresCircuit= */ false);
     return lease == null ? beginElsewhere(view, index, start, hash, allowed) : lease;
   }
 
@@ -266,7 +267,12 @@ public final class LoadBalancer implements AutoCloseable {
     return index == null || !view.snapshot().isAvailable(index)
         ? Optional.empty()
         : Optional.ofNullable(
-            begin(view, index, start, view.snapshot().member(index).takeOrigin(), false));
+            begin(
+                view,
+                index,
+                start,
+                view.snapshot().member(index).takeOrigin(),
+                /* ignoresCircuit= */ false));
   }
 
   private static IntPredicate exclusion(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {
@@ -277,6 +283,10 @@ public final class LoadBalancer implements AutoCloseable {
     return view.leavesAChoice(forbidden) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
   }
 
+  /**
+   * Begins a call to a member. Returns null if the member's circuit rejects the call, or if the
+   * member has been drained.
+   */
   private static @Nullable Lease begin(
       RoutingSnapshot view, int index, long startNanos, CallOrigin origin, boolean ignoresCircuit) {
     Member member = view.snapshot().member(index);
@@ -307,12 +317,15 @@ public final class LoadBalancer implements AutoCloseable {
     while (index != Picker.NONE) {
       tried.set(index);
       index = view.pick(hash, next -> tried.get(next) || forbidden.test(next));
-      Lease lease = index == Picker.NONE ? null : begin(view, index, startNanos, origin, false);
+      Lease lease =
+          index == Picker.NONE
+              ? null
+              : begin(view, index, startNanos, origin, /* ignoresCircuit= */ false);
       if (lease != null) {
         return lease;
       }
     }
-    Lease lease = begin(view, rejected, startNanos, origin, true);
+    Lease lease = begin(view, rejected, startNanos, origin, /* ignoresCircuit= */ true);
     return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
   }
 
@@ -320,7 +333,7 @@ public final class LoadBalancer implements AutoCloseable {
   private Lease beginEjected(
       RoutingSnapshot view, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
     int index = requirePicked(pickLastResort(view, hash, exclusion(view, allowed)), view);
-    Lease lease = begin(view, index, startNanos, CallOrigin.RETRY, true);
+    Lease lease = begin(view, index, startNanos, CallOrigin.RETRY, /* ignoresCircuit= */ true);
     return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
   }
 
@@ -332,7 +345,10 @@ public final class LoadBalancer implements AutoCloseable {
         : view.pickEjected(hash, forbidden);
   }
 
-  /** Starts again for a call whose members were drained after it had read the view. */
+  /**
+   * Picks again from the latest view, because the chosen member was drained after the calling
+   * thread had read its view.
+   */
   private Lease leaseAfterDrain(
       RoutingSnapshot view, long hash, Predicate<? super Endpoint> allowed) {
     if (cluster.awaitView().equals(view)) {
@@ -587,7 +603,7 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws IllegalArgumentException if there is no such endpoint
    */
   public void drain(String id) {
-    cluster.drain(id, true);
+    cluster.drain(id, /* draining= */ true);
   }
 
   /**
@@ -597,7 +613,7 @@ public final class LoadBalancer implements AutoCloseable {
    * @throws IllegalArgumentException if there is no such endpoint
    */
   public void undrain(String id) {
-    cluster.drain(id, false);
+    cluster.drain(id, /* draining= */ false);
   }
 
   /**

@@ -148,11 +148,12 @@ public final class LoadBalancerMetrics implements MeterBinder {
       if (removed || target == null) {
         return;
       }
-      Map<Member, List<Meter>> left = new HashMap<>(byMember);
-      members.forEach(left::remove);
-      // First those that have left: an endpoint on another server has the same id.
-      left.values().forEach(meters -> meters.forEach(target::remove));
-      byMember.keySet().removeAll(left.keySet());
+      Map<Member, List<Meter>> departed = new HashMap<>(byMember);
+      members.forEach(departed::remove);
+      // Remove the meters of departed members first, because a new member may have the same id if
+      // its endpoint has moved to another server.
+      departed.values().forEach(meters -> meters.forEach(target::remove));
+      byMember.keySet().removeAll(departed.keySet());
       for (Member member : members) {
         byMember.computeIfAbsent(member, any -> register(member, target));
       }

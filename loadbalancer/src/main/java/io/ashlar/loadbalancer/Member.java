@@ -23,7 +23,10 @@ public final class Member {
   /** The result of {@link #begin} if the call is rejected. */
   static final long REJECTED = 0;
 
-  /** The permit of a call that no circuit breaker counts. The permits of a breaker are odd. */
+  /**
+   * The permit of a call that no circuit breaker counts. It cannot be mistaken for a breaker's
+   * permit, because those are always odd.
+   */
   private static final long UNCOUNTED = 2;
 
   private static final VarHandle IN_FLIGHT;
@@ -60,10 +63,10 @@ public final class Member {
   /**
    * A report of the endpoint about itself.
    *
-   * @param own running calls of this balancer at that time
-   * @param tick when it arrived
+   * @param localInFlight the number of this balancer's calls in flight when the report arrived
+   * @param tick when the report arrived
    */
-  private record TimestampedReport(LoadReport report, int own, int tick) {}
+  private record TimestampedReport(LoadReport report, int localInFlight, int tick) {}
 
   private final ClusterContext clusterContext;
   private final @Nullable CircuitBreaker breaker;
@@ -135,10 +138,10 @@ public final class Member {
     if (measured == 0) {
       return clusterMean;
     }
-    float kept =
+    float retention =
         PackedEwma.remaining(
             PackedEwma.age(clusterContext.tick(), measured), clusterContext.latencyDecayTicks);
-    return clusterMean + kept * (PackedEwma.value(measured) - clusterMean);
+    return clusterMean + retention * (PackedEwma.value(measured) - clusterMean);
   }
 
   /**
@@ -181,7 +184,7 @@ public final class Member {
     TimestampedReport latest = reported;
     return latest == null || hasExpired(latest)
         ? -1
-        : Math.max(inFlight, latest.report.inFlight() + inFlight - latest.own);
+        : Math.max(inFlight, latest.report.inFlight() + inFlight - latest.localInFlight);
   }
 
   /**
@@ -196,9 +199,11 @@ public final class Member {
     if (latest == null || hasExpired(latest)) {
       return -1;
     }
-    double load = 1.0 + Math.max(0, latest.report.inFlight() + inFlight - latest.own);
-    double known = latest.report.latencyNanos();
-    return known == 0 ? latencyNanos() * load : known * load / (1.0 + latest.report.inFlight());
+    double load = 1.0 + Math.max(0, latest.report.inFlight() + inFlight - latest.localInFlight);
+    double reportedNanos = latest.report.latencyNanos();
+    return reportedNanos == 0
+        ? latencyNanos() * load
+        : reportedNanos * load / (1.0 + latest.report.inFlight());
   }
 
   private boolean hasExpired(TimestampedReport report) {
@@ -252,7 +257,7 @@ public final class Member {
     return reason.isIn((int) REASONS.getAndBitwiseAnd(this, ~reason.bit()));
   }
 
-  void describe(Endpoint latest) {
+  void setEndpoint(Endpoint latest) {
     endpoint = latest;
   }
 
@@ -297,7 +302,10 @@ public final class Member {
     return endpoint.weight() > 0 && reasons == 0;
   }
 
-  /** Returns whether the member would be healthy if it were not ejected. */
+  /**
+   * Returns whether the member is ejected (kept from calls because its circuit is open), and is
+   * otherwise healthy.
+   */
   boolean isOnlyEjected() {
     return endpoint.weight() > 0 && reasons == HealthReason.EJECTED.bit();
   }
@@ -318,13 +326,14 @@ public final class Member {
     if (permit == REJECTED && !ignoresCircuit) {
       return REJECTED;
     }
-    // Draining raises the reason first and reads the count afterwards. Here it is the other way
-    // round. So at least one thread sees the other's write, and a drained member gets no call.
+    // A draining thread sets DRAINED first and then reads the in-flight count. This thread
+    // increments the count first and then reads DRAINED. At least one of them therefore sees the
+    // write of the other, so a drained member gets no new call.
     IN_FLIGHT.getAndAdd(this, 1);
     if (!has(HealthReason.DRAINED)) {
       return permit == REJECTED ? UNCOUNTED : permit;
     }
-    leave();
+    endInFlight();
     if (breaker != null && permit != REJECTED) {
       breaker.release(permit, nowNanos, Outcome.NONE);
     }
@@ -332,7 +341,7 @@ public final class Member {
   }
 
   /** Reduces the count of running calls. */
-  void leave() {
+  void endInFlight() {
     IN_FLIGHT.getAndAdd(this, -1);
   }
 
@@ -388,30 +397,30 @@ public final class Member {
    * Updates the peak EWMA. A higher latency applies immediately. The latency of a failed call is
    * used only if it exceeds the mean of all members, so that quick failures do not attract calls.
    */
-  private void learnLatency(Outcome outcome, long latencyNanos, int now) {
+  private void learnLatency(Outcome outcome, long latencyNanos, int tick) {
     float clusterMean = clusterContext.meanLatencyNanos();
     while (true) {
       long before = latency;
-      float known = PackedEwma.value(before);
-      int age = PackedEwma.age(now, before);
+      float estimate = PackedEwma.value(before);
+      int age = PackedEwma.age(tick, before);
       float next;
-      if (latencyNanos > known && (outcome == Outcome.SUCCESS || latencyNanos > clusterMean)) {
-        next = limitGrowth((float) latencyNanos, Math.max(known, clusterMean));
+      if (latencyNanos > estimate && (outcome == Outcome.SUCCESS || latencyNanos > clusterMean)) {
+        next = limitGrowth((float) latencyNanos, Math.max(estimate, clusterMean));
       } else if (outcome == Outcome.SUCCESS && age > 0) {
-        float kept = PackedEwma.remaining(age, clusterContext.latencyDecayTicks);
-        next = kept * known + (1 - kept) * latencyNanos;
+        float retention = PackedEwma.remaining(age, clusterContext.latencyDecayTicks);
+        next = retention * estimate + (1 - retention) * latencyNanos;
       } else {
         return;
       }
-      if (LATENCY.weakCompareAndSet(this, before, PackedEwma.pack(next, now))) {
-        clusterContext.observe(next, now);
+      if (LATENCY.weakCompareAndSet(this, before, PackedEwma.pack(next, tick))) {
+        clusterContext.observe(next, tick);
         return;
       }
     }
   }
 
   /** An error reply can show that a member is slow, but never that it is fast. */
-  private void learnLatencyOfErrorReply(long latencyNanos, int now) {
+  private void learnLatencyOfErrorReply(long latencyNanos, int tick) {
     long before = latency;
     float expected = (float) latencyNanos();
     if (expected == 0) {
@@ -419,16 +428,17 @@ public final class Member {
     }
     if (latencyNanos > expected) {
       float next = limitGrowth((float) latencyNanos, Math.max(PackedEwma.value(before), expected));
-      LATENCY.compareAndSet(this, before, PackedEwma.pack(next, now));
+      LATENCY.compareAndSet(this, before, PackedEwma.pack(next, tick));
     }
     // Every reply counts towards the mean. If only slow ones did, a slow member would look normal.
     clusterContext.observe(
-        before == 0 ? expected : Math.min(expected, PackedEwma.value(before)), now);
+        before == 0 ? expected : Math.min(expected, PackedEwma.value(before)), tick);
   }
 
   /**
-   * A single long poll would otherwise take many seconds to decay. A member that has really become
-   * slow shows its full latency after a few calls.
+   * Caps a latency sample at {@link #MAX_LATENCY_GROWTH} times the base. Without the cap, a single
+   * long poll would raise the estimate for many seconds. A member that has really become slow still
+   * shows its full latency after a few calls.
    *
    * @param baseNanos the latency so far, or the mean of all members if that is higher; 0 if no
    *     latency is known yet

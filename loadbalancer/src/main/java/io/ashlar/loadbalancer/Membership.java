@@ -97,7 +97,7 @@ final class Membership {
       known.put(endpoint.id(), next);
       member = next;
     }
-    member.describe(endpoint);
+    member.setEndpoint(endpoint);
     return member;
   }
 

@@ -17,7 +17,10 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
   /** Bad calls are forgotten after two minutes without a call. */
   private static final int MAX_AGE = PackedEwma.tick(TimeUnit.MINUTES.toNanos(2));
 
-  /** Returns false for a good call if the history is full of good calls. */
+  /**
+   * Returns whether a call needs to be recorded. A good call does not if the history is already
+   * full of good calls.
+   */
   boolean isChangedBy(boolean isBad) {
     return isBad || bits != 0 || size < CAPACITY;
   }
@@ -27,17 +30,17 @@ record OutcomeHistory(long bits, int size, long streak, int tick) {
   }
 
   /** Returns this history, or an empty one if it is outdated. */
-  OutcomeHistory at(int now) {
-    return bits != 0 && PackedEwma.age(now, tick) > MAX_AGE ? EMPTY : this;
+  OutcomeHistory at(int nowTick) {
+    return bits != 0 && PackedEwma.age(nowTick, tick) > MAX_AGE ? EMPTY : this;
   }
 
-  OutcomeHistory plus(boolean isBad, int now) {
-    OutcomeHistory past = at(now);
+  OutcomeHistory plus(boolean isBad, int nowTick) {
+    OutcomeHistory past = at(nowTick);
     return new OutcomeHistory(
         past.bits << 1 | (isBad ? 1 : 0),
         Math.min(past.size + 1, CAPACITY),
         isBad ? past.streak + 1 : 0,
-        now);
+        nowTick);
   }
 
   /**

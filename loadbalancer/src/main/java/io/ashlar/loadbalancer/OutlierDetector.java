@@ -21,29 +21,49 @@ import org.jspecify.annotations.Nullable;
  * sample smaller. While all calls succeed, nothing is allocated.
  */
 final class OutlierDetector {
+  // The evidence that each decision requires, as a log-likelihood ratio (see PeerComparison).
+  // Chance alone reaches these values about once in 150, 3,000 and 160,000 calls.
   private static final double EVIDENCE_FOR_EXCESS = 5;
   private static final double EVIDENCE_FOR_PENALTY = 8;
   private static final double EVIDENCE_FOR_EJECTION = 12;
 
   /**
-   * An error is far worse than a wait: a member with 30% of errors costs about eight times as much.
+   * The power to which the best peer's lead is raised to get the penalty. It is high because an
+   * error is far worse than a wait: a member that fails 30% of its calls costs about eight times as
+   * much as a peer without errors.
    */
   private static final int PENALTY_EXPONENT = 6;
 
   private static final double MAX_PENALTY = 1e6;
 
-  /** A higher rate of errors either earns a penalty, or is shared by the peers. */
+  /**
+   * Caps the error rate that raises the cost of a member that has no penalty. A higher rate either
+   * leads to a penalty, or is shared by the peers.
+   */
   private static final double MAX_UNPROVEN_RATE = 0.25;
 
-  /** Peers that fail less often than this do not open a circuit by chance. */
+  /**
+   * The lowest failure rate among the peers that can excuse a member's failures. At a lower rate, a
+   * circuit is unlikely to open by chance.
+   */
   private static final double MIN_SHARED_RATE = 0.1;
 
+  /**
+   * How often a success must have followed a failure before the failures count as recurring, rather
+   * than as a single outage.
+   */
   private static final int MIN_RECURRENCES = 3;
 
-  /** A member with a higher rate of failures does not end a panic on its own. */
+  /**
+   * In <em>panic mode</em>, no member is healthy, and calls are spread over all members regardless
+   * of health. A member whose failure rate is at least this high cannot end that mode on its own.
+   */
   private static final double MAX_RATE_TO_END_PANIC = 0.6;
 
-  /** A member is stalled if this many calls get no reply for this multiple of its latency. */
+  /**
+   * A member is <em>stalled</em> if it has at least this many calls in flight, and has not replied
+   * for {@link #STALLED_LATENCIES} times its expected latency.
+   */
   private static final int STALLED_CALLS = 8;
 
   private static final int STALLED_LATENCIES = 2;
@@ -51,12 +71,15 @@ final class OutlierDetector {
   private final Member member;
   private final ClusterContext cluster;
 
-  /** The calls that the policy has chosen. Error replies and failures are bad. */
+  /**
+   * The history of the calls for which the policy has chosen this member. Both error replies and
+   * failures count as bad calls.
+   */
   private volatile OutcomeHistory errors = OutcomeHistory.EMPTY;
 
   /**
-   * The same calls, but an error reply that the breaker counts as a success, such as a 404, is
-   * good.
+   * The history of the same calls as {@link #errors}, except that an error reply counts as a good
+   * call if the circuit breaker treats it as a success, as it usually does a 404.
    */
   private volatile OutcomeHistory serverErrors = OutcomeHistory.EMPTY;
 
@@ -105,16 +128,16 @@ final class OutlierDetector {
     }
   }
 
-  void record(Outcome outcome, boolean isErrorReply, CallOrigin origin, int now) {
+  void record(Outcome outcome, boolean isErrorReply, CallOrigin origin, int nowTick) {
     if (outcome == Outcome.NONE && !isErrorReply) {
       return;
     }
-    noteProgress(now);
+    noteProgress(nowTick);
     OutcomeHistory history = failures;
     if (origin != CallOrigin.RETRY
         && outcome != Outcome.NONE
         && history.isChangedBy(outcome.isFailure())) {
-      failures = history.plus(outcome.isFailure(), now);
+      failures = history.plus(outcome.isFailure(), nowTick);
     }
     if (origin != CallOrigin.CHOSEN) {
       return;
@@ -122,35 +145,39 @@ final class OutlierDetector {
     boolean isServerError = outcome != Outcome.SUCCESS;
     history = serverErrors;
     if (history.isChangedBy(isServerError)) {
-      serverErrors = history.plus(isServerError, now);
+      serverErrors = history.plus(isServerError, nowTick);
     }
     if (isErrorReply || isServerError) {
-      recordError(now);
+      recordError(nowTick);
     } else {
-      recordSuccess(now);
+      recordSuccess(nowTick);
     }
   }
 
-  private void noteProgress(int now) {
-    if (progressTick != now) {
-      progressTick = now;
+  private void noteProgress(int nowTick) {
+    if (progressTick != nowTick) {
+      progressTick = nowTick;
     }
   }
 
-  /** A member that has stopped replying has no errors either, but that does not make it better. */
-  private boolean isStalled(int now) {
+  /**
+   * Returns whether the member has stopped replying. Such a member records no errors, so it would
+   * wrongly look better than its peers in a comparison.
+   */
+  private boolean isStalled(int nowTick) {
     if (member.inFlight() < STALLED_CALLS) {
       return false;
     }
     long latencyNanos = (long) member.latencyNanos();
     return latencyNanos > 0
-        && PackedEwma.age(now, progressTick) > STALLED_LATENCIES * PackedEwma.ticks(latencyNanos);
+        && PackedEwma.age(nowTick, progressTick)
+            > STALLED_LATENCIES * PackedEwma.ticks(latencyNanos);
   }
 
-  private void recordSuccess(int now) {
+  private void recordSuccess(int nowTick) {
     OutcomeHistory history = errors;
-    if (history.isChangedBy(false)) {
-      errors = history.plus(false, now);
+    if (history.isChangedBy(/* isBad= */ false)) {
+      errors = history.plus(/* isBad= */ false, nowTick);
       if (errors.bits() == 0) {
         hasExcessErrors = false;
       }
@@ -165,14 +192,15 @@ final class OutlierDetector {
    * The penalty is set when the error happens. If it followed the peers' later calls, the first
    * member to succeed after a burst of bad requests would make all others look broken.
    */
-  private void recordError(int now) {
+  private void recordError(int nowTick) {
     OutcomeHistory history = errors;
-    errors = history.plus(true, now);
+    errors = history.plus(/* isBad= */ true, nowTick);
     List<Member> peers = cluster.peers().serving();
     PeerComparison comparison = compare(peers, each -> each.errors);
     double factor = penaltyFactor(comparison);
     boolean isExcess = comparison.leadOfBestPeer(EVIDENCE_FOR_EXCESS) > 1;
-    if (serverErrors.bits() != 0) { // Many ordinary 404s would hide these.
+    // Server errors are compared separately, because many ordinary 404s would hide them.
+    if (serverErrors.bits() != 0) {
       PeerComparison ofServerErrors = compare(peers, each -> each.serverErrors);
       factor = Math.max(factor, penaltyFactor(ofServerErrors));
       isExcess |= ofServerErrors.leadOfBestPeer(EVIDENCE_FOR_EXCESS) > 1;
@@ -197,9 +225,9 @@ final class OutlierDetector {
   }
 
   /**
-   * Returns whether a failure should be kept from the circuit breaker. That takes a peer whose
-   * failures keep recurring, so that a past outage of one server does not delay the ejection of the
-   * next.
+   * Returns whether a failure should be hidden from the circuit breaker, because the peers fail
+   * just as often. At least one peer must have recurring failures. Otherwise one server's past
+   * outage would delay the ejection of the next server that fails.
    */
   boolean excusesFailure() {
     PeerComparison comparison = compareFailures();
@@ -208,9 +236,12 @@ final class OutlierDetector {
   }
 
   /**
-   * The last member that works is compared with its own past. Ejecting it by chance would start a
-   * panic, which sends calls to the dead ones. A panic in which most calls fail goes on, because it
-   * spreads the load.
+   * Compares the member's failures with the failures of its healthy peers.
+   *
+   * <p>If this member is the last one that works, it is compared with its own past instead.
+   * Ejecting it after a run of bad luck would start panic mode, which sends calls to the dead
+   * members too. An unhealthy member that fails most of its calls does not count as working, so
+   * panic mode then continues and spreads the load.
    */
   private PeerComparison compareFailures() {
     PeerComparison comparison = compare(cluster.peers().healthy(), OutlierDetector::failureHistory);
@@ -225,16 +256,21 @@ final class OutlierDetector {
   }
 
   /**
-   * Returns the history by which this member is compared, as the subject or as a peer. If all its
-   * recorded calls were server errors, it has no failures, but it does not work either. An
-   * overloaded peer must not be ejected in its favor.
+   * Returns the history that represents this member in a comparison of failures. That is usually
+   * {@link #failures}. But a member that returns nothing except server errors does not work, even
+   * if its breaker counts no failures. Its server errors are then used, so that an overloaded peer
+   * is not ejected in favor of this member.
    */
   private OutcomeHistory failureHistory() {
     OutcomeHistory history = serverErrors;
     return history.hasOnlyBadCalls() ? history : failures;
   }
 
-  /** A backup or another zone must get its chance until it has shown the same failure. */
+  /**
+   * Returns whether a healthy standby, such as a backup or a member in another zone, has had few
+   * failures so far. This member's failures are then not excused, so that the standby can take
+   * over.
+   */
   private boolean hasPromisingStandby() {
     PeerGroup group = cluster.peers();
     int window = PeerComparison.LONG_WINDOW;
@@ -269,13 +305,13 @@ final class OutlierDetector {
 
   private PeerComparison compare(
       List<Member> peers, Function<OutlierDetector, OutcomeHistory> history) {
-    int now = cluster.tick();
+    int nowTick = cluster.tick();
     List<OutcomeHistory> others = new ArrayList<>(peers.size());
     for (Member peer : peers) {
-      if (!peer.equals(member) && !peer.outlierDetector().isStalled(now)) {
-        others.add(history.apply(peer.outlierDetector()).at(now));
+      if (!peer.equals(member) && !peer.outlierDetector().isStalled(nowTick)) {
+        others.add(history.apply(peer.outlierDetector()).at(nowTick));
       }
     }
-    return new PeerComparison(history.apply(this).at(now), others);
+    return new PeerComparison(history.apply(this).at(nowTick), others);
   }
 }

@@ -18,10 +18,12 @@ final class PackedEwma {
 
   private PackedEwma() {}
 
+  /** Converts a reading of the ticker to a time in ticks. */
   static int tick(long nanos) {
     return (int) (nanos >> TICK_SHIFT);
   }
 
+  /** Converts a duration to a number of ticks, at least 1. */
   static float ticks(long durationNanos) {
     return Math.max(1f, durationNanos / (float) (1 << TICK_SHIFT));
   }
@@ -34,14 +36,19 @@ final class PackedEwma {
     return Float.intBitsToFloat((int) (packed >>> 32));
   }
 
-  static int age(int now, long packed) {
-    int age = now - (int) packed;
+  /**
+   * Returns the number of ticks since the time in the lower half of {@code packed}. A plain tick
+   * may be passed instead of a packed value.
+   */
+  static int age(int nowTick, long packed) {
+    int age = nowTick - (int) packed;
     return age < -MAX_AHEAD ? Integer.MAX_VALUE : Math.max(0, age);
   }
 
   /**
-   * Returns the remaining share of an old value: e<sup>-age/life</sup>. A pick computes it twice,
-   * so it uses a sixteenth power, whose error is at most 0.02.
+   * Returns the fraction of its weight that an old value retains: e<sup>-age/life</sup>. Each pick
+   * computes this twice, so it is approximated by (1 - age / (16 life))<sup>16</sup>, which is off
+   * by at most 0.02.
    *
    * @param age in ticks
    * @param life in ticks; after this time, about a third remains

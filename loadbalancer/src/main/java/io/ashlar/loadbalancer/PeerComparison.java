@@ -14,10 +14,10 @@ import java.util.List;
  * @param peers the histories of other members
  */
 record PeerComparison(OutcomeHistory own, List<OutcomeHistory> peers) {
-  /** Shows a large difference soon. */
+  /** The number of recent calls that are compared to detect a large difference quickly. */
   static final int SHORT_WINDOW = 16;
 
-  /** Shows a small difference. */
+  /** The number of recent calls that are compared to detect a small difference. */
   static final int LONG_WINDOW = OutcomeHistory.CAPACITY;
 
   /** A peer with few calls shows a new problem only in its latest ones. */
@@ -63,12 +63,12 @@ record PeerComparison(OutcomeHistory own, List<OutcomeHistory> peers) {
    * Returns the evidence of the member's consecutive bad calls, if its peers have the given rate.
    */
   double streakEvidence(double peerRate) {
-    return evidence((double) own.streak(), 1, LONG_WINDOW, peerRate);
+    return evidence((double) own.streak(), /* ownRate= */ 1, LONG_WINDOW, peerRate);
   }
 
   /**
-   * Returns how many times as often the best peer's calls are good as the member's, or 1 if the
-   * evidence for a difference is weaker than required. The result may be infinite.
+   * Returns the best peer's rate of good calls, divided by the member's rate of good calls. Returns
+   * 1 if the evidence for a difference is below {@code minEvidence}. The result may be infinite.
    */
   double leadOfBestPeer(double minEvidence) {
     return Math.max(

@@ -9,10 +9,12 @@ import java.util.stream.IntStream;
 /**
  * Decides which members serve calls, from their priority, zone and health.
  *
- * <p>Members are ordered by priority, and within a priority the caller's zone comes first. Tiers
- * are added in that order until at least half of the included members are healthy, and the healthy
- * ones serve. If no member is healthy, health is ignored, because the checks themselves may be at
- * fault. Drained members and those without a weight never serve, and count as unhealthy.
+ * <p>A <em>tier</em> consists of the members that have the same priority and are either all inside
+ * or all outside the caller's zone. Tiers are ordered by priority, and within a priority the
+ * caller's zone comes first. They are added in that order until at least half of the included
+ * members are healthy, and the healthy ones serve. If no member is healthy, the balancer is in
+ * <em>panic mode</em> and ignores health, because the checks themselves may be at fault. Drained
+ * members and those without a weight never serve, and count as unhealthy.
  *
  * @param serving the indices of the members that the policy gets, ascending
  * @param standbys the healthy members of the remaining tiers, in order, for calls that no serving
@@ -26,7 +28,7 @@ record Tiers(
     List<List<Integer>> standbys,
     List<List<Integer>> ejected,
     boolean isPanic) {
-  static final Tiers EMPTY = new Tiers(List.of(), List.of(), List.of(), false);
+  static final Tiers EMPTY = new Tiers(List.of(), List.of(), List.of(), /* isPanic= */ false);
 
   /**
    * Divides the members into serving members, standbys and ejected members.
@@ -64,7 +66,10 @@ record Tiers(
       return new Tiers(all, List.of(), List.of(), !all.isEmpty());
     }
     return new Tiers(
-        serving.stream().sorted().toList(), List.copyOf(standbys), List.copyOf(ejected), false);
+        serving.stream().sorted().toList(),
+        List.copyOf(standbys),
+        List.copyOf(ejected),
+        /* isPanic= */ false);
   }
 
   /** Returns the position of an endpoint's tier. Lower ranks are preferred. */

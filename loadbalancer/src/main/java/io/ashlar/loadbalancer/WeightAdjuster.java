@@ -10,12 +10,11 @@ import java.util.Set;
  * under the balancer's lock.
  *
  * <p><b>Slow start.</b> The share of a new member grows linearly from a sixteenth to the full
- * share. Members that join while no other member serves get their full share, because there is no
- * other member for the remaining calls. If all serving members are new, all have the same share,
- * which changes nothing. The shares of members that start at different times grow at the same
- * moments, because each change makes one caller compute a new picker. So a large rollout causes
- * sixteen of these computations in the time of a slow start, instead of sixteen for each new
- * member.
+ * share. Members that join while no other member serves get their full share immediately, because
+ * no other member could take the remaining calls. Each change of a share makes one caller compute a
+ * new picker. Start times are therefore aligned, so that the shares of all new members grow at the
+ * same moments. A large rollout then causes sixteen of these computations per slow-start period,
+ * instead of sixteen for each new member.
  */
 final class WeightAdjuster {
 

@@ -162,15 +162,16 @@ public final class RingSvg {
     while (peak() > MAX_STEPS * step) {
       step *= 2;
     }
-    double most = Math.ceil(peak() / step) * step;
-    for (double value = 0; value <= most; value += step) {
-      line("grid", y(value, most));
-      text(LEFT - 8, y(value, most) + 4, "small", "end", String.format(Locale.ROOT, "%.2f", value));
+    double axisMax = Math.ceil(peak() / step) * step;
+    for (double value = 0; value <= axisMax; value += step) {
+      line("grid", y(value, axisMax));
+      String label = String.format(Locale.ROOT, "%.2f", value);
+      text(LEFT - 8, y(value, axisMax) + 4, "small", "end", label);
     }
     double width = (double) PLOT / members.size();
     double gap = Math.min(width / 5, 4);
     for (int index = 0; index < members.size(); index++) {
-      double top = y(relative[index], most);
+      double top = y(relative[index], axisMax);
       double x = LEFT + index * width;
       out.append("<rect fill=\"" + color(index) + "\" x=\"" + number(x + gap / 2));
       out.append("\" y=\"" + number(top) + "\" width=\"" + number(width - gap));
@@ -179,11 +180,11 @@ public final class RingSvg {
         text(x + width / 2, BOTTOM + 18, "small", "middle", shortened(members.get(index).id()));
       }
     }
-    line("due", y(1, most));
+    line("due", y(1, axisMax));
   }
 
-  private static double y(double value, double most) {
-    return BOTTOM - value / most * (BOTTOM - TOP);
+  private static double y(double value, double axisMax) {
+    return BOTTOM - value / axisMax * (BOTTOM - TOP);
   }
 
   private void line(String css, double y) {

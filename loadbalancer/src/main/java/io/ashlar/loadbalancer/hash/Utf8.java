@@ -15,13 +15,13 @@ final class Utf8 {
    */
   static long eightAscii(String text, int from) {
     long word = 0;
-    int all = 0;
+    int combinedBits = 0;
     for (int i = 7; i >= 0; i--) {
       char next = text.charAt(from + i);
-      all |= next;
+      combinedBits |= next;
       word = word << 8 | next;
     }
-    return all < 0x80 ? word : NOT_ASCII;
+    return combinedBits < 0x80 ? word : NOT_ASCII;
   }
 
   /**

@@ -46,11 +46,11 @@ final class AliasSampler {
     }
     for (int next = 0; next < firstAboveAverage && firstAboveAverage < size; next++) {
       int receiver = order[next];
-      int giver = order[firstAboveAverage];
+      int donor = order[firstAboveAverage];
       threshold[receiver] = (long) (content[receiver] * (1L << 32));
-      alias[receiver] = giver;
-      content[giver] -= 1 - content[receiver];
-      if (content[giver] < 1) {
+      alias[receiver] = donor;
+      content[donor] -= 1 - content[receiver];
+      if (content[donor] < 1) {
         firstAboveAverage++; // It is below the average from now on.
       }
     }
@@ -66,7 +66,7 @@ final class AliasSampler {
    * @param randomBits 64 random bits
    */
   int draw(long randomBits) {
-    int place = below(randomBits >>> 32, size);
+    int place = scaleToBound(randomBits >>> 32, size);
     return threshold.length == 0 || (randomBits & 0xffff_ffffL) < threshold[place]
         ? place
         : alias[place];
@@ -86,13 +86,13 @@ final class AliasSampler {
         }
       }
     }
-    // Samples from one place less and skips the first, so both always differ.
-    int place = below(randomBits & 0xffff_ffffL, size - 1);
+    // Choose uniformly among the other size - 1 places, skipping over the first place.
+    int place = scaleToBound(randomBits & 0xffff_ffffL, size - 1);
     return place < first ? place : place + 1;
   }
 
   /** Maps 32 random bits to a number below a bound, by a multiplication. */
-  private static int below(long bits, int bound) {
+  private static int scaleToBound(long bits, int bound) {
     return (int) ((bits * bound) >>> 32);
   }
 }

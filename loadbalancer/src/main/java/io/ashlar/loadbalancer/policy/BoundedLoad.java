@@ -19,8 +19,11 @@ final class BoundedLoad {
 
   private final HashRing<?> ring;
 
-  /** Each member's limit as a share of the total. */
-  private final double[] parts;
+  /**
+   * For each member, the largest fraction of the total load that it may have: the factor times its
+   * share of the total weight.
+   */
+  private final double[] maxShares;
 
   /**
    * Creates a limit.
@@ -37,7 +40,7 @@ final class BoundedLoad {
     }
     this.ring = ring;
     double sum = ring.members().stream().mapToDouble(KeyOwner::weight).sum();
-    this.parts =
+    this.maxShares =
         ring.members().stream().mapToDouble(member -> factor * member.weight() / sum).toArray();
   }
 
@@ -48,26 +51,29 @@ final class BoundedLoad {
    * load for its weight serves the request.
    *
    * @param keyHash hash of the key
-   * @param load returns by index the current requests of a member; negative if it is unavailable
+   * @param load returns the number of in-flight requests of the member with the given index, or a
+   *     negative number if that member is unavailable
    * @param total the sum of all loads
    * @return the member's index; -1 if all are unavailable
    */
   public int ownerIndex(long keyHash, IntToLongFunction load, long total) {
-    int owner = ring.ownerIndex(keyHash, index -> hasRoom(index, load.applyAsLong(index), total));
+    int owner =
+        ring.ownerIndex(keyHash, index -> isBelowLimit(index, load.applyAsLong(index), total));
     return owner >= 0 ? owner : leastLoaded(load);
   }
 
-  private boolean hasRoom(int index, long load, long total) {
-    return load >= 0 && load + 1 <= Math.ceil(parts[index] * (total + 1));
+  private boolean isBelowLimit(int index, long load, long total) {
+    return load >= 0 && load + 1 <= Math.ceil(maxShares[index] * (total + 1));
   }
 
+  /** Returns the index of the available member with the lowest load for its weight, or -1. */
   private int leastLoaded(IntToLongFunction load) {
     int best = -1;
-    double least = Double.POSITIVE_INFINITY;
-    for (int i = 0; i < parts.length; i++) {
-      long now = load.applyAsLong(i);
-      if (now >= 0 && (now + 1) / parts[i] < least) {
-        least = (now + 1) / parts[i];
+    double lowestRelativeLoad = Double.POSITIVE_INFINITY;
+    for (int i = 0; i < maxShares.length; i++) {
+      long memberLoad = load.applyAsLong(i);
+      if (memberLoad >= 0 && (memberLoad + 1) / maxShares[i] < lowestRelativeLoad) {
+        lowestRelativeLoad = (memberLoad + 1) / maxShares[i];
         best = i;
       }
     }

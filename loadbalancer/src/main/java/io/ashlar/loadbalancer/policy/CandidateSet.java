@@ -7,8 +7,9 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The members that can be picked, in arrays for policies that compare them. Each member has a place
- * in these arrays, which differs from its index in the snapshot.
+ * The members that can be picked, in arrays for policies that compare them. A member's
+ * <em>place</em> is its position in these arrays, which hold only the available members. Its
+ * <em>index</em> is its position in the snapshot, which holds all members.
  */
 final class CandidateSet {
   private final int[] indexes;

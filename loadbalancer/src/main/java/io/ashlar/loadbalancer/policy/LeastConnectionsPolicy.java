@@ -27,12 +27,15 @@ import java.util.function.IntPredicate;
 final class LeastConnectionsPolicy implements BalancingPolicy {
   static final int MAX_COMPARED = 64;
 
-  /** Exceeds every difference in load and errors, so that such a member is the last resort. */
+  /**
+   * Multiplies the cost of a light member that has used up twice its share. The factor outweighs
+   * any difference in load or errors, so that such a member is picked only as a last resort.
+   */
   private static final double USED_UP_FACTOR = 1e15;
 
   private final PolicyContext context;
 
-  /** The members' clocks, which outlast snapshots. Used by the balancer's control alone. */
+  /** The members' clocks, which outlast snapshots. The map is guarded by the balancer's lock. */
   private Map<Member, VirtualClock> clocks = Map.of();
 
   private final VirtualClock mean = new VirtualClock();
@@ -46,16 +49,16 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
     CandidateSet choice = new CandidateSet(snapshot);
     Map<Member, VirtualClock> present = new HashMap<>();
     VirtualClock[] byPlace = new VirtualClock[choice.size()];
-    double greatest = 0;
+    double maxScale = 0;
     for (int place = 0; place < byPlace.length; place++) {
       Member member = choice.member(place);
       VirtualClock clock = clocks.get(member);
       byPlace[place] = clock == null ? new VirtualClock(mean.time) : clock;
       present.put(member, byPlace[place]);
-      greatest = Math.max(greatest, choice.scale(place));
+      maxScale = Math.max(maxScale, choice.scale(place));
     }
     clocks = present;
-    return new ConnectionsPicker(choice, byPlace, mean, 1 + greatest, context);
+    return new ConnectionsPicker(choice, byPlace, mean, 1 + maxScale, context);
   }
 
   /**
@@ -107,9 +110,9 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
     public int pick(long hash, IntPredicate rejected) {
       int size = choice.size();
       int start = size > MAX_COMPARED ? context.random().get().nextInt(size) : 0;
-      double now = mean.time;
+      double meanTime = mean.time;
       int best = NONE;
-      double least = Double.POSITIVE_INFINITY;
+      double lowestCost = Double.POSITIVE_INFINITY;
       double accepted = 0; // weight, in multiples of the mean
       int rejections = 0;
       int tried = 0;
@@ -119,13 +122,13 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
           rejections++;
         } else {
           accepted += choice.share(place);
-          double load = base + choice.load(place) + ahead(place, now);
+          double load = base + choice.load(place) + ahead(place, meanTime);
           double cost = CostFunction.loadCost(choice.member(place), load);
-          if (!choice.isHeaviest(place) && now < clocks[place].usedUpUntil) {
+          if (!choice.isHeaviest(place) && meanTime < clocks[place].usedUpUntil) {
             cost *= USED_UP_FACTOR;
           }
-          if (cost < least) {
-            least = cost;
+          if (cost < lowestCost) {
+            lowestCost = cost;
             best = place;
           }
         }
@@ -133,26 +136,32 @@ final class LeastConnectionsPolicy implements BalancingPolicy {
       if (best == NONE) {
         return NONE;
       }
-      clocks[best].time = now + ahead(best, now) + choice.scale(best);
+      clocks[best].time = meanTime + ahead(best, meanTime) + choice.scale(best);
       if (!choice.isHeaviest(best)) {
-        useShare(best, now);
+        useShare(best, meanTime);
       }
-      // The mean follows the members that take part. Otherwise all of them would be ahead of it.
-      mean.time = now + (rejections == 0 ? 1.0 : tried / accepted) / size;
+      // The mean clock advances at the pace of the members that were not rejected. Otherwise all of
+      // those members would run ahead of it.
+      mean.time = meanTime + (rejections == 0 ? 1.0 : tried / accepted) / size;
       return choice.index(best);
     }
 
-    /** A member can save, or owe, only a few calls. */
-    private void useShare(int place, double now) {
-      double call = choice.scale(place);
+    /**
+     * Charges one call to the token bucket of a light member. The call is charged at half its cost,
+     * which allows the member twice its share. The balance is clamped first, so that the member can
+     * save or owe only a few calls.
+     */
+    private void useShare(int place, double meanTime) {
+      double callCost = choice.scale(place);
       VirtualClock clock = clocks[place];
-      clock.usedUpUntil = Math.max(now - call, Math.min(now, clock.usedUpUntil)) + call / 2;
+      clock.usedUpUntil =
+          Math.max(meanTime - callCost, Math.min(meanTime, clock.usedUpUntil)) + callCost / 2;
     }
 
     /** Returns the fraction of a call that a member owes; negative if it is owed one. */
-    private double ahead(int place, double now) {
-      double call = choice.scale(place);
-      return Math.max(-call, Math.min(call, clocks[place].time - now));
+    private double ahead(int place, double meanTime) {
+      double callCost = choice.scale(place);
+      return Math.max(-callCost, Math.min(callCost, clocks[place].time - meanTime));
     }
 
     @Override

@@ -21,17 +21,17 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe, without locks. Two calls that end at the same time may count as one.
  */
 public final class LoadMeter {
-  /** The weight of a further call in the mean. */
-  private static final double PART = 0.125;
+  /** The weight of the newest call in the moving average. */
+  private static final double SAMPLE_WEIGHT = 0.125;
 
   /** The time without calls after which a third of the value remains. */
-  private static final double LIFE_NANOS = 5e8;
+  private static final double DECAY_NANOS = 5e8;
 
   private final LongSupplier clock;
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /** The mean latency, divided by the number of running calls. Written by all calls that end. */
-  private volatile double nanosEach;
+  private volatile double nanosPerCall;
 
   /** The end of the latest call. Written by all calls that end. */
   private volatile long lastEnd;
@@ -63,16 +63,16 @@ public final class LoadMeter {
    */
   public void end(int before, long latencyNanos) {
     inFlight.decrementAndGet();
-    double each = (double) latencyNanos / (before + 1);
+    double sampleNanos = (double) latencyNanos / (before + 1);
     long now = clock.getAsLong();
-    double kept = nanosEach == 0 ? 0 : (1 - PART) * remaining(now);
-    nanosEach = kept * nanosEach + (1 - kept) * each;
+    double retention = nanosPerCall == 0 ? 0 : (1 - SAMPLE_WEIGHT) * remaining(now);
+    nanosPerCall = retention * nanosPerCall + (1 - retention) * sampleNanos;
     lastEnd = now;
   }
 
   /** Returns the remaining share of the value, from 1 to 0. */
   private double remaining(long now) {
-    return Math.exp(-Math.max(now - lastEnd, 0) / LIFE_NANOS);
+    return Math.exp(-Math.max(now - lastEnd, 0) / DECAY_NANOS);
   }
 
   /**
@@ -81,8 +81,8 @@ public final class LoadMeter {
    * @return the running calls and the expected latency of a further one
    */
   public LoadReport report() {
-    int now = inFlight.get();
-    double latency = nanosEach * remaining(clock.getAsLong()) * (now + 1);
-    return new LoadReport(now, (long) latency);
+    int running = inFlight.get();
+    double latency = nanosPerCall * remaining(clock.getAsLong()) * (running + 1);
+    return new LoadReport(running, (long) latency);
   }
 }

@@ -19,11 +19,15 @@ final class PlacementFactories {
   private static final int[] SLOTS = {MaglevTable.DEFAULT_SLOTS, 1_048_583, 16_777_259};
 
   /**
-   * Digests of a server of average weight on a ketama ring; a server with less than one is lost.
+   * The number of digests that a server of average weight gets on a ketama ring. A server whose
+   * weight is worth less than one digest gets no point on the ring, and therefore no keys.
    */
   private static final double KETAMA_DIGESTS = 40;
 
-  /** Keeps the least number of digests above 1 in single precision. */
+  /**
+   * A safety factor for the minimum weight, so that it is still worth a whole digest when the ring
+   * is computed in single precision.
+   */
   private static final double MARGIN = 1.01;
 
   private PlacementFactories() {}
@@ -34,8 +38,8 @@ final class PlacementFactories {
 
   /** Returns the ring of memcached's clients. Weights too small for a point are raised. */
   static HashRing<Endpoint> ketama(List<KeyOwner<Endpoint>> owners) {
-    double least = leastKetamaWeight(owners);
-    return Ketama.ring(weighted(owners, weight -> weight == 0 ? 0 : Math.max(weight, least)));
+    double minWeight = leastKetamaWeight(owners);
+    return Ketama.ring(weighted(owners, weight -> weight == 0 ? 0 : Math.max(weight, minWeight)));
   }
 
   /**
@@ -45,20 +49,20 @@ final class PlacementFactories {
   private static double leastKetamaWeight(List<KeyOwner<Endpoint>> owners) {
     double[] ascending = owners.stream().mapToDouble(KeyOwner::weight).sorted().toArray();
     double digests = KETAMA_DIGESTS * ascending.length / MARGIN;
-    double rest = sum(owners); // of the weights that are not raised
+    double unraisedSum = sum(owners);
     double raised = 0;
-    double least = rest / digests;
+    double minWeight = unraisedSum / digests;
     for (double weight : ascending) {
-      if (weight >= least) {
+      if (weight >= minWeight) {
         break;
       }
       if (weight > 0) {
         raised++;
-        rest -= weight;
-        least = rest / (digests - raised);
+        unraisedSum -= weight;
+        minWeight = unraisedSum / (digests - raised);
       }
     }
-    return least;
+    return minWeight;
   }
 
   static MaglevTable<Endpoint> maglev(List<KeyOwner<Endpoint>> owners) {

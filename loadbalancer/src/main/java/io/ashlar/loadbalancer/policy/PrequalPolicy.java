@@ -81,10 +81,12 @@ final class PrequalPolicy implements BalancingPolicy {
     private volatile double inFlight;
 
     void observe(double seen) {
-      double now = inFlight;
-      double step = STEP * (1 + now);
+      double threshold = inFlight;
+      double step = STEP * (1 + threshold);
       inFlight =
-          seen > now ? now + COLD_QUANTILE * step : Math.max(0, now - (1 - COLD_QUANTILE) * step);
+          seen > threshold
+              ? threshold + COLD_QUANTILE * step
+              : Math.max(0, threshold - (1 - COLD_QUANTILE) * step);
     }
   }
 
@@ -98,7 +100,7 @@ final class PrequalPolicy implements BalancingPolicy {
     /** The places of the latest probed members. */
     private final AtomicIntegerArray pool = new AtomicIntegerArray(POOL_SIZE);
 
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger probeCount = new AtomicInteger();
 
     /**
      * The receivers of the members' responses, by place. Created once, so that a pick allocates
@@ -138,7 +140,7 @@ final class PrequalPolicy implements BalancingPolicy {
       }
       for (int sent = 0; sent < PROBES; sent++) {
         int next = sampler.draw(random.nextLong());
-        pool.set(asked.getAndIncrement() & (POOL_SIZE - 1), next);
+        pool.set(probeCount.getAndIncrement() & (POOL_SIZE - 1), next);
         probe.send(choice.member(next).endpoint(), reports.get(next));
       }
       if (place == NONE) {
@@ -154,13 +156,14 @@ final class PrequalPolicy implements BalancingPolicy {
      * @param reported whether only members with a report are considered
      */
     private int takeBest(IntPredicate rejected, boolean reported) {
-      double hot = bound.inFlight;
+      double hotThreshold = bound.inFlight;
       int best = NONE;
       int bestSlot = 0;
       double fewest = Double.POSITIVE_INFINITY; // of the hot members
       double fastest = Double.POSITIVE_INFINITY; // of the cold members
-      int start = asked.get();
-      // The newest one first: it was not used yet, so the limit sees all members equally often.
+      int start = probeCount.get();
+      // Start with the most recently probed member. No earlier pick has had the chance to remove it
+      // from the pool, so the limit between hot and cold is learned from an unbiased sample.
       for (int age = 1; age <= POOL_SIZE; age++) {
         int slot = (start - age) & (POOL_SIZE - 1);
         int place = pool.get(slot);
@@ -177,7 +180,7 @@ final class PrequalPolicy implements BalancingPolicy {
           bound.observe(load);
         }
         boolean fails = CostFunction.isOutlier(member);
-        if (load > hot || fails) {
+        if (load > hotThreshold || fails) {
           double calls = CostFunction.loadCost(member, load + 1);
           if (fastest == Double.POSITIVE_INFINITY && calls < fewest) {
             fewest = calls;

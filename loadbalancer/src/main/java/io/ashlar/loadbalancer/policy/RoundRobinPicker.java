@@ -9,32 +9,38 @@ import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Hands out the turns of a cycle in order, each of them once.
+ * Hands out the turns of a cycle in order, each of them once. A <em>turn</em> is one pick, and a
+ * <em>cycle</em> is the sequence of turns that repeats. A <em>place</em> is a position among the
+ * available members, and an <em>index</em> is a position among all members of the snapshot.
  *
- * <p>As long as the counter is below the length of the cycle, no division is needed. A pick that
- * takes a multiple of the length subtracts one length from the counter, which changes no turn. This
- * happens exactly as often as such a number is taken. So the counter neither grows without bound
- * nor falls below 0, however late the subtraction is.
+ * <p>As long as the counter is below the length of {@link #turns}, a pick needs no division. A pick
+ * that draws a positive multiple of that length subtracts the length from the counter, which does
+ * not change the position in the cycle. There is exactly one subtraction for each such draw, so the
+ * counter neither grows without bound nor falls below 0, however late the subtraction happens.
  */
 final class RoundRobinPicker implements Picker {
   /** Short cycles are repeated, so that the counter is rarely reduced. */
   private static final int MIN_TURNS = 1024;
 
+  /** The only element of {@link #next} that is used. The other elements are padding. */
   private static final int NEXT = 32;
 
-  /** Instead of an index: a turn that several members share, see {@link ScaledWeights}. */
+  /**
+   * Stored in {@link #turns} instead of an index for a turn that several members share; see {@link
+   * ScaledWeights}. It differs from {@link Picker#NONE}, which is -1.
+   */
   private static final int SHARED = -2;
 
   private final Member[] members;
   private final int[] weights;
 
-  /** By place, the number of turns in the cycle. */
+  /** For each place, the number of turns that its member has in one cycle. */
   private final int[] wholeTurns;
 
   /** Returns the place that takes the next shared turn. */
   private final IntSupplier sharedTurns;
 
-  /** By place, the index in the snapshot. */
+  /** For each place, the member's index in the snapshot. */
   private final int[] indexes;
 
   /** One cycle of places in the arrays above. A shared turn has the place after the last. */
@@ -49,7 +55,10 @@ final class RoundRobinPicker implements Picker {
    */
   private final AtomicIntegerArray next = new AtomicIntegerArray(2 * NEXT);
 
-  /** The credits that this cycle does not account for. Guarded by the balancer's lock. */
+  /**
+   * For each place, the part of the member's {@linkplain #credits credit} that the position in this
+   * cycle does not account for. Guarded by the balancer's lock.
+   */
   private final double[] owed;
 
   private final PolicyContext context;
@@ -69,8 +78,8 @@ final class RoundRobinPicker implements Picker {
     this.indexes = indexes;
     this.cycle = cycle;
     this.context = context;
-    int times = cycle.length == 0 ? 0 : (MIN_TURNS + cycle.length - 1) / cycle.length;
-    this.turns = new int[times * cycle.length];
+    int repetitions = cycle.length == 0 ? 0 : (MIN_TURNS + cycle.length - 1) / cycle.length;
+    this.turns = new int[repetitions * cycle.length];
     for (int turn = 0; turn < turns.length; turn++) {
       int place = cycle[turn % cycle.length];
       turns[turn] = place == members.length ? SHARED : indexes[place];
@@ -89,11 +98,11 @@ final class RoundRobinPicker implements Picker {
 
   @Override
   public String reason(int index) {
-    int all = 0;
+    int turnCount = 0;
     for (int turn = 0; turn < cycle.length; turn++) {
-      all += turns[turn] == index ? 1 : 0;
+      turnCount += turns[turn] == index ? 1 : 0;
     }
-    return "one of its " + all + " turns in a cycle of " + cycle.length;
+    return "one of its " + turnCount + " turns in a cycle of " + cycle.length;
   }
 
   boolean isEmpty() {
@@ -112,11 +121,11 @@ final class RoundRobinPicker implements Picker {
       next.set(NEXT, 0);
       return NONE;
     }
-    int again = turn % turns.length;
-    if (again == 0) {
+    int wrappedTurn = turn % turns.length;
+    if (wrappedTurn == 0) {
       next.getAndAdd(NEXT, -turns.length);
     }
-    return turns[again];
+    return turns[wrappedTurn];
   }
 
   /** Returns the member of the next turn. If it is rejected, a substitute is chosen by weight. */

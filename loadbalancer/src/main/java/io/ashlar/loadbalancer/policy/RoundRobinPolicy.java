@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * more share some of them, see {@link ScaledWeights}.
  */
 final class RoundRobinPolicy implements BalancingPolicy {
-  /** Computing a cycle takes as many steps as it has turns, times the different weights. */
+  /**
+   * Limits the time to compute a cycle, which is proportional to the number of turns times the
+   * number of distinct weights.
+   */
   static final int MAX_CYCLE_LENGTH = 1 << 15;
 
   private static final double ROUNDING_TOLERANCE = 1e-9;
@@ -86,10 +89,10 @@ final class RoundRobinPolicy implements BalancingPolicy {
    * weight, but still applies the reduction during a slow start.
    */
   private int weight(ClusterSnapshot snapshot, int index) {
-    double part =
+    double slowStartShare =
         snapshot.weight(index) / (double) Math.max(snapshot.member(index).endpoint().weight(), 1);
     return rule == RoundRobinAlgorithm.ROUND_ROBIN
-        ? (int) Math.max(1, Math.round(part))
+        ? (int) Math.max(1, Math.round(slowStartShare))
         : snapshot.weight(index);
   }
 
@@ -105,27 +108,27 @@ final class RoundRobinPolicy implements BalancingPolicy {
   private static int closestTurn(
       int[] cycle, int[] weights, Member[] members, Map<Member, Double> credits) {
     double sum = cycle.length;
-    double[] apart = new double[weights.length];
+    double[] creditGaps = new double[weights.length];
     double drift = 0; // sum of differences times shares
     double squares = 0; // sum of squared shares
     for (int place = 0; place < weights.length; place++) {
       double share = weights[place] / sum;
-      apart[place] = place == members.length ? 0 : -credits.getOrDefault(members[place], 0.0);
-      drift += apart[place] * share;
+      creditGaps[place] = place == members.length ? 0 : -credits.getOrDefault(members[place], 0.0);
+      drift += creditGaps[place] * share;
       squares += share * share;
     }
-    double distance = 0; // from that of the first turn
-    double least = 0;
+    double distance = 0; // relative to the distance at the first turn
+    double minDistance = 0;
     int best = 0;
     for (int turn = 0; turn < cycle.length - 1; turn++) {
       int taker = cycle[turn];
       double share = weights[taker] / sum;
-      double difference = apart[taker] + turn * share;
+      double difference = creditGaps[taker] + turn * share;
       distance += 2 * (drift - difference) + squares - 2 * share + 1;
       drift += squares - share;
-      apart[taker]--;
-      if (distance < least - ROUNDING_TOLERANCE) {
-        least = distance;
+      creditGaps[taker]--;
+      if (distance < minDistance - ROUNDING_TOLERANCE) {
+        minDistance = distance;
         best = turn + 1;
       }
     }

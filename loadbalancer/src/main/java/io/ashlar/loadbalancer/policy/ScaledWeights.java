@@ -32,22 +32,23 @@ final class ScaledWeights {
     long length = sum == 0 ? 0 : Math.min(sum / divisor, maxTurns);
     int[] whole = new int[weights.length + 1];
     fractions = new double[weights.length];
-    long rest = 0;
+    long remainderSum = 0;
     for (int place = 0; place < weights.length; place++) {
       whole[place] = (int) (weights[place] * length / sum);
-      rest += weights[place] * length % sum;
-      fractions[place] = (double) rest;
+      remainderSum += weights[place] * length % sum;
+      fractions[place] = (double) remainderSum;
     }
-    whole[weights.length] = rest == 0 ? 0 : (int) (rest / sum);
-    turns = rest == 0 ? Arrays.copyOf(whole, weights.length) : whole;
+    whole[weights.length] = remainderSum == 0 ? 0 : (int) (remainderSum / sum);
+    turns = remainderSum == 0 ? Arrays.copyOf(whole, weights.length) : whole;
   }
 
   /**
    * Returns the place that takes the next shared turn.
    *
-   * @param sequence counts the shared turns
+   * @param sequence the state of the low-discrepancy sequence, which this call advances
    */
   int takerOfSharedTurn(AtomicLong sequence) {
+    // The upper 53 bits, times 2^-53, are a double from 0 to below 1.
     double point = (sequence.addAndGet(GOLDEN) >>> 11) * 0x1p-53 * fractions[fractions.length - 1];
     int low = 0;
     for (int high = fractions.length - 1; low < high; ) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConfigWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigWatch.class);
-  private static final long PAUSE_NANOS = 1_000_000_000;
+  private static final long POLL_INTERVAL_NANOS = 1_000_000_000;
 
   private final Path file;
   private final ReverseProxy proxy;
@@ -30,7 +30,7 @@ final class ConfigWatch {
 
   // Guarded by the lock.
   /** The contents that were last parsed without an error. */
-  private @Nullable String parsed;
+  private @Nullable String lastValidContents;
 
   private @Nullable String reportedError;
 
@@ -46,7 +46,7 @@ final class ConfigWatch {
             "ashlar-proxy-config",
             () -> {
               while (proxy.isOpen()) {
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(POLL_INTERVAL_NANOS);
                 check(false);
               }
             });
@@ -54,8 +54,8 @@ final class ConfigWatch {
   }
 
   /**
-   * Handles SIGHUP, which would otherwise stop the JVM. The compiler warns about any direct use of
-   * this API.
+   * Handles SIGHUP, which would otherwise stop the JVM. Uses reflection, because the compiler warns
+   * about any direct use of {@code sun.misc.Signal}.
    */
   void reloadOnHangUp() {
     try {
@@ -85,15 +85,15 @@ final class ConfigWatch {
   /**
    * Reloads the file if it has changed. Each error is reported once.
    *
-   * @param isForced whether to reload and to report in any case
+   * @param isForced whether to reload even an unchanged file, and to report an error again
    */
   void check(boolean isForced) {
     lock.lock();
     try {
       String contents = ProxyConfig.read(file);
-      if (isForced || !contents.equals(parsed)) {
+      if (isForced || !contents.equals(lastValidContents)) {
         ProxyConfig next = ProxyConfig.parse(file.toString(), contents);
-        parsed = contents;
+        lastValidContents = contents;
         reportedError = null;
         reload(next);
       }
@@ -104,7 +104,7 @@ final class ConfigWatch {
         proxy.reject(error);
       }
       reportedError = error;
-      parsed = null;
+      lastValidContents = null;
     } finally {
       lock.unlock();
     }

@@ -16,14 +16,14 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Three small servers on this machine, one of them slow, and a configuration for them. */
 final class Demonstration implements AutoCloseable {
-  private static final int[] MILLIS = {1, 2, 20};
+  private static final int[] RESPONSE_DELAYS_MILLIS = {1, 2, 20};
 
   private final List<HttpServer> servers = new ArrayList<>();
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Threads.daemonFactory("ashlar-proxy-demonstration"));
 
   Demonstration() throws IOException {
-    for (int millis : MILLIS) {
+    for (int millis : RESPONSE_DELAYS_MILLIS) {
       HttpServer server =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       byte[] text = ("Hello from server " + (servers.size() + 1) + "\n").getBytes(UTF_8);

@@ -49,7 +49,7 @@ public final class ProxyApp implements Callable<Integer> {
   private Optional<Path> config = Optional.empty();
 
   @Option(names = "--check", description = "Only check the configuration.")
-  private boolean checks;
+  private boolean isCheckOnly;
 
   @Option(names = "--reference", description = "Print all options of a configuration.")
   private boolean printsReference;
@@ -61,7 +61,7 @@ public final class ProxyApp implements Callable<Integer> {
     this(ProxyApp::awaitStop);
   }
 
-  /** Creates a command that ends when an action returns. */
+  /** Creates a command that runs the proxy until {@code untilStopped} returns. */
   ProxyApp(Runnable untilStopped) {
     this.untilStopped = untilStopped;
   }
@@ -106,23 +106,26 @@ public final class ProxyApp implements Callable<Integer> {
       out.flush();
       return 0;
     }
-    if (checks && config.isEmpty()) {
+    if (isCheckOnly && config.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--check needs --config");
     }
     try {
       if (config.isEmpty()) {
         return demonstrate(out);
       }
-      ProxyConfig valid = ProxyConfig.load(config.get());
-      if (checks) {
+      ProxyConfig proxyConfig = ProxyConfig.load(config.get());
+      if (isCheckOnly) {
         out.println(config.get() + " is valid");
         out.flush();
       } else {
-        ReverseProxy proxy = ReverseProxy.start(valid);
+        ReverseProxy proxy = ReverseProxy.start(proxyConfig);
         ConfigWatch watch = new ConfigWatch(config.get(), proxy);
         watch.start();
         watch.reloadOnHangUp();
-        run(proxy, valid.settings.listeners().stream().map(ListenerConfig::usesTls).toList(), out);
+        run(
+            proxy,
+            proxyConfig.settings.listeners().stream().map(ListenerConfig::usesTls).toList(),
+            out);
       }
       return 0;
     } catch (ProxyConfigException | IOException e) {
@@ -148,8 +151,8 @@ public final class ProxyApp implements Callable<Integer> {
   }
 
   private void run(ReverseProxy proxy, List<Boolean> usesTls, PrintWriter out) {
-    Thread closing = new Thread(proxy::close, "ashlar-proxy-close");
-    Runtime.getRuntime().addShutdownHook(closing);
+    Thread shutdownHook = new Thread(proxy::close, "ashlar-proxy-close");
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     for (int index = 0; index < usesTls.size(); index++) {
       out.println("proxy       " + url(usesTls.get(index), proxy.addresses().get(index)));
     }
@@ -160,7 +163,7 @@ public final class ProxyApp implements Callable<Integer> {
     out.println("try         curl " + url(usesTls.get(0), proxy.address()));
     out.flush();
     untilStopped.run();
-    Runtime.getRuntime().removeShutdownHook(closing);
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
     proxy.close();
   }
 

@@ -47,8 +47,8 @@ public final class ReverseProxy implements AutoCloseable {
   private final Engine engine;
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
-  /** Orders reloads and the close. */
-  private final ReentrantLock changing = new ReentrantLock();
+  /** Serializes {@link #reload} and {@link #close}. */
+  private final ReentrantLock lifecycleLock = new ReentrantLock();
 
   // Written during the start.
   private volatile @Nullable AdminServer admin;
@@ -104,7 +104,7 @@ public final class ReverseProxy implements AutoCloseable {
     ReverseProxy proxy = new ReverseProxy(settings, ticker);
     boolean isStarted = false;
     try {
-      // The page comes first, so that its histograms miss no request.
+      // Create the metrics page before the engine starts, so that its histograms miss no request.
       MetricsPage page =
           settings.admin() != null || settings.metrics() != null
               ? new MetricsPage(proxy.engine)
@@ -152,7 +152,7 @@ public final class ReverseProxy implements AutoCloseable {
    * @throws IllegalStateException if the proxy is closed
    */
   public List<String> reload(ProxyConfig next) {
-    changing.lock();
+    lifecycleLock.lock();
     try {
       if (isClosed) {
         throw new IllegalStateException("the proxy is closed");
@@ -170,7 +170,7 @@ public final class ReverseProxy implements AutoCloseable {
       reject(String.valueOf(e.getMessage()));
       throw new ProxyConfigException(String.valueOf(e.getMessage()), e);
     } finally {
-      changing.unlock();
+      lifecycleLock.unlock();
     }
   }
 
@@ -217,14 +217,14 @@ public final class ReverseProxy implements AutoCloseable {
    */
   @Override
   public void close() {
-    changing.lock();
+    lifecycleLock.lock();
     try {
       if (!isClosed) {
         isClosed = true;
         stop();
       }
     } finally {
-      changing.unlock();
+      lifecycleLock.unlock();
     }
   }
 

@@ -36,7 +36,7 @@ final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final int CLIENTS = 8;
   private static final int TIMEOUT_MILLIS = 5_000;
-  private static final String FIELDS =
+  private static final String BROWSER_HEADERS =
       """
       Host: warm-up\r
       User-Agent: Mozilla/5.0 (X11; Linux x86_64)\r
@@ -49,22 +49,22 @@ final class WarmUp {
   private static final List<String> REQUESTS =
       List.of(
           "GET /a HTTP/1.1\r\nHost: warm-up\r\n\r\n",
-          "GET /a/b?c=d HTTP/1.1\r\n" + FIELDS + "Cookie: a=b; c=d\r\n\r\n",
-          "POST /a HTTP/1.1\r\n" + FIELDS + "Content-Length: 10\r\n\r\n0123456789",
-          "GET /chunked HTTP/1.1\r\n" + FIELDS + "\r\n");
+          "GET /a/b?c=d HTTP/1.1\r\n" + BROWSER_HEADERS + "Cookie: a=b; c=d\r\n\r\n",
+          "POST /a HTTP/1.1\r\n" + BROWSER_HEADERS + "Content-Length: 10\r\n\r\n0123456789",
+          "GET /chunked HTTP/1.1\r\n" + BROWSER_HEADERS + "\r\n");
 
-  private static final String FIXED =
+  private static final String FIXED_LENGTH_RESPONSE =
       "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: 2\r\n\r\nok";
-  private static final String CHUNKED =
+  private static final String CHUNKED_RESPONSE =
       "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n";
 
-  private final long end;
+  private final long deadlineNanos;
 
   private WarmUp(Duration duration) {
-    this.end = System.nanoTime() + duration.toNanos();
+    this.deadlineNanos = System.nanoTime() + duration.toNanos();
   }
 
-  /** Returns after the duration. Without a free port, it returns immediately. */
+  /** Runs the warm-up, and blocks for its configured duration. Skips it if no port is free. */
   static void run(EventLoopGroup group, Settings settings) {
     if (settings.warmUp().isZero()) {
       return;
@@ -92,7 +92,7 @@ final class WarmUp {
       Settings settings = Settings.parse(yaml, Map.of());
       Engine engine = new Engine(group, settings, AccessLog.open(null), System::nanoTime);
       try {
-        new MetricsPage(engine); // Recording a duration is a part of each request.
+        new MetricsPage(engine); // Registers the timers, so that their code is warmed up too.
         engine.start(Map.of());
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
@@ -139,10 +139,11 @@ final class WarmUp {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(TIMEOUT_MILLIS);
       InputStream in = socket.getInputStream();
-      for (int i = 0; System.nanoTime() - end < 0; i++) {
+      for (int i = 0; System.nanoTime() - deadlineNanos < 0; i++) {
         String request = REQUESTS.get(i % REQUESTS.size());
         socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-        int length = (request.contains("/chunked") ? CHUNKED : FIXED).length();
+        int length =
+            (request.contains("/chunked") ? CHUNKED_RESPONSE : FIXED_LENGTH_RESPONSE).length();
         if (in.readNBytes(length).length < length) {
           return;
         }
@@ -163,20 +164,20 @@ final class WarmUp {
       InputStream in = new BufferedInputStream(socket.getInputStream());
       OutputStream out = socket.getOutputStream();
       StringBuilder line = new StringBuilder();
-      String response = FIXED;
-      int body = 0;
+      String response = FIXED_LENGTH_RESPONSE;
+      int bodyBytes = 0;
       for (int next = in.read(); next >= 0; next = in.read()) {
         line.append((char) next);
         if (next == '\n') {
-          if (line.length() == 2) {
-            in.skipNBytes(body);
+          if (line.length() == 2) { // An empty line (CRLF) ends the request head.
+            in.skipNBytes(bodyBytes);
             out.write(response.getBytes(ISO_8859_1));
-            response = FIXED;
-            body = 0;
+            response = FIXED_LENGTH_RESPONSE;
+            bodyBytes = 0;
           } else if (line.indexOf("GET /chunked") == 0) {
-            response = CHUNKED;
+            response = CHUNKED_RESPONSE;
           } else if (line.indexOf("Content-Length: 10") == 0) {
-            body = 10;
+            bodyBytes = 10;
           }
           line.setLength(0);
         }

@@ -42,11 +42,11 @@ import java.util.regex.Pattern;
 public final class AdminServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String PAGE_HEADER = "X-Ashlar-Page";
-  private static final Pattern OWN_HOST =
+  private static final Pattern IP_OR_LOCALHOST =
       Pattern.compile("(localhost|[0-9.]+|\\[[0-9A-Fa-f:.]+])(:[0-9]+)?");
 
-  private static final Set<String> PROBES = Set.of("/metrics", "/health", "/ready");
-  private static final Set<String> CHANGES = Set.of("/policy", "/drain", "/undrain");
+  private static final Set<String> READ_ONLY_PATHS = Set.of("/metrics", "/health", "/ready");
+  private static final Set<String> MUTATING_PATHS = Set.of("/policy", "/drain", "/undrain");
   private static final int MAX_THREADS = 256;
 
   private final ProxyContext context;
@@ -111,10 +111,10 @@ public final class AdminServer implements AutoCloseable {
 
   private Response response(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    if (isReadOnly && !PROBES.contains(path)) {
+    if (isReadOnly && !READ_ONLY_PATHS.contains(path)) {
       return new Response(404, TEXT, "not found\n");
     }
-    if (exchange.getRequestMethod().equals("POST") && CHANGES.contains(path)) {
+    if (exchange.getRequestMethod().equals("POST") && MUTATING_PATHS.contains(path)) {
       return mayChange(exchange)
           ? change(path, exchange)
           : new Response(
@@ -157,16 +157,17 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * One cluster with a healthy server suffices. Otherwise one broken site would take all others
-   * offline.
+   * Returns whether the named cluster has a healthy server. If the name is empty, any cluster
+   * suffices, because otherwise one broken site would take all others offline.
    */
-  private boolean isReady(String only) {
+  private boolean isReady(String clusterName) {
     Collection<Cluster> clusters = context.router().clusters().values();
     return !context.isDraining()
-        && ((clusters.isEmpty() && only.isEmpty())
+        && ((clusters.isEmpty() && clusterName.isEmpty())
             || clusters.stream()
                 .anyMatch(cluster ->
-                    (only.isEmpty() || cluster.name().equals(only)) && cluster.hasHealthyServer()));
+                    (clusterName.isEmpty() || cluster.name().equals(clusterName))
+                        && cluster.hasHealthyServer()));
   }
 
   private boolean mayChange(HttpExchange exchange) {
@@ -182,10 +183,13 @@ public final class AdminServer implements AutoCloseable {
         && !headers.containsKey("Via")
         && !headers.containsKey("X-Forwarded-For")
         && headers.containsKey(PAGE_HEADER)
-        && OWN_HOST.matcher(String.valueOf(headers.getFirst("Host"))).matches();
+        && IP_OR_LOCALHOST.matcher(String.valueOf(headers.getFirst("Host"))).matches();
   }
 
-  /** A change lasts until the proxy ends, or until the configuration changes the same thing. */
+  /**
+   * Sets a policy, or drains or undrains a server. The change lasts until the proxy stops, or until
+   * a reload changes the same setting.
+   */
   private Response change(String path, HttpExchange exchange) {
     Cluster cluster = context.router().clusters().get(parameter(exchange, "cluster"));
     if (cluster == null) {
@@ -197,12 +201,12 @@ public final class AdminServer implements AutoCloseable {
         balancer.setPolicy(Policies.named(parameter(exchange, "name")));
         return new Response(200, TEXT, balancer.policy() + "\n");
       }
-      // A name stands for all its addresses.
-      String named = parameter(exchange, "server");
+      // A host name selects every address that it resolves to. Their ids are "name/address".
+      String serverName = parameter(exchange, "server");
       List<String> ids =
           balancer.snapshot().members().stream()
               .map(member -> member.endpoint().id())
-              .filter(id -> id.equals(named) || id.startsWith(named + "/"))
+              .filter(id -> id.equals(serverName) || id.startsWith(serverName + "/"))
               .toList();
       ids.forEach(path.equals("/drain") ? balancer::drain : balancer::undrain);
       return ids.isEmpty()

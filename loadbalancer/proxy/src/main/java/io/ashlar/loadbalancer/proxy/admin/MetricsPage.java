@@ -31,7 +31,10 @@ public final class MetricsPage {
     return registry.scrape(contentType);
   }
 
-  /** Micrometer's default adds exemplars to counts. Prometheus before 2.43 rejects such a page. */
+  /**
+   * Overrides Micrometer's default configuration, which adds exemplars to counters. Prometheus
+   * before 2.43 rejects such a page.
+   */
   private static final class Config implements PrometheusConfig {
     @Override
     public @Nullable String get(String key) {
@@ -44,7 +47,10 @@ public final class MetricsPage {
     }
   }
 
-  /** The proxy passes traces on, but has no spans of its own. */
+  /**
+   * Supplies the trace id for exemplars. The span id is empty, because the proxy only propagates
+   * traces and creates no spans.
+   */
   private static final class SampledTrace implements SpanContext {
     @Override
     public @Nullable String getCurrentTraceId() {

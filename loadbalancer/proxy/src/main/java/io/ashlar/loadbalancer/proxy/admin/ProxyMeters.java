@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The meters of a proxy in one registry. They follow the clusters, servers and certificates as
- * those come and go. Thread-safe.
+ * The meters of a proxy in one registry. Each meter has a <i>subject</i> that it measures: the
+ * engine, a cluster, a server or a certificate. Meters are added and removed together with their
+ * subjects. Thread-safe.
  */
 public final class ProxyMeters {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyMeters.class);
@@ -78,24 +79,26 @@ public final class ProxyMeters {
     }
   }
 
-  /** Removes all meters for good. */
+  /** Removes all meters permanently. */
   public synchronized void remove() {
     isRemoved = true;
     refresh();
   }
 
+  /** Returns the current subjects, each with the action that registers its meters. */
   private Map<Object, Consumer<MeterSet>> subjects() {
     Map<Object, Consumer<MeterSet>> subjects = new HashMap<>();
-    subjects.put(engine, meters -> addProxy(new Group(meters, tags)));
+    subjects.put(engine, meters -> addProxy(new TaggedMeters(meters, tags)));
     for (Cluster cluster : engine.context().router().clusters().values()) {
-      Tags named = tags.and("cluster", cluster.name());
-      subjects.put(cluster, meters -> addCluster(new Group(meters, named), cluster));
+      Tags clusterTags = tags.and("cluster", cluster.name());
+      subjects.put(cluster, meters -> addCluster(new TaggedMeters(meters, clusterTags), cluster));
       for (Member member : cluster.balancer().snapshot().members()) {
         subjects.put(
             member,
             meters ->
                 addServer(
-                    new Group(meters, named).with("endpoint", member.endpoint().id()), member));
+                    new TaggedMeters(meters, clusterTags).with("endpoint", member.endpoint().id()),
+                    member));
       }
     }
     Map<String, TlsContext> certificates = new HashMap<>();
@@ -112,7 +115,7 @@ public final class ProxyMeters {
         subjects.put(
             certificate,
             meters ->
-                new Group(meters, tags)
+                new TaggedMeters(meters, tags)
                     .with("file", file)
                     .gauge(
                         "certificate.expiry.seconds",
@@ -121,7 +124,7 @@ public final class ProxyMeters {
     return subjects;
   }
 
-  private void addProxy(Group meters) {
+  private void addProxy(TaggedMeters meters) {
     Recorder recorder = engine.context().recorder();
     addRequests(meters.with("cluster", ""), recorder.local());
     for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.NONE))) {
@@ -153,7 +156,7 @@ public final class ProxyMeters {
         .counter("reloads", "Configuration changes", reloads, ReloadStats::rejected);
   }
 
-  private static void addCluster(Group meters, Cluster cluster) {
+  private static void addCluster(TaggedMeters meters, Cluster cluster) {
     addRequests(meters, cluster.stats());
     meters.counter("retries", "Retries", cluster.stats(), RequestStats::retries);
     meters.gauge(
@@ -184,15 +187,16 @@ public final class ProxyMeters {
         });
   }
 
-  private static void addRequests(Group meters, RequestStats stats) {
+  private static void addRequests(TaggedMeters meters, RequestStats stats) {
     IntStream.rangeClosed(1, 5)
-        .forEach(digit ->
+        .forEach(statusClass ->
             meters
-                .with("status", digit + "xx")
-                .counter("requests", "Completed requests", stats, each -> each.requests(digit)));
+                .with("status", statusClass + "xx")
+                .counter(
+                    "requests", "Completed requests", stats, each -> each.requests(statusClass)));
   }
 
-  private static void addServer(Group meters, Member member) {
+  private static void addServer(TaggedMeters meters, Member member) {
     meters.gauge(
         "endpoint.healthy",
         "1 if the endpoint is healthy",
@@ -211,9 +215,9 @@ public final class ProxyMeters {
   }
 
   /** Meters with the same tags. */
-  private record Group(MeterSet set, Tags tags) {
-    Group with(String key, String value) {
-      return new Group(set, tags.and(key, value));
+  private record TaggedMeters(MeterSet set, Tags tags) {
+    TaggedMeters with(String key, String value) {
+      return new TaggedMeters(set, tags.and(key, value));
     }
 
     void gauge(String name, String description, Supplier<Number> value) {

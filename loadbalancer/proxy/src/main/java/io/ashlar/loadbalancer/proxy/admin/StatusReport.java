@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
 
 /** The state of all routes and clusters as JSON, for the admin page. */
 record StatusReport(ProxyContext context) {
+  /** The first digit of the statuses 500 to 599. */
+  private static final int SERVER_ERROR_CLASS = 5;
+
   String toJson() {
     Router router = context.router();
     Json errors = new Json();
@@ -47,7 +50,7 @@ record StatusReport(ProxyContext context) {
         .string("policy", cluster.balancer().policy())
         .value("panic", snapshot.isPanic())
         .value("requests", stats.requests())
-        .value("errors", stats.requests(5))
+        .value("errors", stats.requests(SERVER_ERROR_CLASS))
         .value("waiting", cluster.limit().waiting())
         .value("retries", stats.retries())
         .value(

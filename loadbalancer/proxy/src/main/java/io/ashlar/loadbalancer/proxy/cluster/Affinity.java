@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Affinity {
   private static final String ALGORITHM = "HmacSHA256";
+
+  /** The HMAC is truncated to this length, which Base64 encodes without padding. */
   private static final int TOKEN_BYTES = 18;
+
+  /** The random secret that is used if the configuration has none. */
   private static final byte[] PROCESS_SECRET = new byte[32];
 
   static {

@@ -51,7 +51,10 @@ public final class Cluster {
     CompletionStage<Boolean> probe(Cluster cluster, Endpoint endpoint, HealthConfig.Check check);
   }
 
-  private static final Duration FAST_INTERVAL = Duration.ofSeconds(1);
+  /** Caps the shorter check interval that applies while a server's health is changing. */
+  private static final Duration MAX_FAST_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final int MAX_DESCRIBED_SERVERS = 5;
 
   private final String name;
   private final Prober prober;
@@ -65,25 +68,25 @@ public final class Cluster {
   private final RequestLimit limit = new RequestLimit();
 
   /** The latest failure of each listed server, by its id. */
-  private final Map<String, String> failures = new ConcurrentHashMap<>();
+  private final Map<String, String> lastFailures = new ConcurrentHashMap<>();
 
   /** The ids of the servers whose circuits are open or half-open. */
-  private final Set<String> tripped = ConcurrentHashMap.newKeySet();
+  private final Set<String> trippedIds = ConcurrentHashMap.newKeySet();
 
-  /** Orders reloads and the updates of a source. */
-  private final ReentrantLock updating = new ReentrantLock();
+  /** Serializes reloads and the updates of a source. */
+  private final ReentrantLock updateLock = new ReentrantLock();
 
   /** Guarded by the lock. */
   private EndpointSource.@Nullable Subscription subscription;
 
   /** The latest list of the current source, set by its thread. */
-  private volatile List<Endpoint> fromSource = List.of();
+  private volatile List<Endpoint> sourceEndpoints = List.of();
 
   // Written under the lock.
   private volatile ClusterConfig config;
 
   // Written by the discovery.
-  private volatile Map<String, InetSocketAddress> listed = Map.of();
+  private volatile Map<String, InetSocketAddress> addressesById = Map.of();
   private volatile boolean hasBackups;
   private volatile @Nullable Affinity affinity;
 
@@ -118,7 +121,7 @@ public final class Cluster {
    * @param source the source that the options name, or null
    */
   public void update(ClusterConfig next, @Nullable EndpointSource source) {
-    updating.lock();
+    updateLock.lock();
     try {
       ClusterConfig before = config;
       config = next;
@@ -138,9 +141,10 @@ public final class Cluster {
       limit.setLimits(next.maxRequests(), next.maxWaiting());
       unsubscribe();
       subscription = source == null ? null : source.subscribe(this::onSourceChanged);
-      discovery.declare(source == null ? next.endpoints() : fromSource, next.resolveInterval());
+      discovery.declare(
+          source == null ? next.endpoints() : sourceEndpoints, next.resolveInterval());
     } finally {
-      updating.unlock();
+      updateLock.unlock();
     }
   }
 
@@ -149,16 +153,16 @@ public final class Cluster {
         breaker == null
             ? null
             : builder -> breaker.apply(builder).onTransition(this::onTransition));
-    tripped.clear();
+    trippedIds.clear();
   }
 
   /** The balancer names each breaker after the cluster and the server, with a slash in between. */
   private void onTransition(CircuitTransition transition) {
     String id = transition.name().substring(name.length() + 1);
     if (transition.to() == CircuitState.CLOSED) {
-      tripped.remove(id);
+      trippedIds.remove(id);
     } else {
-      tripped.add(id);
+      trippedIds.add(id);
     }
   }
 
@@ -169,17 +173,17 @@ public final class Cluster {
     }
   }
 
-  /** Leaves the lookups to another thread, because the listener of a source must not block. */
+  /** Hands the DNS lookups to the scheduler, because the listener of a source must not block. */
   private void onSourceChanged(List<Endpoint> endpoints) {
-    fromSource = endpoints;
+    sourceEndpoints = endpoints;
     scheduler.execute(() -> {
-      updating.lock();
+      updateLock.lock();
       try {
         if (subscription != null) {
-          discovery.declare(fromSource, config.resolveInterval());
+          discovery.declare(sourceEndpoints, config.resolveInterval());
         }
       } finally {
-        updating.unlock();
+        updateLock.unlock();
       }
     });
   }
@@ -187,11 +191,11 @@ public final class Cluster {
   private void publish(List<Endpoint> endpoints) {
     ClusterConfig.Cookie cookie = config.affinity();
     affinity = cookie == null ? null : new Affinity(name, cookie, endpoints);
-    listed =
+    addressesById =
         endpoints.stream().collect(Collectors.toUnmodifiableMap(Endpoint::id, Endpoint::address));
     hasBackups = endpoints.stream().anyMatch(Cluster::isBackup);
-    failures.keySet().retainAll(listed.keySet());
-    tripped.retainAll(listed.keySet());
+    lastFailures.keySet().retainAll(addressesById.keySet());
+    trippedIds.retainAll(addressesById.keySet());
 
     feed.publish(endpoints);
     onServersChanged.run();
@@ -215,7 +219,9 @@ public final class Cluster {
                   }
                 });
     Duration fast =
-        check.interval().compareTo(FAST_INTERVAL) < 0 ? check.interval() : FAST_INTERVAL;
+        check.interval().compareTo(MAX_FAST_CHECK_INTERVAL) < 0
+            ? check.interval()
+            : MAX_FAST_CHECK_INTERVAL;
     return ActiveChecks.by(probe)
         .every(check.interval(), fast)
         .within(check.timeout())
@@ -257,7 +263,7 @@ public final class Cluster {
 
   /** Returns whether a server still belongs to the cluster. */
   public boolean lists(Endpoint endpoint) {
-    return endpoint.address().equals(listed.get(endpoint.id()));
+    return endpoint.address().equals(addressesById.get(endpoint.id()));
   }
 
   public static boolean isBackup(Endpoint endpoint) {
@@ -267,17 +273,17 @@ public final class Cluster {
   /** Remembers a failure for the admin page. */
   public void noteFailure(Endpoint endpoint, String description) {
     if (lists(endpoint)) {
-      failures.put(endpoint.id(), description);
+      lastFailures.put(endpoint.id(), description);
     }
   }
 
   public String lastFailure(Endpoint endpoint) {
-    return failures.getOrDefault(endpoint.id(), "");
+    return lastFailures.getOrDefault(endpoint.id(), "");
   }
 
   /** Returns whether the circuit of a server is open or half-open. */
   public boolean isTripped(Member member) {
-    return tripped.contains(member.endpoint().id());
+    return trippedIds.contains(member.endpoint().id());
   }
 
   public boolean hasHealthyServer() {
@@ -288,10 +294,10 @@ public final class Cluster {
   public String describeServers() {
     StringJoiner text = new StringJoiner("; ").setEmptyValue("the cluster has no endpoints");
     unresolved().stream()
-        .limit(5)
+        .limit(MAX_DESCRIBED_SERVERS)
         .forEach(endpoint -> text.add(endpoint.id() + ": the name cannot be resolved"));
     balancer.snapshot().members().stream()
-        .limit(5)
+        .limit(MAX_DESCRIBED_SERVERS)
         .forEach(member -> text.add(member.endpoint().id() + ": " + reasons(member)));
     return text.toString();
   }
@@ -346,7 +352,8 @@ public final class Cluster {
             ? null
             : balancer.leaseEndpoint(preferred).orElse(null);
     if (lease != null && prefersRegular && isBackup(lease.endpoint())) {
-      lease.close(Outcome.NONE); // The session returns to a regular server.
+      // Move the sticky session from its backup back to a regular server.
+      lease.close(Outcome.NONE);
       lease = null;
     }
     if (lease == null && prefersRegular) {
@@ -365,13 +372,13 @@ public final class Cluster {
 
   /** Stops lookups and health checks. In-flight requests can complete. */
   public void close() {
-    updating.lock();
+    updateLock.lock();
     try {
       unsubscribe();
       discovery.declare(List.of(), config.resolveInterval());
       balancer.close();
     } finally {
-      updating.unlock();
+      updateLock.unlock();
     }
   }
 }

@@ -22,13 +22,14 @@ import java.util.concurrent.TimeUnit;
  * Opens, updates and closes the clusters of a proxy. Not thread-safe: used under the reload lock.
  */
 public final class Clusters {
-  private static final int THREADS = 4;
+  private static final int DISCOVERY_THREADS = 4;
+  private static final long CLOSE_DELAY_SECONDS = 5;
 
   private final Cluster.Prober prober;
   private final Runnable onServersChanged;
   private final ScheduledThreadPoolExecutor scheduler =
       new ScheduledThreadPoolExecutor(
-          THREADS,
+          DISCOVERY_THREADS,
           new DefaultThreadFactory("ashlar-proxy-discovery", true),
           new ThreadPoolExecutor.DiscardPolicy());
 
@@ -40,7 +41,7 @@ public final class Clusters {
   private final List<EndpointSource.Subscription> subscriptions = new ArrayList<>();
 
   /** The current clusters, and removed ones with requests in flight. Thread-safe. */
-  private final Set<Cluster> open = ConcurrentHashMap.newKeySet();
+  private final Set<Cluster> openClusters = ConcurrentHashMap.newKeySet();
 
   private Map<String, Cluster> current = Map.of();
 
@@ -80,7 +81,7 @@ public final class Clusters {
       Cluster known = current.get(name);
       Cluster cluster =
           known == null ? new Cluster(name, config, prober, scheduler, onServersChanged) : known;
-      open.add(cluster);
+      openClusters.add(cluster);
       cluster.update(config, config.source() == null ? null : feeds.get(config.source()));
       next.put(name, cluster);
     });
@@ -91,23 +92,26 @@ public final class Clusters {
     return current;
   }
 
-  /** The delay covers requests that have read the previous routes, but have no permit yet. */
+  /**
+   * Closes a removed cluster once it has no in-flight requests. The first check is delayed, because
+   * a request may have chosen the cluster from the previous routes without being counted yet.
+   */
   private void closeWhenIdle(Cluster cluster) {
     Future<?> unused =
         scheduler.schedule(
             () -> {
               if (!cluster.limit().isIdle()) {
                 closeWhenIdle(cluster);
-              } else if (open.remove(cluster)) {
+              } else if (openClusters.remove(cluster)) {
                 cluster.close();
               }
             },
-            5,
+            CLOSE_DELAY_SECONDS,
             TimeUnit.SECONDS);
   }
 
   public void close() {
-    open.forEach(Cluster::close);
+    openClusters.forEach(Cluster::close);
     scheduler.shutdownNow();
     subscriptions.forEach(EndpointSource.Subscription::close);
   }

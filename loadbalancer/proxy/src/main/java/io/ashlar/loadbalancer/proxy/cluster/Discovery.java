@@ -27,8 +27,8 @@ final class Discovery {
   private final ScheduledExecutorService scheduler;
   private final Consumer<List<Endpoint>> listener;
 
-  /** Orders the changes of the declaration. It is held during first lookups, which block. */
-  private final ReentrantLock declaring = new ReentrantLock();
+  /** Serializes calls of {@link #declare}. It is held while a new name is first looked up. */
+  private final ReentrantLock declareLock = new ReentrantLock();
 
   // Guarded by the lock above.
   private final Map<String, EndpointSource.Subscription> lookups = new HashMap<>();
@@ -45,11 +45,11 @@ final class Discovery {
 
   /** Replaces the declared endpoints. Blocks until each new name has been looked up once. */
   void declare(List<Endpoint> endpoints, Duration newInterval) {
-    declaring.lock();
+    declareLock.lock();
     try {
       Set<String> names = new HashSet<>();
       endpoints.stream()
-          .filter(endpoint -> literal(endpoint) == null)
+          .filter(endpoint -> ipLiteral(endpoint) == null)
           .forEach(endpoint -> names.add(endpoint.address().getHostString()));
       for (String name : List.copyOf(lookups.keySet())) {
         if (!names.contains(name) || !interval.equals(newInterval)) {
@@ -70,11 +70,12 @@ final class Discovery {
         publish();
       }
     } finally {
-      declaring.unlock();
+      declareLock.unlock();
     }
   }
 
-  private static @Nullable InetAddress literal(Endpoint endpoint) {
+  /** Returns the endpoint's IP address, or null if it has a name that must be resolved. */
+  private static @Nullable InetAddress ipLiteral(Endpoint endpoint) {
     InetSocketAddress address = endpoint.address();
     return address.isUnresolved()
         ? AddressRange.address(address.getHostString())
@@ -91,15 +92,15 @@ final class Discovery {
   private void publish() {
     Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     for (Endpoint endpoint : declared) {
-      InetAddress literal = literal(endpoint);
+      InetAddress literal = ipLiteral(endpoint);
       if (literal != null) {
-        endpoints.put(endpoint.id(), at(endpoint, endpoint.id(), literal));
+        endpoints.put(endpoint.id(), withAddress(endpoint, endpoint.id(), literal));
       } else {
         for (Endpoint found :
             resolved.getOrDefault(endpoint.address().getHostString(), List.of())) {
           InetAddress address = found.address().getAddress();
           String id = endpoint.id() + "/" + address.getHostAddress();
-          endpoints.put(id, at(endpoint, id, address));
+          endpoints.put(id, withAddress(endpoint, id, address));
         }
       }
     }
@@ -107,10 +108,11 @@ final class Discovery {
   }
 
   /**
-   * Backups are marked in the metadata, because a priority would give them a share as soon as a few
-   * servers fail.
+   * Returns a copy of a declared endpoint with a resolved address. A backup is marked in the
+   * metadata instead of by its priority, because the balancer would send a share of the requests to
+   * a lower priority as soon as a few regular servers fail.
    */
-  private static Endpoint at(Endpoint declared, String id, InetAddress address) {
+  private static Endpoint withAddress(Endpoint declared, String id, InetAddress address) {
     return new Endpoint(
         id,
         new InetSocketAddress(address, declared.address().getPort()),
@@ -124,7 +126,8 @@ final class Discovery {
   synchronized List<Endpoint> unresolved() {
     return declared.stream()
         .filter(endpoint ->
-            literal(endpoint) == null && !resolved.containsKey(endpoint.address().getHostString()))
+            ipLiteral(endpoint) == null
+                && !resolved.containsKey(endpoint.address().getHostString()))
         .toList();
   }
 }

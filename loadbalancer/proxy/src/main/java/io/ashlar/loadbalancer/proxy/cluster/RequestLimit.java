@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * by a reload includes them. Thread-safe.
  */
 public final class RequestLimit {
-  /** When a request is served. */
+  /** Whether a request gets a permit immediately, is queued for one, or is rejected. */
   public enum Admission {
     NOW,
     LATER,
@@ -38,9 +38,9 @@ public final class RequestLimit {
   /**
    * Requests a permit, which is returned with {@link #release}.
    *
-   * @param later runs when a queued request gets its permit, in any thread
+   * @param onPermit runs when a queued request gets its permit, in any thread
    */
-  public Admission acquire(Runnable later) {
+  public Admission acquire(Runnable onPermit) {
     if (maxRunning == 0) {
       running.incrementAndGet();
       return Admission.NOW;
@@ -50,7 +50,9 @@ public final class RequestLimit {
         running.incrementAndGet();
         return Admission.NOW;
       }
-      return waiting.size() < maxWaiting && waiting.add(later) ? Admission.LATER : Admission.NEVER;
+      return waiting.size() < maxWaiting && waiting.add(onPermit)
+          ? Admission.LATER
+          : Admission.NEVER;
     }
   }
 
@@ -82,8 +84,8 @@ public final class RequestLimit {
   }
 
   /** Removes a request from the queue if it is still there. */
-  public synchronized void cancel(Runnable later) {
-    waiting.remove(later);
+  public synchronized void cancel(Runnable onPermit) {
+    waiting.remove(onPermit);
   }
 
   public synchronized int waiting() {

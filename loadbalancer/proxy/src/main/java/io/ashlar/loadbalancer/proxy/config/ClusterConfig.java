@@ -37,7 +37,7 @@ public record ClusterConfig(
     int maxRequests,
     int maxWaiting) {
   private static final int MAX_COUNT = 1_000_000;
-  private static final Pattern HASHING =
+  private static final Pattern HASHING_POLICY =
       Pattern.compile("\\b(ring|ketama|maglev|rendezvous|jump|anchor)\\b");
 
   /** The cookie for session affinity. */
@@ -70,12 +70,12 @@ public record ClusterConfig(
     PolicyFactory policy = section.parsed("policy", ClusterConfig::policy);
     RequestKey key = section.parsed("key", RequestKey::parse);
     boolean hasKey = key.source() != RequestKey.Source.NONE;
-    boolean hashes = HASHING.matcher(policy.name()).find();
-    if (hashes && !hasKey) {
+    boolean isHashingPolicy = HASHING_POLICY.matcher(policy.name()).find();
+    if (isHashingPolicy && !hasKey) {
       throw section.error(
           "key", "the policy " + policy.name() + " needs a key: client, path or header NAME");
     }
-    if (!hashes && hasKey && Policies.names().contains(policy.name())) {
+    if (!isHashingPolicy && hasKey && Policies.names().contains(policy.name())) {
       throw section.error(
           "key",
           "the policy " + policy.name() + " ignores keys; use a hashing policy such as ring");
@@ -101,7 +101,10 @@ public record ClusterConfig(
         section.number("maxWaiting", 0, MAX_COUNT));
   }
 
-  /** Tries the policy, because some fail only when a balancer creates them. */
+  /**
+   * Returns the named policy. Builds a trial balancer with it, because some policies fail only when
+   * a balancer instantiates them.
+   */
   private static PolicyFactory policy(String name) {
     if (!Policies.names().contains(name)) {
       throw new IllegalArgumentException(
@@ -128,6 +131,7 @@ public record ClusterConfig(
         section.optional("maxAge", Values::positiveDuration));
   }
 
+  /** Parses {@code host:port [weight=N] [backup] [drain]}. */
   private static Endpoint endpoint(String text) {
     String[] words = text.strip().split("\\s+", -1);
     Endpoint endpoint = new Endpoint(text, Values.address(words[0]), 1, "", 0, Map.of());
@@ -137,7 +141,9 @@ public record ClusterConfig(
     boolean isDrained = false;
     for (String word : List.of(words).subList(1, words.length)) {
       if (word.startsWith("weight=")) {
-        endpoint = endpoint.withWeight(Values.number(word.substring(7), 0, Endpoint.MAX_WEIGHT));
+        endpoint =
+            endpoint.withWeight(
+                Values.number(word.substring("weight=".length()), 0, Endpoint.MAX_WEIGHT));
       } else if (word.equals("backup")) {
         endpoint = endpoint.withPriority(1);
       } else if (word.equals("drain")) {

@@ -30,7 +30,7 @@ public final class ConfigDiff {
       }
       if (NEEDS_RESTART.matcher(option).matches()) {
         throw new IllegalArgumentException(
-            option + " needs a restart to change from " + shown(before));
+            option + " needs a restart to change from " + format(before));
       }
       if (option.startsWith("routes")) {
         changes.add("routes have changed");
@@ -47,7 +47,7 @@ public final class ConfigDiff {
       } else if (option.endsWith(".secret") || option.equals("adminToken")) {
         changes.add(option + " has changed");
       } else {
-        changes.add(option + ": " + shown(after) + " instead of " + shown(before));
+        changes.add(option + ": " + format(after) + " instead of " + format(before));
       }
     }
     return List.copyOf(changes);
@@ -61,7 +61,7 @@ public final class ConfigDiff {
         .findFirst();
   }
 
-  private static String shown(List<String> values) {
+  private static String format(List<String> values) {
     return values.isEmpty() ? Values.NONE : String.join(", ", values);
   }
 }

@@ -22,6 +22,7 @@ public record ConfigOption(String path, @Nullable String fallback) {
       reference().lines().skip(2).map(ConfigOption::parse).toList();
 
   private static ConfigOption parse(String row) {
+    // A row is "| path | ... | default | ...", so cell 0 is empty.
     String[] cells = row.replace("`", "").split(" ?\\| ?", -1);
     return new ConfigOption(
         cells[1],

@@ -22,16 +22,20 @@ import org.jspecify.annotations.Nullable;
  * parsers of values follow the same rule.
  */
 final class ConfigSection {
+  /**
+   * Matches the escaped dollar sign of <code>$${</code> (group 1), a variable with its name (group
+   * 2) and optional default (group 3), or the start of a malformed variable (no group).
+   */
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
 
   private final String path;
-  private final String pattern;
+  private final String optionPrefix;
   private final Map<String, Object> values = new LinkedHashMap<>();
   private final Map<String, String> environment;
 
   /** All values that were read from any section of the file, by their path. */
-  private final Map<String, List<String>> read;
+  private final Map<String, List<String>> valuesRead;
 
   /** Creates the section of a whole file. */
   static ConfigSection ofFile(Object file, Map<String, String> environment) {
@@ -42,26 +46,30 @@ final class ConfigSection {
    * Checks that all options are known.
    *
    * @param path the position in the file with a final dot, or empty for the whole file
-   * @param pattern the same as in {@link ConfigOption}
+   * @param optionPrefix the same position with placeholders for names and indexes, as in {@link
+   *     ConfigOption#path}
    */
   private ConfigSection(
       String path,
-      String pattern,
+      String optionPrefix,
       Object value,
       Map<String, String> environment,
-      Map<String, List<String>> read) {
+      Map<String, List<String>> valuesRead) {
     this.path = path;
-    this.pattern = pattern;
+    this.optionPrefix = optionPrefix;
     this.environment = environment;
-    this.read = read;
+    this.valuesRead = valuesRead;
     if (!(value instanceof Map<?, ?> map)) {
       throw new IllegalArgumentException(name() + " is not a map");
     }
     map.forEach((key, item) -> values.put(String.valueOf(key), item == null ? "" : item));
     Set<String> known = new TreeSet<>();
     for (ConfigOption option : ConfigOption.ALL) {
+      // Collect the direct children of this section. The "." excludes options of other sections.
       String rest =
-          option.path().startsWith(pattern) ? option.path().substring(pattern.length()) : ".";
+          option.path().startsWith(optionPrefix)
+              ? option.path().substring(optionPrefix.length())
+              : ".";
       if (rest.indexOf('.') < 0) {
         known.add(rest);
       }
@@ -69,12 +77,16 @@ final class ConfigSection {
     for (Object key : map.keySet()) {
       if (!known.contains(String.valueOf(key))) {
         throw new IllegalArgumentException(
-            name() + " has an unknown option" + placeOf(key) + "; the valid options are " + known);
+            name()
+                + " has an unknown option"
+                + describePosition(key)
+                + "; the valid options are "
+                + known);
       }
     }
   }
 
-  private static String placeOf(@Nullable Object node) {
+  private static String describePosition(@Nullable Object node) {
     return node instanceof YamlReader.Scalar scalar ? " at " + scalar.place() : "";
   }
 
@@ -83,7 +95,7 @@ final class ConfigSection {
   }
 
   Map<String, List<String>> read() {
-    return read;
+    return valuesRead;
   }
 
   /** Returns a value, or the option's default. */
@@ -93,7 +105,7 @@ final class ConfigSection {
       return value;
     }
     for (ConfigOption option : ConfigOption.ALL) {
-      if (option.path().equals(pattern + key) && option.fallback() != null) {
+      if (option.path().equals(optionPrefix + key) && option.fallback() != null) {
         return option.fallback();
       }
     }
@@ -109,7 +121,7 @@ final class ConfigSection {
     return isScalar(value(key)) && scalar(key, value(key)).equals(word);
   }
 
-  /** A value from the file has a place, whereas a default is a plain string. */
+  /** Returns whether this is a single value: a scalar from the file, or a default string. */
   private static boolean isScalar(@Nullable Object value) {
     return value instanceof YamlReader.Scalar || value instanceof String;
   }
@@ -165,7 +177,7 @@ final class ConfigSection {
 
   /** Converts a value and adds the option's name to errors. */
   <T> T parsed(String key, Function<String, T> parser) {
-    read.put(path + key, List.of(scalar(key, value(key))));
+    valuesRead.put(path + key, List.of(scalar(key, value(key))));
     return converted(key, value(key), parser);
   }
 
@@ -179,7 +191,7 @@ final class ConfigSection {
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw error(key + placeOf(node), e.getMessage());
+      throw error(key + describePosition(node), e.getMessage());
     }
   }
 
@@ -193,7 +205,7 @@ final class ConfigSection {
    */
   <T> List<T> list(String key, Function<String, T> parser) {
     List<String> texts = items(key).stream().map(item -> scalar(key, item)).toList();
-    read.put(path + key, texts);
+    valuesRead.put(path + key, texts);
     return items(key).stream().map(item -> converted(key, item, parser)).toList();
   }
 
@@ -210,12 +222,13 @@ final class ConfigSection {
     return list;
   }
 
-  /** Returns the converted values of a map with free names. */
+  /** Returns the converted values of a map whose keys the user chooses. */
   <T> Map<String, T> map(String key, UnaryOperator<String> names, Function<String, T> parser) {
     Map<String, T> map = new LinkedHashMap<>();
     entries(key)
         .forEach((name, item) -> {
-          read.put(path + key + "." + name, List.of(scalar(key + placeOf(name), item)));
+          valuesRead.put(
+              path + key + "." + name, List.of(scalar(key + describePosition(name), item)));
           map.put(converted(key, name, names), converted(key, item, parser));
         });
     return Collections.unmodifiableMap(map);
@@ -249,8 +262,9 @@ final class ConfigSection {
       }
       value = shorthand == null ? Map.of() : Map.of(shorthand, value);
     }
-    read.put(path + key, List.of("true"));
-    return new ConfigSection(path + key + ".", pattern + key + ".", value, environment, read);
+    valuesRead.put(path + key, List.of("true"));
+    return new ConfigSection(
+        path + key + ".", optionPrefix + key + ".", value, environment, valuesRead);
   }
 
   /**
@@ -268,15 +282,15 @@ final class ConfigSection {
       sections.add(
           new ConfigSection(
               path + key + "[" + sections.size() + "].",
-              pattern + key + "[].",
+              optionPrefix + key + "[].",
               map,
               environment,
-              read));
+              valuesRead));
     }
     return sections;
   }
 
-  /** Returns the maps in a map with free names. */
+  /** Returns the nested sections of a map whose keys the user chooses, such as the clusters. */
   Map<String, ConfigSection> named(String key) {
     Map<String, ConfigSection> sections = new LinkedHashMap<>();
     entries(key)
@@ -284,20 +298,20 @@ final class ConfigSection {
           String text = String.valueOf(name);
           if (!text.matches("[\\w.-]+")) {
             throw error(
-                key + placeOf(name),
+                key + describePosition(name),
                 "a name may have only letters, digits, dots, hyphens and underscores");
           }
           if (!(item instanceof Map)) {
-            throw error(key + placeOf(name), "the name is not followed by a map");
+            throw error(key + describePosition(name), "the name is not followed by a map");
           }
           sections.put(
               text,
               new ConfigSection(
                   path + key + "." + text + ".",
-                  pattern + key + ".NAME.",
+                  optionPrefix + key + ".NAME.",
                   item,
                   environment,
-                  read));
+                  valuesRead));
         });
     return sections;
   }

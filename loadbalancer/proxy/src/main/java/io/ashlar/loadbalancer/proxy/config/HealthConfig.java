@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param failures the results that count against a server
  */
 public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, Failures failures) {
-  /** An active check. Its path is null if it only connects. */
+  /**
+   * An active health check. The path is null for a check that only opens a TCP connection. A server
+   * becomes healthy after {@code rise} consecutive successes, and unhealthy after {@code fall}
+   * consecutive failures.
+   */
   public record Check(
       @Nullable String path,
       @Nullable String host,
@@ -39,10 +43,16 @@ public record HealthConfig(@Nullable Check check, @Nullable Ejection ejection, F
     }
   }
 
-  /** Kinds of results. An error is an invalid or incomplete response, or none at all. */
+  /**
+   * The results that count as failures of a server. An error is an invalid or incomplete response,
+   * or none at all.
+   */
   public record Failures(Set<Integer> statuses, boolean timeouts, boolean errors) {
 
-    /** Returns false for 501 and 505, with which a healthy server rejects an unusual request. */
+    /**
+     * Returns whether a status is 500 or higher, except for 501 and 505, with which a healthy
+     * server rejects an unusual request.
+     */
     public static boolean isServerError(int status) {
       return status >= 500 && status != 501 && status != 505;
     }

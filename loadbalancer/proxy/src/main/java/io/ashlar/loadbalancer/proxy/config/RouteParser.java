@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Parses routes, and rejects any route that would not behave as written. */
 final class RouteParser {
   private static final List<String> ACTIONS = List.of("cluster", "clusters", "redirect", "respond");
-  private static final List<String> FORWARDING =
+  private static final List<String> FORWARDING_OPTIONS =
       List.of("rewriteHost", "requestHeaders", "responseTimeout", "retries");
   private static final Pattern HOST =
       Pattern.compile("(\\*\\.)?[\\w-]+(\\.[\\w-]+)*|\\[[0-9a-f:.]+]");
@@ -37,7 +37,8 @@ final class RouteParser {
   static List<Route> parse(
       ConfigSection file, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
     List<Route> routes = new ArrayList<>();
-    // Only routes with the same host, a wildcard or no host ("") can hide another one.
+    // The indexes of earlier routes by host. Routes with a wildcard or no host are stored under "".
+    // Only these, and routes with the same host, can shadow a later route.
     Map<String, List<Integer>> byHost = new HashMap<>();
     for (ConfigSection section : file.sections("routes", null)) {
       Route route = route(section, clusters, timeoutNanos, maxBodyBytes);
@@ -72,25 +73,26 @@ final class RouteParser {
       ConfigSection section, Set<String> clusters, long timeoutNanos, long maxBodyBytes) {
     RouteMatch match = match(section);
     Action action = action(section, clusters);
-    for (String option : FORWARDING) {
+    for (String option : FORWARDING_OPTIONS) {
       if (section.has(option) && !(action instanceof Action.Forward)) {
         throw section.error(option, "has no effect without a cluster");
       }
     }
-    boolean strips = section.parsed("stripPrefix", Values::flag);
-    if (strips && match.path().equals("/")) {
+    boolean stripsPrefix = section.parsed("stripPrefix", Values::flag);
+    if (stripsPrefix && match.path().equals("/")) {
       throw section.error("stripPrefix", "needs a path to remove");
     }
     return new Route(
         match,
         action,
-        strips,
+        stripsPrefix,
         section.optional("rewriteHost", Values::authority),
         edits(section, "requestHeaders"),
         edits(section, "responseHeaders"),
         section.is("timeout", "inherit")
             ? timeoutNanos
             : section.parsed("timeout", Values::timeout),
+        // 0 means that the cluster's response timeout applies.
         section.is("responseTimeout", "inherit")
             ? 0
             : section.parsed("responseTimeout", Values::timeout),
@@ -121,7 +123,9 @@ final class RouteParser {
         isExact,
         section.list("method", name -> Values.token(name).toUpperCase(Locale.ROOT)),
         section.map(
-            "headers", name -> Values.token(name).toLowerCase(Locale.ROOT), RouteParser::bytes));
+            "headers",
+            name -> Values.token(name).toLowerCase(Locale.ROOT),
+            RouteParser::utf8AsLatin1));
   }
 
   private static String host(String text) {
@@ -146,11 +150,11 @@ final class RouteParser {
     } catch (MalformedMessageException e) {
       throw new IllegalArgumentException("the value can never match: " + e.getMessage(), e);
     }
-    return RequestTarget.normalPath(bytes(text));
+    return RequestTarget.normalPath(utf8AsLatin1(text));
   }
 
   /** Returns a string with one character for each byte of its UTF-8 form. */
-  private static String bytes(String text) {
+  private static String utf8AsLatin1(String text) {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
@@ -170,7 +174,7 @@ final class RouteParser {
     if (respond != null) {
       return response(respond);
     }
-    UnaryOperator<String> known =
+    UnaryOperator<String> requireKnownCluster =
         name -> {
           if (!clusters.contains(name)) {
             throw new IllegalArgumentException(
@@ -179,10 +183,11 @@ final class RouteParser {
           return name;
         };
     if (section.has("cluster")) {
-      return new Action.Forward(List.of(section.parsed("cluster", known)), List.of(1));
+      return new Action.Forward(
+          List.of(section.parsed("cluster", requireKnownCluster)), List.of(1));
     }
     Map<String, Integer> weights =
-        section.map("clusters", known, text -> Values.number(text, 0, 10_000));
+        section.map("clusters", requireKnownCluster, text -> Values.number(text, 0, 10_000));
     if (weights.values().stream().allMatch(weight -> weight == 0)) {
       throw section.error("clusters", "at least one weight must be above 0");
     }
@@ -191,7 +196,7 @@ final class RouteParser {
 
   private static Action response(ConfigSection section) {
     int status = section.number("status", 200, 599);
-    String body = section.parsed("body", RouteParser::bytes);
+    String body = section.parsed("body", RouteParser::utf8AsLatin1);
     String type =
         section.parsed(
             "contentType",
@@ -214,7 +219,7 @@ final class RouteParser {
     if (section == null) {
       return HeaderEdits.NONE;
     }
-    UnaryOperator<String> editable =
+    UnaryOperator<String> requireEditable =
         name -> {
           HeaderName kind = HeaderName.of(Values.token(name));
           if (kind == HeaderName.HOST) {
@@ -228,9 +233,10 @@ final class RouteParser {
           }
           return name;
         };
-    Map<String, Template> set = section.map("set", editable, Template::new);
+    Map<String, Template> set = section.map("set", requireEditable, Template::new);
     return new HeaderEdits(
         set,
-        Stream.concat(set.keySet().stream(), section.list("remove", editable).stream()).toList());
+        Stream.concat(set.keySet().stream(), section.list("remove", requireEditable).stream())
+            .toList());
   }
 }

@@ -41,7 +41,15 @@ public record Settings(
     Map<String, List<String>> values) {
   private static final int MAX_THREADS = 1_024;
 
-  /** The time limits of clients. */
+  /**
+   * The time limits of clients.
+   *
+   * @param pauseNanos the longest pause within a request or response (option {@code timeout})
+   * @param headNanos the time to send a complete request head
+   * @param idleNanos how long a connection may be idle between requests
+   * @param tunnelNanos how long a tunnel may be idle
+   * @param drainNanos how long a stopping proxy waits for in-flight requests
+   */
   public record Timeouts(
       long pauseNanos, long headNanos, long idleNanos, long tunnelNanos, long drainNanos) {}
 
@@ -117,8 +125,8 @@ public record Settings(
   }
 
   /**
-   * Buffers are direct and requests are on the heap, so the default follows the smaller of the two
-   * limits.
+   * Parses the memory budget. {@code auto} is a quarter of the heap limit or of the direct memory
+   * limit, whichever is smaller, because buffers are direct and requests are on the heap.
    */
   private static long memoryBudget(String text) {
     long available =

@@ -24,7 +24,8 @@ public record Transport(
     IoHandlerFactory handlers,
     Class<? extends ServerChannel> listener,
     Class<? extends Channel> connection) {
-  private static final String LIBRARY = "META-INF/native/libnetty_transport_native_epoll_x86_64.so";
+  private static final String EPOLL_LIBRARY =
+      "META-INF/native/libnetty_transport_native_epoll_x86_64.so";
 
   /** Parses {@code auto} or {@code nio}. */
   public static Transport parse(String name) {
@@ -36,11 +37,12 @@ public record Transport(
   }
 
   /**
-   * Looks for the library first: recent JDKs print a warning when a program tries to load one, even
-   * if it is missing.
+   * Returns whether native epoll is available. Looks for its library first, because recent JDKs
+   * print a warning when a program tries to load one, even if it is missing.
    */
   private static boolean hasEpoll() {
-    return Transport.class.getClassLoader().getResource(LIBRARY) != null && Epoll.isAvailable();
+    return Transport.class.getClassLoader().getResource(EPOLL_LIBRARY) != null
+        && Epoll.isAvailable();
   }
 
   private static Transport epoll() {

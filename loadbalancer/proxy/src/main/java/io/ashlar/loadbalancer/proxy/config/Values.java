@@ -202,8 +202,8 @@ final class Values {
   }
 
   /**
-   * Parses the path of an existing file. Later errors may quote it, because it cannot be a pasted
-   * key.
+   * Parses the path of an existing file. Later errors may quote the path, because a value that
+   * names an existing file is not a secret that was pasted by mistake.
    */
   static Path readableFile(String text) {
     Path file = path(text);
@@ -220,7 +220,7 @@ final class Values {
     return text;
   }
 
-  /** Loads certificates, so that a mistake is found before the configuration is applied. */
+  /** Loads the certificates now, so that a mistake is found before the configuration is applied. */
   static TlsContext tls(Tls options) {
     try {
       return TlsContext.of(options);

@@ -24,8 +24,11 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 final class YamlReader {
   private static final int MAX_CHARACTERS = 1 << 20;
 
-  /** The beginnings of SnakeYAML's problems, up to the point where they may quote the file. */
-  private static final Pattern QUOTABLE_PROBLEM =
+  /**
+   * Matches the prefixes of SnakeYAML's error messages that are safe to show, because they quote
+   * nothing from the file.
+   */
+  private static final Pattern SAFE_MESSAGE_PREFIX =
       Pattern.compile(
           String.join(
               "|",
@@ -97,7 +100,7 @@ final class YamlReader {
     if (!(failure instanceof MarkedYamlEngineException marked)) {
       return "the file has an unsupported tag or escape sequence, or an alias of a list or map";
     }
-    Matcher problem = QUOTABLE_PROBLEM.matcher(marked.getProblem());
+    Matcher problem = SAFE_MESSAGE_PREFIX.matcher(marked.getProblem());
     return placeOf(marked.getProblemMark())
         + ": "
         + (problem.lookingAt()

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   /** The handler of the requests on a connection. */
   interface Protocol {
-    /** Enforces the deadlines, and the drain of the proxy. */
+    /** Enforces the deadlines, and closes an idle connection if the proxy is stopping. */
     void check(long now);
 
     /** Ends the in-flight requests, because the connection is about to be closed. */
@@ -46,17 +46,20 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
     long heldBytes();
 
     /**
-     * Frees the memory of a closed connection now. Netty would report its end only after all other
-     * reads.
+     * Frees the memory of a closed connection now. Netty would report the close only after it has
+     * read from all other connections.
      */
     void releaseMemory();
   }
 
   /** The approximate size of an idle connection. */
-  private static final int BASE_BYTES = 2 << 10;
+  private static final int IDLE_CONNECTION_BYTES = 2 << 10;
 
-  /** Relaying less does not count as progress, so that a trickle does not hide a stall. */
-  private static final int PROGRESS_BYTES = 16 << 10;
+  /**
+   * Relaying fewer bytes than this does not count as progress, so that a trickle does not hide a
+   * stall.
+   */
+  private static final int MIN_PROGRESS_BYTES = 16 << 10;
 
   private static final int MAX_CLIENT_HELLO_BYTES = 64 * 1024;
 
@@ -67,7 +70,8 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   /**
    * How long a stopping proxy waits for a new connection to finish its handshake and begin a
-   * request. It includes one interval between checks, by which the start of the wait is uncertain.
+   * request. One check interval is added, because the start of the wait is only known to that
+   * precision.
    */
   private static final long FIRST_REQUEST_GRACE_NANOS =
       TimeUnit.MILLISECONDS.toNanos(2_000 + LoopResources.CHECK_MILLIS);
@@ -82,15 +86,16 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   /** The result of the connection limits; null before the client is known. */
   private @Nullable Cause admission;
 
+  /** The key under which the per-client limit counts this connection; null if it is exempt. */
   private @Nullable String limitKey;
 
-  /** Of the handshake, or of the lingering close. */
+  /** The deadline of the handshake, or of the lingering close. */
   private long deadline;
 
   /** When this connection was accepted, or last checked before the proxy began to stop. */
   private long lastRunningNanos;
 
-  private long lingerEnd;
+  private long maxLingerDeadline;
   private boolean isLingering;
   private boolean resetsOnClose;
   private long progressNanos;
@@ -102,7 +107,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
     this.listenerIndex = listenerIndex;
     this.usesTls = listener().usesTls();
     InetSocketAddress remote = socket.remoteAddress();
-    // Without the zone of a link-local address, which is not valid in a header.
+    // Remove the zone ("%eth0") of a link-local address, which is not valid in a header.
     String address = remote == null ? "unknown" : remote.getAddress().getHostAddress();
     this.peer =
         Sender.of(
@@ -114,7 +119,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   void start() {
     progressNanos = loop.resources().coarseNanos();
     lastRunningNanos = progressNanos;
-    loop.resources().memory().mayGrow(BASE_BYTES);
+    loop.resources().memory().mayGrow(IDLE_CONNECTION_BYTES);
     socket.closeFuture().addListener(closed -> onClosed());
     socket.config().setRecvByteBufAllocator(loop.resources().buffers());
     if (!listener().proxyProtocol()) {
@@ -204,7 +209,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
   @Override
   public void recordProgress(int bytes) {
     relayedBytes += bytes;
-    if (relayedBytes >= PROGRESS_BYTES) {
+    if (relayedBytes >= MIN_PROGRESS_BYTES) {
       relayedBytes = 0;
       progressNanos = loop.resources().coarseNanos();
     }
@@ -217,7 +222,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
 
   @Override
   public long heldBytes() {
-    long own = BASE_BYTES + MessageChannel.heldBytes(socket);
+    long own = IDLE_CONNECTION_BYTES + MessageChannel.heldBytes(socket);
     if (protocol != null) {
       return own + protocol.heldBytes();
     }
@@ -296,14 +301,14 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
       close();
       return;
     }
-    lingerEnd = loop.deadline(MAX_LINGER_NANOS);
+    maxLingerDeadline = loop.deadline(MAX_LINGER_NANOS);
     deadline = loop.deadline(LINGER_NANOS);
     ChannelFuture unused = socket.shutdownOutput();
   }
 
   /** Extends the lingering close, because the client still sends. */
   void onDiscardedInput() {
-    if (socket.isOutputShutdown() && loop.resources().coarseNanos() - lingerEnd < 0) {
+    if (socket.isOutputShutdown() && loop.resources().coarseNanos() - maxLingerDeadline < 0) {
       deadline = loop.deadline(LINGER_NANOS);
     }
   }
@@ -360,7 +365,10 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
       super(MAX_CLIENT_HELLO_BYTES, 0);
     }
 
-    /** Netty may allocate the whole announced message as soon as its first bytes arrive. */
+    /**
+     * Estimates the memory held. Netty may allocate the whole announced message as soon as its
+     * first bytes arrive.
+     */
     long heldBytes() {
       return actualReadableBytes() == 0
           ? 0
@@ -384,7 +392,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
               ? "h2"
               : offered.contains("http/1.1") ? "http/1.1" : "");
       SslHandler tls = new TlsHandler(engine);
-      tls.setHandshakeTimeoutMillis(0); // The session has the deadline.
+      tls.setHandshakeTimeoutMillis(0); // The session enforces the handshake deadline itself.
       context.pipeline().replace(this, "tls", tls);
     }
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The clients of one event loop, and the periodic check of that loop. Confined to it, unless stated
- * otherwise.
+ * The clients of one event loop, and the periodic check of that loop. Confined to the event loop,
+ * unless stated otherwise.
  */
 final class ClientSessions {
   private final ProxyLoop loop;
@@ -64,7 +64,8 @@ final class ClientSessions {
     for (ClientSession session : List.copyOf(sessions)) {
       try {
         session.check(now);
-      } catch (RuntimeException e) { // It would end the schedule, and with it all timeouts.
+        // An uncaught exception would cancel the periodic check, and with it all timeouts.
+      } catch (RuntimeException e) {
         MessageChannel.warnIfUnexpected(e);
         session.close();
       }

@@ -34,9 +34,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** A running data path: listeners, event loops and clusters. One thread at a time may change it. */
+/**
+ * The part of the proxy that serves requests: its listeners, event loops and clusters. One thread
+ * at a time may change it.
+ */
 public final class Engine {
-  private static final int BACKLOG = 4_096;
+  private static final int ACCEPT_BACKLOG = 4_096;
+  private static final long DRAIN_POLL_NANOS = 10_000_000;
 
   private final EventLoopGroup group;
   private final ProxyContext context;
@@ -92,7 +96,7 @@ public final class Engine {
         new ServerBootstrap()
             .group(group)
             .channel(settings.transport().listener())
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
             .childOption(ChannelOption.ALLOCATOR, LoopBuffers.ALLOCATOR)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -161,11 +165,11 @@ public final class Engine {
   public void close() {
     context.drain();
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-    long end = System.nanoTime() + context.settings().timeouts().drainNanos();
+    long drainDeadline = System.nanoTime() + context.settings().timeouts().drainNanos();
     boolean isInterrupted = false;
-    while (clientConnections() > 0 && System.nanoTime() - end < 0) {
+    while (clientConnections() > 0 && System.nanoTime() - drainDeadline < 0) {
       isInterrupted |= Thread.interrupted(); // An interrupted thread would not park.
-      LockSupport.parkNanos(10_000_000);
+      LockSupport.parkNanos(DRAIN_POLL_NANOS);
     }
     loops.values().forEach(ClientSessions::stop);
     clusters.close();

@@ -54,15 +54,18 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
   private boolean isFirstRequest = true;
 
   /** Whether the time limit for the next head is running. Empty lines must not restart it. */
-  private boolean isHeadBegun;
+  private boolean isReadingHead;
 
   /** Whether the client of a tunnel has closed its sending direction. */
   private boolean isInputEnded;
 
-  /** Prevents a recursion for each pipelined request that is completed immediately. */
+  /**
+   * Whether {@link #advance} is running. Without this guard, it would recurse for each pipelined
+   * request that completes immediately.
+   */
   private boolean isAdvancing;
 
-  /** Applies between requests. */
+  /** The deadline for the idle period or for the next head. It applies between requests. */
   private long deadline;
 
   Http1ClientConnection(ClientSession session) {
@@ -83,8 +86,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     input =
         ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), input, (ByteBuf) message);
     advance();
-    if (!isHeadBegun && exchange == null && input.isReadable()) {
-      isHeadBegun = true;
+    if (!isReadingHead && exchange == null && input.isReadable()) {
+      isReadingHead = true;
       deadline =
           loop.deadline(
               loop.timeouts().headNanos()); // for the whole head, however slowly it arrives
@@ -166,7 +169,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     exchange = next;
     requestBody = BodyDecoder.ofRequest(request.body());
     isFirstRequest = false;
-    isHeadBegun = false;
+    isReadingHead = false;
     return next;
   }
 
@@ -226,7 +229,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
   public void resumeRequest() {
     advance();
     if (!isAdvancing && !input.isReadable()) {
-      releaseInput(); // No further read may come to release it.
+      releaseInput(); // There may be no further read that would release the buffer.
     }
     readMore();
   }
@@ -255,7 +258,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     if (head.status() == 101) {
       chunksResponse = false;
       closesAfterResponse = true;
-      // The end of the client's data must not discard what is still on its way in either direction.
+      // In a tunnel, the client's half-close must not discard data that is still in transit.
       session.socket().config().setAllowHalfClosure(requestBody.isDone());
       out.field("Connection", "Upgrade")
           .field("Upgrade", String.valueOf(head.headers().get(HeaderName.UPGRADE)));
@@ -297,9 +300,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     if (closesAfterResponse) {
       session.linger();
     } else {
-      isHeadBegun = input.isReadable();
+      isReadingHead = input.isReadable();
       deadline =
-          loop.deadline(isHeadBegun ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
+          loop.deadline(isReadingHead ? loop.timeouts().headNanos() : loop.timeouts().idleNanos());
       resumeRequest();
     }
   }

@@ -50,28 +50,28 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
   private static final int CODEC_BYTES = 8 << 10;
 
   private static final int STREAM_BYTES = 4 << 10;
-  private static final int MIN_BUDGET = 500;
+  private static final int MIN_FRAME_BUDGET = 500;
 
-  /** The refill for each check: 100 frames per second. */
-  private static final int REFILL = 25;
+  /** Added to the budget at each periodic check, which amounts to 100 frames per second. */
+  private static final int FRAMES_PER_CHECK = 25;
 
   private final ClientSession session;
   private final ProxyLoop loop;
   private final Set<Stream> streams = new HashSet<>();
-  private final int maxBudget;
-  private int budget;
+  private final int maxFrameBudget;
+  private int frameBudget;
 
   /**
-   * The input since the read that completed the last header block. It bounds an incomplete block,
-   * which the codec hides.
+   * The bytes read since the last complete header block. This is an upper bound for the size of an
+   * incomplete block, which the codec buffers but does not report.
    */
   private int recentInputBytes;
 
-  /** Applies while there is no stream. */
+  /** The idle deadline, which applies while there is no stream. */
   private long deadline;
 
-  /** The number of GOAWAY frames of the graceful shutdown that are sent. */
-  private int goAways;
+  /** How many of the two GOAWAY frames of a graceful shutdown have been sent. */
+  private int goAwaysSent;
 
   private Http2ClientConnection(ClientSession session, int maxStreams) {
     super(
@@ -82,12 +82,12 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
             .initialWindowSize(STREAM_WINDOW_BYTES));
     this.session = session;
     this.loop = session.loop();
-    this.maxBudget = Math.max(MIN_BUDGET, 2 * maxStreams);
-    this.budget = maxBudget;
+    this.maxFrameBudget = Math.max(MIN_FRAME_BUDGET, 2 * maxStreams);
+    this.frameBudget = maxFrameBudget;
     this.deadline = loop.deadline(loop.timeouts().headNanos());
     connection()
         .remote()
-        .maxActiveStreams(maxStreams); // also before the client has acknowledged it
+        .maxActiveStreams(maxStreams); // even before the client has acknowledged the settings
   }
 
   static ClientSession.Protocol install(ClientSession session) {
@@ -103,14 +103,14 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     return new RequestFrames();
   }
 
-  private void charge() throws Http2Exception {
-    if (--budget < 0) {
+  private void chargeFrame() throws Http2Exception {
+    if (--frameBudget < 0) {
       throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too many control frames");
     }
   }
 
   private void refill(int frames) {
-    budget = Math.min(maxBudget, budget + frames);
+    frameBudget = Math.min(maxFrameBudget, frameBudget + frames);
   }
 
   @Override
@@ -162,7 +162,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
         session.record(Cause.HTTP2_ERROR, MessageChannel.describe(error));
       }
       try {
-        charge();
+        chargeFrame();
       } catch (Http2Exception flood) {
         onConnectionError(ctx, false, flood, flood);
         return;
@@ -211,22 +211,22 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
 
   @Override
   public void check(long now) {
-    refill(REFILL);
+    refill(FRAMES_PER_CHECK);
     for (Stream stream : List.copyOf(streams)) {
       stream.check(now);
     }
     boolean isIdle = streams.isEmpty();
-    if (goAways == 2) {
+    if (goAwaysSent == 2) {
       if (isIdle) {
         session.linger();
       }
-    } else if (goAways == 1
+    } else if (goAwaysSent == 1
         || isDrained(now)
         || session.admission() != Cause.NONE
         || (isIdle && now - deadline >= 0)) {
       // The first GOAWAY still admits the streams that are on their way: RFC 9113, section 6.8.
       int lastStream =
-          goAways++ == 0 ? Integer.MAX_VALUE : connection().remote().lastStreamCreated();
+          goAwaysSent++ == 0 ? Integer.MAX_VALUE : connection().remote().lastStreamCreated();
       ChannelFuture unused =
           goAway(
               context(),
@@ -263,7 +263,8 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
 
   @Override
   public void releaseMemory() {
-    // Netty closes it again with the void promise, and fails if it finds a different one.
+    // Netty later closes the connection again with the void promise, and fails if the first close
+    // used a different promise.
     Future<?> unused = connection().close(context().voidPromise());
   }
 
@@ -293,7 +294,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
         ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endsStream)
         throws Http2Exception {
       if (!data.isReadable() && !endsStream) {
-        charge();
+        chargeFrame();
       }
       return super.onDataRead(ctx, streamId, data, padding, endsStream);
     }
@@ -301,30 +302,30 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     @Override
     public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long code)
         throws Http2Exception {
-      charge();
+      chargeFrame();
     }
 
     @Override
     public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-      charge();
+      chargeFrame();
     }
 
     @Override
     public void onPingAckRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
-      charge();
+      chargeFrame();
     }
 
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
         throws Http2Exception {
-      charge();
+      chargeFrame();
     }
 
     @Override
     public void onPriorityRead(
         ChannelHandlerContext ctx, int streamId, int dependency, short weight, boolean exclusive)
         throws Http2Exception {
-      charge();
+      chargeFrame();
     }
   }
 
@@ -334,9 +335,10 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     private @Nullable Exchange exchange;
 
     /**
-     * Whether the stream counts as a connection. The first one is covered by the connection itself.
+     * Whether the stream holds a permit of the connection limits. The first stream needs none,
+     * because it uses the permit of its connection.
      */
-    private boolean hasSlot;
+    private boolean hasConnectionPermit;
 
     /** Applies after the exchange, while the rest of the response is being sent. */
     private long sendDeadline;
@@ -349,7 +351,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       Cause admission = session.admission();
       if (admission == Cause.NONE && !streams.isEmpty()) {
         admission = session.acquireStream();
-        hasSlot = admission == Cause.NONE;
+        hasConnectionPermit = admission == Cause.NONE;
       }
       streams.add(this);
       if (endsStream) {
@@ -413,7 +415,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
     @Override
     public void consume(ByteBuf input, int length) {
       Objects.requireNonNull(exchange).onRequestBody(input, length);
-      refill(1); // gRPC sends a ping for each burst of data
+      refill(1); // Data earns a control frame, because gRPC sends a ping for each burst.
     }
 
     @Override
@@ -445,7 +447,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       cancel(Cause.CLIENT_CLOSED, "");
       discardBacklog();
       streams.remove(this);
-      if (hasSlot) {
+      if (hasConnectionPermit) {
         session.releaseStream();
       }
       if (streams.isEmpty()) {

@@ -36,6 +36,9 @@ public record AccessEntry(
     int attempts,
     Cause cause,
     String detail) {
+  /** The approximate size of an entry without its strings of variable length. */
+  private static final int OVERHEAD_BYTES = 512;
+
   /** Returns the entry of a connection that has failed outside of a request. */
   public static AccessEntry ofConnection(String client, Cause cause, String detail) {
     return new AccessEntry(
@@ -56,7 +59,10 @@ public record AccessEntry(
 
   /** Returns an estimate of the memory that the entry retains. */
   int retainedBytes() {
-    return 512 + request.headers().headBytes() + request.target().length() + detail.length();
+    return OVERHEAD_BYTES
+        + request.headers().headBytes()
+        + request.target().length()
+        + detail.length();
   }
 
   /** Returns the entry as a JSON object without a line end. */
@@ -72,7 +78,7 @@ public record AccessEntry(
             .string("endpoint", endpoint)
             .value("status", status)
             .value("bytes", bytes)
-            .value("millis", BigDecimal.valueOf(nanos / 1_000, 3))
+            .value("millis", BigDecimal.valueOf(nanos / 1_000, /* scale= */ 3))
             .value("attempts", attempts)
             .string("protocol", protocol)
             .string("host", request.authority())

@@ -23,18 +23,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class AccessLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AccessLog.class);
-  private static final int MAX_WAITING = 16_384;
-  private static final long MAX_WAITING_BYTES = 16 << 20;
+  private static final int MAX_QUEUED_ENTRIES = 16_384;
+  private static final long MAX_QUEUED_BYTES = 16 << 20;
   private static final int BATCH_CHARACTERS = 1 << 15;
-  private static final long PAUSE_NANOS = 20_000_000;
+  private static final long POLL_INTERVAL_NANOS = 20_000_000;
 
-  /** The variant that uses no {@code Unsafe}, for which recent JDKs print a warning. */
-  private record Waiting(AccessEntry entry, Instant time) {}
+  private record QueuedEntry(AccessEntry entry, Instant time) {}
 
-  private final MpscAtomicArrayQueue<Waiting> queue = new MpscAtomicArrayQueue<>(MAX_WAITING);
+  /** This variant of the queue avoids {@code Unsafe}, for which recent JDKs print a warning. */
+  private final MpscAtomicArrayQueue<QueuedEntry> queue =
+      new MpscAtomicArrayQueue<>(MAX_QUEUED_ENTRIES);
 
   private final LongAdder dropped = new LongAdder();
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong queuedBytes = new AtomicLong();
   private final InstantSource clock;
   private final @Nullable OutputStream out;
   private final @Nullable Thread writer;
@@ -91,9 +92,9 @@ public final class AccessLog implements AutoCloseable {
   }
 
   public void add(AccessEntry entry) {
-    if (waitingBytes.addAndGet(entry.retainedBytes()) > MAX_WAITING_BYTES
-        || !queue.offer(new Waiting(entry, clock.instant()))) {
-      waitingBytes.addAndGet(-entry.retainedBytes());
+    if (queuedBytes.addAndGet(entry.retainedBytes()) > MAX_QUEUED_BYTES
+        || !queue.offer(new QueuedEntry(entry, clock.instant()))) {
+      queuedBytes.addAndGet(-entry.retainedBytes());
       dropped.increment();
     }
   }
@@ -105,12 +106,12 @@ public final class AccessLog implements AutoCloseable {
 
   private void write(OutputStream file) {
     try (file) {
-      boolean last = false;
-      while (!last) {
-        last = isClosed;
-        writeWaiting(file);
-        if (!last) {
-          LockSupport.parkNanos(PAUSE_NANOS);
+      boolean isLastPass = false;
+      while (!isLastPass) {
+        isLastPass = isClosed;
+        drainQueue(file);
+        if (!isLastPass) {
+          LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
       }
     } catch (IOException e) {
@@ -118,13 +119,13 @@ public final class AccessLog implements AutoCloseable {
     }
   }
 
-  private void writeWaiting(OutputStream file) {
+  private void drainQueue(OutputStream file) {
     StringBuilder lines = new StringBuilder();
     int count = 0;
-    for (Waiting next = queue.poll(); next != null; next = queue.poll()) {
+    for (QueuedEntry next = queue.poll(); next != null; next = queue.poll()) {
       AccessEntry entry = next.entry();
       lines.append(entry.toJson(next.time())).append('\n');
-      waitingBytes.addAndGet(-entry.retainedBytes());
+      queuedBytes.addAndGet(-entry.retainedBytes());
       count++;
       if (lines.length() >= BATCH_CHARACTERS) {
         write(file, lines, count);
@@ -138,7 +139,8 @@ public final class AccessLog implements AutoCloseable {
   }
 
   /**
-   * An error ends neither the thread nor the log, because the disk may have free space again later.
+   * Writes a batch of lines. An error ends neither the thread nor the log, because the disk may
+   * have free space again later.
    */
   private void write(OutputStream file, StringBuilder lines, int count) {
     if (isBroken) {

@@ -14,7 +14,7 @@ public enum Cause {
   HEADERS_TOO_LARGE(431, "the headers are too large for the server"),
   RATE_LIMITED(429, "too many requests from this client"),
   CLIENT_CONNECTION_LIMIT(429, "too many connections from this client"),
-  /** nginx logs the same status. */
+  /** 499 is not a standard status. nginx logs it for the same event. */
   CLIENT_CLOSED(499, "the client closed the connection or the stream"),
   CLIENT_READ_TIMEOUT(499, "the client does not read the response"),
   TUNNEL_TIMEOUT(499, "the tunnel was idle"),
@@ -69,7 +69,10 @@ public enum Cause {
     return isUnreachable() || this == STREAM_REFUSED || this == SERVER_GOING_AWAY;
   }
 
-  /** Returns whether no connection was established. No request can provoke this. */
+  /**
+   * Returns whether no connection was established. This is always the server's fault, because it
+   * does not depend on the request.
+   */
   public boolean isUnreachable() {
     return this == CONNECT_FAILED || this == CONNECT_TIMEOUT || this == SERVER_TLS;
   }

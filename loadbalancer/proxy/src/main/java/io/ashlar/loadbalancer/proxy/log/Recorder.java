@@ -20,7 +20,7 @@ public final class Recorder {
   private final LongSupplier ticker;
   private final AtomicLongArray counts = new AtomicLongArray(Cause.values().length);
   private final AtomicLongArray nextWarnings = new AtomicLongArray(Cause.values().length);
-  private final RequestStats local = new RequestStats();
+  private final RequestStats unroutedStats = new RequestStats();
 
   public Recorder(AccessLog accessLog, LongSupplier ticker) {
     this.accessLog = accessLog;
@@ -36,7 +36,7 @@ public final class Recorder {
 
   /** Returns the statistics of the requests that reach no cluster. */
   public RequestStats local() {
-    return local;
+    return unroutedStats;
   }
 
   /**

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /** Counts requests by status and duration. Thread-safe. */
 public final class RequestStats {
 
-  /** Is told about each request, in its event loop. */
+  /** Notified of each finished request, on the request's event loop. */
   public interface Listener {
     void onFinished(long durationNanos, @Nullable String sampledTraceId);
   }
 
   /** Upper bounds of the histogram's buckets in microseconds. */
-  private static final long[] BOUNDS = {
+  private static final long[] BOUNDS_MICROS = {
     250,
     500,
     1_000,
@@ -35,11 +35,11 @@ public final class RequestStats {
     30_000_000
   };
 
-  /** By the first digit of the status, from 1 to 5. */
+  /** Request counts, indexed by the first digit of the status (1 to 5). Index 0 is unused. */
   private final LongAdder[] statuses = adders(6);
 
-  /** By bucket; the last one has no bound. */
-  private final LongAdder[] durations = adders(BOUNDS.length + 1);
+  /** Request counts by duration bucket. The last bucket has no upper bound. */
+  private final LongAdder[] durations = adders(BOUNDS_MICROS.length + 1);
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final LongAdder retries = new LongAdder();
@@ -53,7 +53,7 @@ public final class RequestStats {
   /** Counts a request. */
   public void finished(int status, long durationNanos, @Nullable String sampledTraceId) {
     statuses[Math.min(5, status / 100)].increment();
-    int found = Arrays.binarySearch(BOUNDS, TimeUnit.NANOSECONDS.toMicros(durationNanos));
+    int found = Arrays.binarySearch(BOUNDS_MICROS, TimeUnit.NANOSECONDS.toMicros(durationNanos));
     int bucket = found < 0 ? -found - 1 : found;
     durations[bucket].increment();
     for (int i = 0; i < listeners.size(); i++) {
@@ -83,11 +83,11 @@ public final class RequestStats {
   }
 
   public static int buckets() {
-    return BOUNDS.length;
+    return BOUNDS_MICROS.length;
   }
 
   public static double boundSeconds(int bucket) {
-    return BOUNDS[bucket] / 1e6;
+    return BOUNDS_MICROS[bucket] / 1e6;
   }
 
   /** Returns the requests in a bucket; the one after the last bound has all longer ones. */

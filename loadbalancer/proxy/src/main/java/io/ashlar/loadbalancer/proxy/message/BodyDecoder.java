@@ -10,17 +10,24 @@ import org.jspecify.annotations.Nullable;
 /** Decodes the framing of an HTTP/1.1 body in the input of its connection. */
 public final class BodyDecoder {
   private static final int MAX_SIZE_LINE = 256;
+  private static final short CRLF = 0x0d0a;
 
-  /** A chunk's size and its extensions, which are removed. Quoted extensions are ambiguous. */
+  /**
+   * A chunk's size and its extensions, which are removed. Quoted extensions are rejected, because
+   * parsers disagree about where they end.
+   */
   private static final Pattern SIZE =
       Pattern.compile(
           "([0-9A-Fa-f]{1,15})(?:;[\\w!#$%&'*+.^`|~-]+(?:=[\\w!#$%&'*+.^`|~-]+)?)*\r\n");
 
-  /** The same in a response, which may have white space, any extension and a bare line feed. */
+  /**
+   * The size line of a chunk in a response, which may have white space, any extension and a bare
+   * line feed.
+   */
   private static final Pattern LENIENT_SIZE =
       Pattern.compile("0*([0-9A-Fa-f]{1,15})[ \\t]*(?:;[^\\r\\n]*)?\\r?\\n");
 
-  /** For all messages without a body: its state never changes. */
+  /** Shared by all messages without a body, which is safe because its state never changes. */
   private static final BodyDecoder NONE = new BodyDecoder(BodyLength.NONE, false);
 
   private enum State {
@@ -130,7 +137,7 @@ public final class BodyDecoder {
       in.skipBytes(1);
       return true;
     }
-    if (in.readableBytes() >= 2 && in.getShort(in.readerIndex()) == 0x0d0a) {
+    if (in.readableBytes() >= 2 && in.getShort(in.readerIndex()) == CRLF) {
       in.skipBytes(2);
       return true;
     }

@@ -17,7 +17,7 @@ public final class HeadBytes {
     return this;
   }
 
-  /** Adds a string of characters up to 255. */
+  /** Adds a string of ISO-8859-1 characters, one byte for each. */
   @SuppressWarnings("deprecation") // The method ignores the upper half of each character: it is 0.
   public HeadBytes text(String text) {
     int start = grow(text.length());
@@ -62,6 +62,7 @@ public final class HeadBytes {
     return this;
   }
 
+  /** Extends the head by this many bytes, and returns the index of the first new one. */
   private int grow(int more) {
     int start = length;
     length += more;

@@ -21,20 +21,20 @@ public final class HeadParser {
   private static final int MAX_FIELDS = 100;
   private static final int MAX_RESPONSE_FIELDS = 1_000;
 
-  private static final int MAX_DIGITS = 18;
+  private static final int MAX_LENGTH_DIGITS = 18;
   private static final byte[] GET = "GET".getBytes(ISO_8859_1);
   private static final byte[] OK = "OK".getBytes(ISO_8859_1);
   private static final byte[] HTTP_11 = "HTTP/1.1".getBytes(ISO_8859_1);
 
   private static final Pattern CARRIES_HTTP = Pattern.compile("(?i)\\b(h2c?|http|tls)\\b");
-  private static final boolean[] TOKEN = new boolean[256];
+  private static final boolean[] IS_TOKEN_CHAR = new boolean[256];
 
   static {
     for (char c : "!#$%&'*+-.^_`|~".toCharArray()) {
-      TOKEN[c] = true;
+      IS_TOKEN_CHAR[c] = true;
     }
     for (int c = 0; c < 128; c++) {
-      TOKEN[c] |= Character.isLetterOrDigit(c);
+      IS_TOKEN_CHAR[c] |= Character.isLetterOrDigit(c);
     }
   }
 
@@ -43,19 +43,20 @@ public final class HeadParser {
   /** Parses a complete head of a request, including its final empty line. */
   public static RequestHead request(byte[] head) throws MalformedMessageException {
     int end = firstLineEnd(head);
-    int first = nextSpace(head, 0, end);
-    int second = nextSpace(head, first + 1, end);
-    if (first == 0 || second >= end || nextSpace(head, second + 1, end) < end) {
+    int firstSpace = nextSpace(head, 0, end);
+    int secondSpace = nextSpace(head, firstSpace + 1, end);
+    if (firstSpace == 0 || secondSpace >= end || nextSpace(head, secondSpace + 1, end) < end) {
       throw malformed("request line is not method, target and version");
     }
-    boolean isHttp11 = isHttp11(head, second + 1, end, 505);
-    String method = method(head, first);
-    String target = RequestTarget.read(head, first + 1, second);
+    boolean isHttp11 = isHttp11(head, secondSpace + 1, end, 505);
+    String method = method(head, firstSpace);
+    String target = RequestTarget.read(head, firstSpace + 1, secondSpace);
     if (method.equals("CONNECT")) {
       throw new MalformedMessageException(501, "CONNECT is not supported");
     }
     Headers headers = fields(head, end + 2, MAX_FIELDS);
     String authority = authority(headers, isHttp11);
+    // The host of an absolute target overrides the Host header (RFC 9112, section 3.2.2).
     if (target.regionMatches(true, 0, "http://", 0, 7)
         || target.regionMatches(true, 0, "https://", 0, 8)) {
       int start = target.indexOf('/') + 2;
@@ -116,12 +117,14 @@ public final class HeadParser {
 
   private static ResponseHead strictResponse(byte[] head) throws MalformedMessageException {
     int end = firstLineEnd(head);
+    // In "HTTP/1.1 200 OK", the version is at 0-7, the status at 9-11, and the reason starts at 13.
     if (end < 12 || head[8] != ' ' || (end > 12 && head[12] != ' ')) {
       throw malformed("status line is not version, status and reason");
     }
     boolean isHttp11 = isHttp11(head, 0, 8, 502);
     int status = 0;
     for (int at = 9; at < 12; at++) {
+      // Any other character than a digit puts the status out of range.
       status = head[at] >= '0' && head[at] <= '9' ? 10 * status + head[at] - '0' : 1_000;
     }
     if (status < 100 || status > 999) {
@@ -131,10 +134,10 @@ public final class HeadParser {
         status, reason(head, end), isHttp11, fields(head, end + 2, MAX_RESPONSE_FIELDS));
   }
 
-  /** Returns the end of the status line. The most frequent one needs no new string. */
+  /** Returns the reason phrase of a status line. Avoids an allocation for "OK". */
   private static String reason(byte[] head, int end) {
     int start = Math.min(13, end);
-    return isAt(head, start, end, OK) ? "OK" : text(head, start, end);
+    return rangeEquals(head, start, end, OK) ? "OK" : text(head, start, end);
   }
 
   /** Parses the fields after a chunked body, including the final empty line. */
@@ -156,7 +159,10 @@ public final class HeadParser {
     return end;
   }
 
-  /** Bytes above 127 are negative. They occur in headers and reasons of some servers. */
+  /**
+   * Returns whether a byte is an ASCII control character. Bytes above 127, which are negative in
+   * Java, are allowed, because some servers send them in headers and reason phrases.
+   */
   private static boolean isControl(byte character) {
     return (character >= 0 && character < ' ') || character == 127;
   }
@@ -174,24 +180,23 @@ public final class HeadParser {
     return new String(head, from, to - from, ISO_8859_1);
   }
 
-  private static boolean isHttp11(byte[] head, int from, int to, int otherwise)
+  private static boolean isHttp11(byte[] head, int from, int to, int unsupportedStatus)
       throws MalformedMessageException {
-    if (isAt(head, from, to, HTTP_11)) {
+    if (rangeEquals(head, from, to, HTTP_11)) {
       return true;
     }
     String version = text(head, from, to);
     if (!version.equals("HTTP/1.0")) {
       boolean isVersion = version.matches("HTTP/\\d\\.\\d");
-      throw new MalformedMessageException(isVersion ? otherwise : 400, "unsupported version");
+      throw new MalformedMessageException(
+          isVersion ? unsupportedStatus : 400, "unsupported version");
     }
     return false;
   }
 
-  /**
-   * Returns the first characters of a head as a method. The most frequent one needs no new string.
-   */
+  /** Returns the first characters of a head as a method. Avoids an allocation for GET. */
   private static String method(byte[] head, int length) throws MalformedMessageException {
-    if (isAt(head, 0, length, GET)) {
+    if (rangeEquals(head, 0, length, GET)) {
       return "GET";
     }
     String method = text(head, 0, length);
@@ -202,7 +207,7 @@ public final class HeadParser {
     return method;
   }
 
-  private static boolean isAt(byte[] head, int from, int to, byte[] text) {
+  private static boolean rangeEquals(byte[] head, int from, int to, byte[] text) {
     return Arrays.equals(head, from, to, text, 0, text.length);
   }
 
@@ -212,7 +217,7 @@ public final class HeadParser {
     int at = from;
     while (head[at] != '\r' || at + 2 != head.length) {
       int colon = at;
-      while (TOKEN[head[colon] & 0xff]) {
+      while (IS_TOKEN_CHAR[head[colon] & 0xff]) {
         colon++;
       }
       if (colon == at || head[colon] != ':') {
@@ -336,7 +341,7 @@ public final class HeadParser {
       throw severalLengths();
     }
     if (length != null) {
-      if (!isDigits(length) || length.length() > MAX_DIGITS) {
+      if (!isDigits(length) || length.length() > MAX_LENGTH_DIGITS) {
         throw malformed("invalid Content-Length");
       }
       return BodyLength.fixed(Long.parseLong(length));
@@ -360,7 +365,7 @@ public final class HeadParser {
   public static boolean isToken(String text) {
     boolean valid = !text.isEmpty();
     for (int i = 0; i < text.length(); i++) {
-      valid &= text.charAt(i) < 128 && TOKEN[text.charAt(i)];
+      valid &= text.charAt(i) < 128 && IS_TOKEN_CHAR[text.charAt(i)];
     }
     return valid;
   }

@@ -2,13 +2,16 @@ package io.ashlar.loadbalancer.proxy.message;
 
 import io.netty.buffer.ByteBuf;
 
-/** Finds the end of a head whose bytes arrive in pieces. It examines each byte once. */
+/**
+ * Finds the end of an HTTP/1.1 message head (the start line and headers) whose bytes arrive in
+ * pieces. It examines each byte once.
+ */
 public final class HeadScanner {
   public static final int MAX_BYTES = 32 * 1024;
 
   private final boolean acceptsLineFeeds;
 
-  // Relative to the beginning of the head.
+  // Both offsets are relative to the beginning of the head.
   private int scanned;
   private int lineStart;
 

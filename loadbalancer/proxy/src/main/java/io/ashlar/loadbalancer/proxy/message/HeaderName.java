@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** The headers that the proxy treats in a special way, and three kinds of others. */
+/**
+ * The headers that the proxy treats in a special way, and three catch-all constants for other
+ * names: {@link #X_FORWARDED_OTHER}, {@link #SIMILAR} and {@link #OTHER}.
+ */
 public enum HeaderName {
   CONNECTION("Connection", Rule.HOP_BY_HOP),
   KEEP_ALIVE("Keep-Alive", Rule.HOP_BY_HOP),
@@ -25,27 +28,29 @@ public enum HeaderName {
   X_FORWARDED_HOST("X-Forwarded-Host", Rule.REWRITTEN),
   X_FORWARDED_PROTO("X-Forwarded-Proto", Rule.REWRITTEN),
 
-  X_FORWARDED_PREFIX("X-Forwarded-Prefix", Rule.CLAIM),
-  X_REAL_IP("X-Real-IP", Rule.CLAIM),
-  X_CLIENT_IP("X-Client-IP", Rule.CLAIM),
-  CLIENT_IP("Client-IP", Rule.CLAIM),
-  TRUE_CLIENT_IP("True-Client-IP", Rule.CLAIM),
-  CF_CONNECTING_IP("CF-Connecting-IP", Rule.CLAIM),
-  X_CLUSTER_CLIENT_IP("X-Cluster-Client-IP", Rule.CLAIM),
-  X_FORWARDED("X-Forwarded", Rule.CLAIM),
-  FORWARDED_FOR("Forwarded-For", Rule.CLAIM),
-  X_ORIGINAL_FORWARDED_FOR("X-Original-Forwarded-For", Rule.CLAIM),
-  X_ORIGINAL_HOST("X-Original-Host", Rule.CLAIM),
-  X_ORIGINAL_URL("X-Original-URL", Rule.CLAIM),
-  X_ORIGINAL_URI("X-Original-URI", Rule.CLAIM),
-  X_REWRITE_URL("X-Rewrite-URL", Rule.CLAIM),
-  X_SCHEME("X-Scheme", Rule.CLAIM),
-  X_URL_SCHEME("X-Url-Scheme", Rule.CLAIM),
-  FRONT_END_HTTPS("Front-End-Https", Rule.CLAIM),
-  /** CGI programs take it for the variable {@code HTTP_PROXY} ("httpoxy"). */
-  PROXY("Proxy", Rule.CLAIM),
+  X_FORWARDED_PREFIX("X-Forwarded-Prefix", Rule.TRUSTED_ONLY),
+  X_REAL_IP("X-Real-IP", Rule.TRUSTED_ONLY),
+  X_CLIENT_IP("X-Client-IP", Rule.TRUSTED_ONLY),
+  CLIENT_IP("Client-IP", Rule.TRUSTED_ONLY),
+  TRUE_CLIENT_IP("True-Client-IP", Rule.TRUSTED_ONLY),
+  CF_CONNECTING_IP("CF-Connecting-IP", Rule.TRUSTED_ONLY),
+  X_CLUSTER_CLIENT_IP("X-Cluster-Client-IP", Rule.TRUSTED_ONLY),
+  X_FORWARDED("X-Forwarded", Rule.TRUSTED_ONLY),
+  FORWARDED_FOR("Forwarded-For", Rule.TRUSTED_ONLY),
+  X_ORIGINAL_FORWARDED_FOR("X-Original-Forwarded-For", Rule.TRUSTED_ONLY),
+  X_ORIGINAL_HOST("X-Original-Host", Rule.TRUSTED_ONLY),
+  X_ORIGINAL_URL("X-Original-URL", Rule.TRUSTED_ONLY),
+  X_ORIGINAL_URI("X-Original-URI", Rule.TRUSTED_ONLY),
+  X_REWRITE_URL("X-Rewrite-URL", Rule.TRUSTED_ONLY),
+  X_SCHEME("X-Scheme", Rule.TRUSTED_ONLY),
+  X_URL_SCHEME("X-Url-Scheme", Rule.TRUSTED_ONLY),
+  FRONT_END_HTTPS("Front-End-Https", Rule.TRUSTED_ONLY),
+  /**
+   * CGI programs mistake this header for the environment variable {@code HTTP_PROXY} ("httpoxy").
+   */
+  PROXY("Proxy", Rule.TRUSTED_ONLY),
   /** Any other name that begins with {@code X-Forwarded-}. */
-  X_FORWARDED_OTHER("", Rule.CLAIM),
+  X_FORWARDED_OTHER("", Rule.TRUSTED_ONLY),
   X_REQUEST_ID("X-Request-Id", Rule.REWRITTEN),
   TRACEPARENT("traceparent", Rule.NOT_IN_TRAILERS),
   USER_AGENT("User-Agent", Rule.NOT_IN_TRAILERS),
@@ -56,8 +61,8 @@ public enum HeaderName {
   CONTENT_TYPE("Content-Type", Rule.NOT_IN_TRAILERS),
 
   /**
-   * A name with underscores, dots or other punctuation in place of hyphens. Servers that treat them
-   * alike would see a second header of the same name.
+   * A listed name that is spelled with underscores, dots or other punctuation in place of hyphens.
+   * Servers that treat them alike would see a second header of the same name.
    */
   SIMILAR("", Rule.REWRITTEN),
 
@@ -69,14 +74,14 @@ public enum HeaderName {
     HOP_BY_HOP,
     /** Requests get the proxy's own value. */
     REWRITTEN,
-    /** Frameworks believe it because a proxy sets it. Only trusted proxies may send it. */
-    CLAIM,
+    /** Forwarded only from trusted proxies, because frameworks assume that a proxy has set it. */
+    TRUSTED_ONLY,
     /** Must not follow a body, because servers merge trailers into the headers. */
     NOT_IN_TRAILERS,
     NONE
   }
 
-  /** The names by their length. */
+  /** The constants, indexed by the length of their name. The longest name has 24 characters. */
   private static final HeaderName[][] BY_LENGTH = new HeaderName[25][];
 
   private static final String FORWARDED_PREFIX = "x-forwarded-";
@@ -86,15 +91,15 @@ public enum HeaderName {
         BY_LENGTH,
         length ->
             Arrays.stream(values())
-                .filter(name -> length > 0 && name.folded.length() == length)
+                .filter(name -> length > 0 && name.normalizedName.length() == length)
                 .toArray(HeaderName[]::new));
   }
 
-  private final String folded;
+  private final String normalizedName;
   private final Rule rule;
 
   HeaderName(String text, Rule rule) {
-    this.folded = text.toLowerCase(Locale.ROOT);
+    this.normalizedName = text.toLowerCase(Locale.ROOT);
     this.rule = rule;
   }
 
@@ -107,25 +112,27 @@ public enum HeaderName {
   public static HeaderName of(byte[] bytes, int from, int to) {
     int length = to - from;
     if (length >= BY_LENGTH.length) {
-      return unlisted(bytes, from, length);
+      return classifyUnlisted(bytes, from, length);
     }
     for (HeaderName name : BY_LENGTH[length]) {
-      int equal = 0;
-      boolean isDisguised = false;
-      while (equal < length && fold(bytes[from + equal]) == name.folded.charAt(equal)) {
-        isDisguised |= name.folded.charAt(equal) == '-' && bytes[from + equal] != '-';
-        equal++;
+      int matchedLength = 0;
+      boolean hasOtherPunctuation = false;
+      while (matchedLength < length
+          && normalize(bytes[from + matchedLength]) == name.normalizedName.charAt(matchedLength)) {
+        hasOtherPunctuation |=
+            name.normalizedName.charAt(matchedLength) == '-' && bytes[from + matchedLength] != '-';
+        matchedLength++;
       }
-      if (equal == length) {
-        return !isDisguised ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR;
+      if (matchedLength == length) {
+        return !hasOtherPunctuation ? name : name.rule == Rule.NOT_IN_TRAILERS ? OTHER : SIMILAR;
       }
     }
-    return unlisted(bytes, from, length);
+    return classifyUnlisted(bytes, from, length);
   }
 
-  private static HeaderName unlisted(byte[] bytes, int from, int length) {
+  private static HeaderName classifyUnlisted(byte[] bytes, int from, int length) {
     for (int at = 0; at < FORWARDED_PREFIX.length(); at++) {
-      if (at == length || fold(bytes[from + at]) != FORWARDED_PREFIX.charAt(at)) {
+      if (at == length || normalize(bytes[from + at]) != FORWARDED_PREFIX.charAt(at)) {
         return OTHER;
       }
     }
@@ -136,12 +143,13 @@ public enum HeaderName {
   public static boolean areSimilar(String one, String other) {
     boolean isSimilar = one.length() == other.length();
     for (int at = 0; isSimilar && at < one.length(); at++) {
-      isSimilar = fold(one.charAt(at)) == fold(other.charAt(at));
+      isSimilar = normalize(one.charAt(at)) == normalize(other.charAt(at));
     }
     return isSimilar;
   }
 
-  private static int fold(int character) {
+  /** Converts a letter to lower case, and any punctuation to a hyphen. */
+  private static int normalize(int character) {
     if (character >= 'A' && character <= 'Z') {
       return character + ('a' - 'A');
     }
@@ -152,7 +160,7 @@ public enum HeaderName {
   public boolean isInRequests(boolean isFromTrustedProxy) {
     return rule == Rule.NONE
         || rule == Rule.NOT_IN_TRAILERS
-        || (rule == Rule.CLAIM && isFromTrustedProxy);
+        || (rule == Rule.TRUSTED_ONLY && isFromTrustedProxy);
   }
 
   /**

@@ -16,12 +16,15 @@ public final class Headers {
   /** No fields; nothing may be added. */
   public static final Headers NONE = new Headers(new byte[0], 0);
 
-  /** Offsets of a field: start and end of the name, start and end of the value. */
-  private static final int OFFSETS = 4;
+  /** Each field has four offsets: start and end of the name, start and end of the value. */
+  private static final int OFFSETS_PER_FIELD = 4;
 
   private final byte[] head;
 
-  /** Positions in the head, whose length is limited by {@link HeadScanner#MAX_BYTES}. */
+  /**
+   * Positions in the head. A {@code char} is large enough, because a head has at most {@link
+   * HeadScanner#MAX_BYTES} bytes.
+   */
   private char[] offsets;
 
   private HeaderName[] kinds;
@@ -33,12 +36,12 @@ public final class Headers {
 
   private Headers(byte[] head, int capacity) {
     this.head = head;
-    this.offsets = new char[OFFSETS * capacity];
+    this.offsets = new char[OFFSETS_PER_FIELD * capacity];
     this.kinds = new HeaderName[capacity];
   }
 
   public void add(int nameStart, int nameEnd, int valueStart, int valueEnd) {
-    int at = OFFSETS * size;
+    int at = OFFSETS_PER_FIELD * size;
     if (at == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * at);
       kinds = Arrays.copyOf(kinds, 2 * size);
@@ -61,11 +64,11 @@ public final class Headers {
   }
 
   public String name(int index) {
-    return text(OFFSETS * index);
+    return text(OFFSETS_PER_FIELD * index);
   }
 
   public String value(int index) {
-    return text(OFFSETS * index + 2);
+    return text(OFFSETS_PER_FIELD * index + 2);
   }
 
   private String text(int offset) {
@@ -75,7 +78,7 @@ public final class Headers {
 
   /** Copies a field with its line end to another head. */
   public void copy(int index, HeadBytes out) {
-    int at = OFFSETS * index;
+    int at = OFFSETS_PER_FIELD * index;
     out.text(head, offsets[at], offsets[at + 1]);
     out.text(": ");
     out.text(head, offsets[at + 2], offsets[at + 3]);
@@ -113,7 +116,7 @@ public final class Headers {
 
   /** Returns whether a field has a name, ignoring case. */
   public boolean hasName(int index, String name) {
-    int at = OFFSETS * index;
+    int at = OFFSETS_PER_FIELD * index;
     return offsets[at + 1] - offsets[at] == name.length() && name(index).equalsIgnoreCase(name);
   }
 
@@ -156,7 +159,7 @@ public final class Headers {
     Headers kept = new Headers(head);
     for (int index = 0; index < size; index++) {
       if (!isDropped.test(name(index))) {
-        int at = OFFSETS * index;
+        int at = OFFSETS_PER_FIELD * index;
         kept.add(offsets[at], offsets[at + 1], offsets[at + 2], offsets[at + 3]);
       }
     }

@@ -33,7 +33,7 @@ public record RequestHead(
   public static final int MAX_LOGGED_BYTES = 256;
 
   /**
-   * Returns a stand-in for a head that cannot be parsed, with its method and target for the log.
+   * Returns a placeholder for a head that cannot be parsed, with its method and target for the log.
    */
   public static RequestHead unparsed(byte[] head) {
     String start = new String(head, 0, Math.min(head.length, MAX_LOGGED_BYTES), ISO_8859_1);
@@ -64,7 +64,7 @@ public record RequestHead(
     return authority.substring(0, end).toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the proxy can send the request again, whatever has happened to it. */
+  /** Returns whether the proxy can safely resend the request, even if a server has processed it. */
   public boolean isRetryable() {
     return isIdempotent() && body.isEmpty();
   }
@@ -77,7 +77,7 @@ public record RequestHead(
     };
   }
 
-  /** Returns false for the stand-in of a rejected head. */
+  /** Returns false if this is a placeholder from {@link #unparsed}. */
   public boolean isParsed() {
     return !headers.equals(Headers.NONE);
   }

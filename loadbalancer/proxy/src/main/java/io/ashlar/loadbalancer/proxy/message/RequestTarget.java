@@ -24,19 +24,19 @@ public final class RequestTarget {
    * the path.
    */
   public static String read(byte[] head, int from, int to) throws MalformedMessageException {
-    int ascii = from;
-    while (ascii < to && head[ascii] >= 0) {
-      ascii++;
+    int asciiEnd = from;
+    while (asciiEnd < to && head[asciiEnd] >= 0) {
+      asciiEnd++;
     }
-    String start = new String(head, from, ascii - from, ISO_8859_1);
-    if (ascii == to) {
-      return start;
+    String asciiPrefix = new String(head, from, asciiEnd - from, ISO_8859_1);
+    if (asciiEnd == to) {
+      return asciiPrefix;
     }
-    if (start.indexOf('?') < 0) {
+    if (asciiPrefix.indexOf('?') < 0) {
       throw new MalformedMessageException(400, "non-ASCII character in the target");
     }
-    StringBuilder target = new StringBuilder(start);
-    for (int at = ascii; at < to; at++) {
+    StringBuilder target = new StringBuilder(asciiPrefix);
+    for (int at = asciiEnd; at < to; at++) {
       if (head[at] < 0) {
         target.append('%').append(HexFormat.of().withUpperCase().toHexDigits(head[at]));
       } else {
@@ -65,8 +65,9 @@ public final class RequestTarget {
 
   /**
    * Rejects the segments {@code .} and {@code ..}, also in their encoded forms, with parameters, or
-   * between backslashes. Clients remove them, and servers that resolve them would leave the path by
-   * which the route was chosen. Some servers end a path at a zero byte.
+   * between backslashes. Regular clients never send them, and a server that resolves them would
+   * serve a path outside the matched route. Also rejects a zero byte, at which some servers
+   * truncate a path.
    */
   private static void checkSegments(String path) throws MalformedMessageException {
     String plain = path.toLowerCase(Locale.ROOT).replace("%2e", ".").replace("%2f", "/") + "/";

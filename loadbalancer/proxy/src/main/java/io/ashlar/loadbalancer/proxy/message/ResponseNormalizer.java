@@ -18,7 +18,10 @@ final class ResponseNormalizer {
   private static final Pattern SPACE_BEFORE_COLON = Pattern.compile("^([^: \\t]+)[ \\t]+:");
   private static final Pattern SPACES_BEFORE_STATUS = Pattern.compile("^(HTTP/1\\.\\d) +");
 
-  /** All except for the zero byte and the carriage return, which the parser rejects. */
+  /**
+   * Matches all control characters within a line, except for the zero byte and the carriage return,
+   * which the parser rejects.
+   */
   private static final Pattern CONTROL = Pattern.compile("[\\x01-\\x09\\x0b\\x0c\\x0e-\\x1f\\x7f]");
 
   private ResponseNormalizer() {}

@@ -24,7 +24,10 @@ public record Sender(
     return scheme.equalsIgnoreCase("https");
   }
 
-  /** Returns the key for limits per client. An IPv6 client usually owns a whole /64 network. */
+  /**
+   * Returns the key for limits per client. For IPv6, this is the first half of the address, because
+   * a client usually owns a whole /64 network.
+   */
   public String limitKey() {
     byte[] address =
         client.indexOf(':') < 0 ? null : NetUtil.createByteArrayFromIpAddressString(client);

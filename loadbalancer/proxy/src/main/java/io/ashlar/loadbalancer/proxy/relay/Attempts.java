@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * times, whatever the servers do.
  */
 final class Attempts {
+  /** See {@link #isOverdueProbe}. */
   private static final long MAX_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ProxyLoop loop;
@@ -35,8 +36,8 @@ final class Attempts {
   private final String client;
   private final ReplayBuffer body = new ReplayBuffer();
   private int retriesLeft;
-  private boolean hasSpareRetry = true;
-  private int count;
+  private boolean hasStaleConnectionRetry = true;
+  private int attemptCount;
 
   /** The ids of the servers that have failed. */
   private List<String> tried = List.of();
@@ -46,11 +47,11 @@ final class Attempts {
 
   // The current attempt.
   private @Nullable Lease lease;
-  private @Nullable Member last;
+  private @Nullable Member lastServer;
   private boolean isConnectionReused;
   private long startNanos;
 
-  /** Until the head of the response; negative before. */
+  /** The time until the response head arrived, or -1 while it has not. */
   private long latencyNanos = -1;
 
   Attempts(ProxyLoop loop, Cluster cluster, Requester requester, String client, int retries) {
@@ -66,7 +67,7 @@ final class Attempts {
   }
 
   int count() {
-    return count;
+    return attemptCount;
   }
 
   int heldBytes() {
@@ -75,7 +76,7 @@ final class Attempts {
 
   /** Returns the id of the latest server, or an empty string. */
   String serverId() {
-    return last == null ? "" : last.endpoint().id();
+    return lastServer == null ? "" : lastServer.endpoint().id();
   }
 
   /** Returns the detail of the last attempt, preceded by the failures of the earlier ones. */
@@ -99,11 +100,11 @@ final class Attempts {
     String key = cluster.config().key().of(request, client);
     Lease next = cluster.lease(key, preferred, tried);
     if (next != null) {
-      if (count > 0) {
+      if (attemptCount > 0) {
         next.markRetry();
       }
       lease = next;
-      last = next.member();
+      lastServer = next.member();
     }
     return next != null;
   }
@@ -111,12 +112,12 @@ final class Attempts {
   private void send() {
     isConnectionReused = false;
     startNanos = loop.context().nanoTime();
-    ServerPool pool = loop.pools().of(cluster, Objects.requireNonNull(last));
-    if (count++ > 0) {
+    ServerPool pool = loop.pools().of(cluster, Objects.requireNonNull(lastServer));
+    if (attemptCount++ > 0) {
       cluster.stats().retried();
     }
     // After one idle connection has been stale, others are likely to be stale too.
-    if (hasSpareRetry) {
+    if (hasStaleConnectionRetry) {
       pool.connect(requester);
     } else {
       pool.reconnect(requester);
@@ -160,8 +161,8 @@ final class Attempts {
   }
 
   /**
-   * Ends an attempt that has failed, and makes the next one if that is allowed. Returns whether it
-   * has.
+   * Ends an attempt that has failed, and makes the next one if that is allowed. Returns whether a
+   * retry was started.
    */
   boolean retryAfter(Cause cause, String detail) {
     String failure =
@@ -186,8 +187,8 @@ final class Attempts {
         body.isComplete() && (cause.isUnprocessed() || requester.request().isIdempotent());
     boolean wasDeclined = cause == Cause.SERVER_GOING_AWAY || cause == Cause.STREAM_REFUSED;
     boolean wasStale = wasDeclined || (isConnectionReused && cause == Cause.SERVER_CLOSED);
-    if (isSafe && wasStale && hasSpareRetry) {
-      hasSpareRetry = false;
+    if (isSafe && wasStale && hasStaleConnectionRetry) {
+      hasStaleConnectionRetry = false;
       return true;
     }
     reportFailure(cause, detail);
@@ -196,8 +197,8 @@ final class Attempts {
     }
     tried = Stream.concat(tried.stream(), Stream.of(serverId())).toList();
     // A request that has reached no server adds no load, so it needs no budget.
-    boolean isFree = cause.isUnreachable() || cause == Cause.SERVER_GOING_AWAY;
-    if (!isFree && !cluster.retryBudget().tryWithdraw()) {
+    boolean needsNoBudget = cause.isUnreachable() || cause == Cause.SERVER_GOING_AWAY;
+    if (!needsNoBudget && !cluster.retryBudget().tryWithdraw()) {
       return false;
     }
     return selectServer() || (wasDeclined && selectAnyServer());
@@ -218,14 +219,14 @@ final class Attempts {
         cause.label() + (detail.isEmpty() ? "" : ": " + detail));
   }
 
-  private void reportFailure(Outcome outcome, boolean counts, String description) {
+  private void reportFailure(Outcome outcome, boolean countsAgainstServer, String description) {
     if (cluster.config().protocol().http2() && requester.request().upgrade() != null) {
       // The client has made the proxy use HTTP/1.1, which a healthy server need not understand.
       close(Outcome.NONE);
       return;
     }
-    cluster.noteFailure(Objects.requireNonNull(last).endpoint(), description);
-    closeWithErrorReply(counts ? outcome : Outcome.NONE);
+    cluster.noteFailure(Objects.requireNonNull(lastServer).endpoint(), description);
+    closeWithErrorReply(countsAgainstServer ? outcome : Outcome.NONE);
   }
 
   /**
@@ -238,10 +239,10 @@ final class Attempts {
     if (lease == null) {
       return; // An overdue probe has been reported already.
     }
-    boolean counts =
+    boolean countsAgainstServer =
         status >= 300 && cluster.config().health().failures().statuses().contains(status);
-    if (counts || HealthConfig.Failures.isServerError(status)) {
-      reportFailure(Outcome.FAILURE, counts, "status " + status);
+    if (countsAgainstServer || HealthConfig.Failures.isServerError(status)) {
+      reportFailure(Outcome.FAILURE, countsAgainstServer, "status " + status);
       return;
     }
     cluster.retryBudget().onSuccess();
@@ -258,23 +259,23 @@ final class Attempts {
   }
 
   private void close(Outcome outcome) {
-    Lease open = lease;
+    Lease currentLease = lease;
     lease = null;
-    if (open == null) {
+    if (currentLease == null) {
       return;
     }
     if (latencyNanos < 0) {
-      open.close(outcome);
+      currentLease.close(outcome);
     } else {
-      open.close(outcome, latencyNanos);
+      currentLease.close(outcome, latencyNanos);
     }
   }
 
   private void closeWithErrorReply(Outcome outcome) {
-    Lease open = lease;
+    Lease currentLease = lease;
     lease = null;
-    if (open != null) {
-      open.closeWithErrorReply(
+    if (currentLease != null) {
+      currentLease.closeWithErrorReply(
           outcome,
           latencyNanos < 0 ? Math.max(0, loop.context().nanoTime() - startNanos) : latencyNanos);
     }

@@ -43,6 +43,6 @@ public interface ClientStream {
   /** Ends the data that a tunnel carries to the client. Only HTTP/1.1 has tunnels. */
   default void shutdownOutput() {}
 
-  /** Aborts the response, so that the client cannot take it for complete. */
+  /** Aborts the response, so that the client cannot mistake it for a complete one. */
   void reset();
 }

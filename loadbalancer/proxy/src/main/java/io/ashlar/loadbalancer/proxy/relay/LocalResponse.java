@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param detail further information for the log
  */
 record LocalResponse(ResponseHead head, String body, Cause cause, String detail) {
-  /** Also matches an NTLM message inside Negotiate, which begins with "NTLMSSP" in Base64. */
+  /**
+   * Matches NTLM credentials, including an NTLM message inside Negotiate ("TlRMTVNT" is the start
+   * of "NTLMSSP" in Base64).
+   */
   private static final Pattern NTLM = Pattern.compile("(?i)(^|,)\\s*(NTLM\\b|Negotiate +TlRMTVNT)");
 
   /**
@@ -56,6 +59,7 @@ record LocalResponse(ResponseHead head, String body, Cause cause, String detail)
     }
     long waitNanos = router.acquire(route, sender);
     if (waitNanos != 0) {
+      // Round up to whole seconds.
       return retryAfter(Cause.RATE_LIMITED, TimeUnit.NANOSECONDS.toSeconds(waitNanos - 1) + 1);
     }
     if (route == null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that all event loops share. Thread-safe. */
 public final class ProxyContext {
-  /** Bounds the file descriptors of connections that only wait to be told of their rejection. */
+  /** The maximum number of rejected connections that stay open to receive an error response. */
   private static final int MAX_REJECTED = 256;
 
   private final String name;
@@ -32,7 +32,7 @@ public final class ProxyContext {
   private final AtomicInteger streams = new AtomicInteger();
 
   private final Semaphore rejectionPermits = new Semaphore(MAX_REJECTED);
-  private final Map<String, Integer> slotsByClient = new ConcurrentHashMap<>();
+  private final Map<String, Integer> countsByClient = new ConcurrentHashMap<>();
   private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
   private volatile Router router;
   private volatile boolean isDraining;
@@ -91,8 +91,9 @@ public final class ProxyContext {
   }
 
   /**
-   * Counts a connection if the limits admit it. Neither rejected connections nor streams count
-   * here, because a single client could otherwise shut out all new ones.
+   * Counts a connection if the limits admit it. Rejected connections and HTTP/2 streams do not
+   * count toward {@code maxClients} here, because a single client could otherwise lock out all new
+   * clients.
    *
    * @param client null if the client has no limit of its own
    * @return the reason for a rejection, or {@link Cause#NONE}
@@ -101,21 +102,24 @@ public final class ProxyContext {
     return admit(client, connections, 0);
   }
 
-  /** Counts a further stream of a connection, in the same way. */
+  /**
+   * Counts an additional HTTP/2 stream if the limits admit it. Connections and streams both count
+   * toward {@code maxClients} here. Returns the reason for a rejection, or {@link Cause#NONE}.
+   */
   public Cause acquireStream(@Nullable String client) {
     return admit(client, streams, connections.get());
   }
 
-  private Cause admit(@Nullable String client, AtomicInteger admitted, int others) {
+  private Cause admit(@Nullable String client, AtomicInteger counter, int otherCount) {
     Settings.ClientLimits limits = settings().limits();
     if (client != null
-        && slotsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
-      releaseSlot(client);
+        && countsByClient.merge(client, 1, Integer::sum) > limits.maxConnectionsPerClient()) {
+      decrementClientCount(client);
       return Cause.CLIENT_CONNECTION_LIMIT;
     }
-    if (others + admitted.incrementAndGet() > limits.maxClients()) {
-      admitted.decrementAndGet();
-      releaseSlot(client);
+    if (otherCount + counter.incrementAndGet() > limits.maxClients()) {
+      counter.decrementAndGet();
+      decrementClientCount(client);
       return Cause.TOO_MANY_CLIENTS;
     }
     return Cause.NONE;
@@ -128,17 +132,17 @@ public final class ProxyContext {
 
   public void releaseConnection(@Nullable String client) {
     connections.decrementAndGet();
-    releaseSlot(client);
+    decrementClientCount(client);
   }
 
   public void releaseStream(@Nullable String client) {
     streams.decrementAndGet();
-    releaseSlot(client);
+    decrementClientCount(client);
   }
 
-  private void releaseSlot(@Nullable String client) {
+  private void decrementClientCount(@Nullable String client) {
     if (client != null) {
-      slotsByClient.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+      countsByClient.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
     }
   }
 

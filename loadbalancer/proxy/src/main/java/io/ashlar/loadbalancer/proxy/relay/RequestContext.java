@@ -31,7 +31,11 @@ final class RequestContext implements Template.Values {
   private static final int MAX_ID_LENGTH = 128;
 
   /** The index of the digit of a {@code traceparent} whose lowest bit means "sampled". */
-  private static final int LAST_FLAG = 54;
+  private static final int SAMPLED_FLAG_INDEX = 54;
+
+  // A traceparent is "version-traceId-parentId-flags", with 2, 32, 16 and 2 hexadecimal digits.
+  private static final int TRACE_ID_START = 3;
+  private static final int TRACE_ID_END = TRACE_ID_START + 32;
 
   private static final Pattern TRACEPARENT =
       Pattern.compile(
@@ -42,7 +46,10 @@ final class RequestContext implements Template.Values {
   private final Settings settings;
   private final @Nullable Route route;
 
-  /** The request's id, unless the client has sent one. It is also the id of a new trace. */
+  /**
+   * With {@link #idLow}, a random 128-bit id. It is the request id unless the client has sent one,
+   * and the trace id if the proxy starts a trace.
+   */
   private final long idHigh = ThreadLocalRandom.current().nextLong();
 
   private final long idLow = ThreadLocalRandom.current().nextLong();
@@ -130,7 +137,7 @@ final class RequestContext implements Template.Values {
     if (startsTrace) {
       out.field("traceparent", newTrace());
     }
-    previous(out.text("Via: "), HeaderName.VIA, true)
+    appendReceivedValue(out.text("Via: "), HeaderName.VIA, true)
         .text(version)
         .text(" ")
         .text(via)
@@ -146,8 +153,8 @@ final class RequestContext implements Template.Values {
   /** Returns the id of the request's trace if that is sampled, otherwise null. */
   @Nullable String sampledTraceId() {
     String trace = traceparent();
-    return !trace.isEmpty() && Character.digit(trace.charAt(LAST_FLAG), 16) % 2 == 1
-        ? trace.substring(3, 35)
+    return !trace.isEmpty() && Character.digit(trace.charAt(SAMPLED_FLAG_INDEX), 16) % 2 == 1
+        ? trace.substring(TRACE_ID_START, TRACE_ID_END)
         : null;
   }
 
@@ -159,6 +166,7 @@ final class RequestContext implements Template.Values {
 
   /** Derives the trace from the request's id, so that all attempts agree. */
   private String newTrace() {
+    // The top 53 bits of the random id give a uniform double in [0, 1).
     boolean isSampled = (idLow >>> 11) * 0x1p-53 < settings.traceSampling();
     HexFormat hex = HexFormat.of();
     return "00-"
@@ -182,7 +190,8 @@ final class RequestContext implements Template.Values {
   /** Writes from where and for which host the request was sent. */
   private void writeOrigin(HeadBytes out, HeaderEdits edits, String host) {
     if (!edits.drops("X-Forwarded-For")) {
-      previous(out.text("X-Forwarded-For: "), HeaderName.X_FORWARDED_FOR, sender.isTrusted())
+      appendReceivedValue(
+              out.text("X-Forwarded-For: "), HeaderName.X_FORWARDED_FOR, sender.isTrusted())
           .text(sender.peer())
           .text("\r\n");
     }
@@ -192,8 +201,9 @@ final class RequestContext implements Template.Values {
     if (!edits.drops("X-Forwarded-Proto")) {
       out.field("X-Forwarded-Proto", sender.scheme());
     }
-    // The sender's Forwarded is never kept: most trusted proxies pass on that of their clients.
-    // Frameworks prefer this header, so it must not contradict the fields that a route changes.
+    // An incoming Forwarded header is never kept, because most trusted proxies pass it on from
+    // their clients unchecked. Frameworks prefer this header, so it is omitted if it could
+    // contradict an X-Forwarded header that the route changes.
     if (!edits.drops("Forwarded")
         && !edits.drops("X-Forwarded-For")
         && !edits.drops("X-Forwarded-Host")
@@ -205,8 +215,8 @@ final class RequestContext implements Template.Values {
     }
   }
 
-  /** Begins the value of a list with its previous value, if that is to be kept. */
-  private HeadBytes previous(HeadBytes out, HeaderName name, boolean isKept) {
+  /** Appends the value that the request has for a list header, and a comma, if {@code isKept}. */
+  private HeadBytes appendReceivedValue(HeadBytes out, HeaderName name, boolean isKept) {
     String previous = isKept ? request.headers().get(name) : null;
     return previous == null || previous.isEmpty() ? out : out.text(previous).text(", ");
   }

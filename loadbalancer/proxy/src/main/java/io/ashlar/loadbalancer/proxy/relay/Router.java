@@ -54,8 +54,8 @@ public final class Router {
   }
 
   /**
-   * A limiter rejects a limit that is far from its first one. That must not fail the reload,
-   * because the clusters have been changed by now.
+   * Changes the limit of a limiter, and returns false if the new limit is too far from the initial
+   * one. An exception must not fail the reload here, because the clusters are already updated.
    */
   private static boolean trySetLimit(KeyedLimiter limiter, Limit limit) {
     try {
@@ -102,7 +102,10 @@ public final class Router {
     return limiter == null ? 0 : limiter.request(sender.limitKey(), 1, limiter.now());
   }
 
-  /** Selects a cluster by weight. A session stays in its cluster until that has the weight 0. */
+  /**
+   * Selects a cluster by weight. A request with an affinity cookie stays in its cluster, unless
+   * that cluster's weight is 0.
+   */
   public Cluster cluster(Action.Forward action, RequestHead request) {
     for (int index = 0; action.clusters().size() > 1 && index < action.clusters().size(); index++) {
       Cluster cluster = named(action.clusters().get(index));

@@ -44,13 +44,16 @@ public record AddressRange(InetAddress network, int bits) {
   }
 
   public boolean contains(InetAddress address) {
-    byte[] own = network.getAddress();
-    byte[] other = address.getAddress();
-    int whole = bits / Byte.SIZE;
-    int rest = bits % Byte.SIZE;
-    return own.length == other.length
-        && Arrays.equals(own, 0, whole, other, 0, whole)
-        && (rest == 0 || ((own[whole] ^ other[whole]) & 0xff) >> (Byte.SIZE - rest) == 0);
+    byte[] networkBytes = network.getAddress();
+    byte[] addressBytes = address.getAddress();
+    int wholeBytes = bits / Byte.SIZE;
+    int remainingBits = bits % Byte.SIZE;
+    return networkBytes.length == addressBytes.length
+        && Arrays.equals(networkBytes, 0, wholeBytes, addressBytes, 0, wholeBytes)
+        && (remainingBits == 0
+            || ((networkBytes[wholeBytes] ^ addressBytes[wholeBytes]) & 0xff)
+                    >> (Byte.SIZE - remainingBits)
+                == 0);
   }
 
   @Override

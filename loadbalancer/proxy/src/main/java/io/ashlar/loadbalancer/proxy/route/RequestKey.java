@@ -25,7 +25,8 @@ public record RequestKey(Source source, String header) {
       case "client" -> new RequestKey(Source.CLIENT, "");
       case "path" -> new RequestKey(Source.PATH, "");
       default -> {
-        String header = text.startsWith("header ") ? text.substring(7).strip() : "";
+        String header =
+            text.startsWith("header ") ? text.substring("header ".length()).strip() : "";
         if (!HeadParser.isToken(header)) {
           throw new IllegalArgumentException("the value is not none, client, path or header NAME");
         }

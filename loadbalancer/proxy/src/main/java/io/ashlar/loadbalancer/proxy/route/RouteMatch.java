@@ -42,11 +42,12 @@ public record RouteMatch(
   }
 
   private boolean matchesHost(String host) {
-    for (String own : hosts) {
-      int suffix = own.length() - 1;
-      if (own.startsWith("*")
-          ? host.length() > suffix && host.regionMatches(host.length() - suffix, own, 1, suffix)
-          : own.equals(host)) {
+    for (String pattern : hosts) {
+      int suffixLength = pattern.length() - 1;
+      if (pattern.startsWith("*")
+          ? host.length() > suffixLength
+              && host.regionMatches(host.length() - suffixLength, pattern, 1, suffixLength)
+          : pattern.equals(host)) {
         return true;
       }
     }
@@ -80,7 +81,7 @@ public record RouteMatch(
         && (!isExact || other.isExact)
         && (methods.isEmpty() || (!other.methods.isEmpty() && methods.containsAll(other.methods)))
         && headers.entrySet().stream()
-            .allMatch(own -> accepts(own.getValue(), other.headers.get(own.getKey())));
+            .allMatch(header -> accepts(header.getValue(), other.headers.get(header.getKey())));
   }
 
   @Override

@@ -29,7 +29,7 @@ public final class Template {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{([A-Za-z][\\w.]*)}");
   private static final Pattern NGINX_VARIABLE =
       Pattern.compile("\\$(host|scheme|uri|args|(remote|request|http|proxy|server)_[a-z_]+)\\b");
-  private static final Map<String, Function<Values, String>> KNOWN =
+  private static final Map<String, Function<Values, String>> PLACEHOLDERS =
       Map.of(
           "client", values -> values.sender().client(),
           "scheme", values -> values.sender().scheme(),
@@ -45,14 +45,14 @@ public final class Template {
       throw new IllegalArgumentException("the value contains a control character");
     }
     if (NGINX_VARIABLE.matcher(text).find()) {
-      throw unknown("a variable of nginx");
+      throw unsupportedSyntax("a variable of nginx");
     }
     Matcher placeholder = PLACEHOLDER.matcher(text);
     int end = 0;
     while (placeholder.find()) {
-      Function<Values, String> value = KNOWN.get(placeholder.group(1));
+      Function<Values, String> value = PLACEHOLDERS.get(placeholder.group(1));
       if (value == null) {
-        throw unknown("an unknown placeholder");
+        throw unsupportedSyntax("an unknown placeholder");
       }
       addLiteral(text.substring(end, placeholder.start()));
       parts.add(value);
@@ -61,7 +61,7 @@ public final class Template {
     addLiteral(text.substring(end));
   }
 
-  private static IllegalArgumentException unknown(String problem) {
+  private static IllegalArgumentException unsupportedSyntax(String problem) {
     return new IllegalArgumentException(
         "the value contains "
             + problem

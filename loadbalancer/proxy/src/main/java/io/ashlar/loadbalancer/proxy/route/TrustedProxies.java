@@ -45,8 +45,8 @@ public record TrustedProxies(List<AddressRange> ranges) {
   }
 
   /**
-   * Returns the last address that does not belong to a trusted proxy. The client may have sent any
-   * others before it.
+   * Returns the last address that does not belong to a trusted proxy. Addresses further to the left
+   * are ignored, because the client could have forged them.
    */
   private String client(@Nullable String forwardedFor, String peer) {
     String client = peer;
@@ -64,7 +64,7 @@ public record TrustedProxies(List<AddressRange> ranges) {
     return client;
   }
 
-  /** Some load balancers add the client's port. */
+  /** Removes the port, which some load balancers append to the client's address. */
   private static String withoutPort(String address) {
     if (address.startsWith("[")) {
       return address.substring(1, Math.max(1, address.indexOf(']')));

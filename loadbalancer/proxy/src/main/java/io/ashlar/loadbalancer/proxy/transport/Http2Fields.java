@@ -24,6 +24,9 @@ import java.util.Objects;
  * reject. This class only has to ensure that each field stays one line.
  */
 public final class Http2Fields {
+  /** What RFC 9113 adds for each field when it computes the size of a header list. */
+  private static final long FIELD_OVERHEAD_BYTES = 32;
+
   private Http2Fields() {}
 
   /** Parses the headers of a request. */
@@ -36,17 +39,18 @@ public final class Http2Fields {
     if (path.charAt(0) != '/' && !AsciiString.contentEquals(path, "*")) {
       throw new MalformedMessageException(400, "invalid target");
     }
-    value(value(out, block.method()).text(" "), path).text(" HTTP/1.1\r\n");
+    appendChecked(appendChecked(out, block.method()).text(" "), path).text(" HTTP/1.1\r\n");
     CharSequence authority = block.authority();
-    // Equal values are one host. Different ones become two fields, which the parser rejects.
+    // If :authority and Host are equal, only Host is written. If they differ, the head gets two
+    // Host fields, which the parser rejects.
     if (authority != null
         && !AsciiString.contentEqualsIgnoreCase(authority, block.get(HttpHeaderNames.HOST))) {
-      value(out.text("host: "), authority).text("\r\n");
+      appendChecked(out.text("host: "), authority).text("\r\n");
     }
     if (!endsStream && !block.contains(HttpHeaderNames.CONTENT_LENGTH)) {
       out.text("transfer-encoding: chunked\r\n");
     }
-    return HeadParser.request(lines(block, out));
+    return HeadParser.request(completeHead(block, out));
   }
 
   /** Returns a stand-in for the log of a rejected request. */
@@ -67,19 +71,20 @@ public final class Http2Fields {
         .text(" ")
         .text(HttpResponseStatus.valueOf(Integer.parseInt(status)).reasonPhrase())
         .text("\r\n");
-    return HeadParser.response(lines(block, out));
+    return HeadParser.response(completeHead(block, out));
   }
 
   public static Headers trailers(Http2Headers block, HeadBytes out)
       throws MalformedMessageException {
-    return HeadParser.trailers(lines(block, out));
+    return HeadParser.trailers(completeHead(block, out));
   }
 
   /**
    * Appends the regular fields and the final empty line. Cookies are joined: RFC 9113, section
    * 8.2.3.
    */
-  private static byte[] lines(Http2Headers block, HeadBytes out) throws MalformedMessageException {
+  private static byte[] completeHead(Http2Headers block, HeadBytes out)
+      throws MalformedMessageException {
     boolean hasCookies = false;
     for (Map.Entry<CharSequence, CharSequence> field : block) {
       AsciiString name = AsciiString.of(field.getKey());
@@ -89,11 +94,11 @@ public final class Http2Fields {
         if (name.indexOf(':', 0) >= 0) {
           throw new MalformedMessageException(400, "invalid header name");
         }
-        value(value(out, name).text(": "), field.getValue()).text("\r\n");
+        appendChecked(appendChecked(out, name).text(": "), field.getValue()).text("\r\n");
       }
     }
     if (hasCookies) {
-      value(out.text("cookie: "), String.join("; ", block.getAll(HttpHeaderNames.COOKIE)))
+      appendChecked(out.text("cookie: "), String.join("; ", block.getAll(HttpHeaderNames.COOKIE)))
           .text("\r\n");
     }
     if (out.text("\r\n").length() > HeadScanner.MAX_BYTES) {
@@ -102,7 +107,8 @@ public final class Http2Fields {
     return out.toArray();
   }
 
-  private static HeadBytes value(HeadBytes out, CharSequence text)
+  /** Appends a text, and rejects it if it contains a line break. */
+  private static HeadBytes appendChecked(HeadBytes out, CharSequence text)
       throws MalformedMessageException {
     AsciiString ascii = AsciiString.of(text);
     byte[] bytes = ascii.array();
@@ -145,7 +151,7 @@ public final class Http2Fields {
   public static long listSize(Http2Headers block) {
     long size = 0;
     for (Map.Entry<CharSequence, CharSequence> field : block) {
-      size += field.getKey().length() + field.getValue().length() + 32L;
+      size += field.getKey().length() + field.getValue().length() + FIELD_OVERHEAD_BYTES;
     }
     return size;
   }

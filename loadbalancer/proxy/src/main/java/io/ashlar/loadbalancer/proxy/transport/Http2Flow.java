@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * slow receiver stops the sender of its own stream, and no other stream of the connection.
  */
 public abstract class Http2Flow {
-  /** The stream accepts no more output while this many bytes are not sent. */
+  /** The stream accepts no more output while at least this many bytes wait to be sent. */
   private static final int MAX_UNSENT_BYTES = 32 * 1024;
 
   /**
    * The cost of a write apart from its data, so that tiny parts and interim responses are limited
    * too.
    */
-  private static final int WRITE_BYTES = 256;
+  private static final int WRITE_OVERHEAD_BYTES = 256;
 
   private final Http2Link link;
   public final Http2Stream stream;
@@ -175,8 +175,8 @@ public abstract class Http2Flow {
   }
 
   private void track(ChannelFuture write, int dataBytes) {
-    int length = dataBytes + WRITE_BYTES;
-    link.resources.memory().mayGrow(WRITE_BYTES);
+    int length = dataBytes + WRITE_OVERHEAD_BYTES;
+    link.resources.memory().mayGrow(WRITE_OVERHEAD_BYTES);
     lastWrite = write;
     unsentBytes += length;
     write.addListener(sent -> {

@@ -75,6 +75,7 @@ public abstract class Http2Link extends Http2ConnectionHandler {
               isServer
                   ? new RequestDecoder(connection)
                   : new DefaultHttp2HeadersDecoder(true, false, HeadScanner.MAX_BYTES));
+      // The flags turn on automatic acknowledgment of settings and pings, and header validation.
       return new Codec(
           new DefaultHttp2ConnectionDecoder(
               connection,
@@ -96,7 +97,10 @@ public abstract class Http2Link extends Http2ConnectionHandler {
   private static final class RequestDecoder extends DefaultHttp2HeadersDecoder {
     private final Http2Connection connection;
 
-    /** Trailers may still be on their way for streams that the proxy has reset. */
+    /**
+     * The highest id of a stream that the proxy has reset. Headers for ids up to it are tolerated,
+     * because trailers may have been in transit when the stream was reset.
+     */
     private int maxResetId;
 
     RequestDecoder(Http2Connection connection) {
@@ -229,7 +233,10 @@ public abstract class Http2Link extends Http2ConnectionHandler {
     super.onStreamError(ctx, outbound, cause, error);
   }
 
-  /** The peer names only an upper limit for the HPACK table, whose memory is ours. */
+  /**
+   * Caps the HPACK table at its default size. The peer's setting is only an upper limit, and the
+   * table uses the proxy's memory.
+   */
   private static final class SmallTableEncoder extends DefaultHttp2HeadersEncoder {
     SmallTableEncoder() {
       super(Http2HeadersEncoder.NEVER_SENSITIVE, true);

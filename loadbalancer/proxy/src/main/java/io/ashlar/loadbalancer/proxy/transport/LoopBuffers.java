@@ -47,7 +47,7 @@ public final class LoopBuffers implements RecvByteBufAllocator {
 
   /**
    * Removes a part from the beginning of a buffer, and returns it for sending. It is copied if a
-   * slice would pin much more memory than the budget sees.
+   * slice would pin much more memory than the memory budget accounts for.
    */
   @SuppressWarnings("ReferenceEquality") // the same buffer, not the same bytes
   ByteBuf take(ByteBufAllocator allocator, ByteBuf source, int length) {
@@ -59,7 +59,9 @@ public final class LoopBuffers implements RecvByteBufAllocator {
         : allocator.directBuffer(length).writeBytes(source, length);
   }
 
-  /** The garbage collector frees the memory after the event loop has ended. */
+  /**
+   * Allocates an unpooled buffer. The garbage collector frees it after the event loop has ended.
+   */
   private static ByteBuf allocate(int bytes) {
     return Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(bytes));
   }
@@ -73,7 +75,7 @@ public final class LoopBuffers implements RecvByteBufAllocator {
     return head;
   }
 
-  /** Returns an empty buffer for at least some bytes, to be released. */
+  /** Returns an empty buffer with at least the given capacity. The caller must release it. */
   ByteBuf output(ByteBufAllocator allocator, int bytes) {
     return bytes <= OUTPUT_BYTES && isFree(output)
         ? output.retain().clear()

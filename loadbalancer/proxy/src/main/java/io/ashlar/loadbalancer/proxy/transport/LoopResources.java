@@ -39,7 +39,7 @@ public final class LoopResources {
     return coarseNanos;
   }
 
-  /** Begins a check, and returns its time. */
+  /** Reads the clock at the start of a periodic check, and returns the new {@link #coarseNanos}. */
   public long tick() {
     coarseNanos = ticker.getAsLong();
     return coarseNanos;

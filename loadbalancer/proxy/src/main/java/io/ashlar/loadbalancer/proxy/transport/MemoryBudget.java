@@ -43,7 +43,8 @@ public final class MemoryBudget {
   }
 
   private record Candidate(Holder holder, long bytes) {
-    double rank() {
+    /** Returns the bytes held, weighted by the seconds for which the connection has stalled. */
+    double sheddingPriority() {
       return bytes * (1 + Math.min(holder.stalledNanos() / 1e9, (double) MAX_RANKED_STALL_SECONDS));
     }
   }
@@ -63,7 +64,7 @@ public final class MemoryBudget {
     return new Share();
   }
 
-  /** The part of one event loop. */
+  /** The part of the budget that one event loop measures and enforces. */
   public final class Share {
     private final Set<Holder> holders = new HashSet<>();
     private long measuredBytes;
@@ -103,16 +104,19 @@ public final class MemoryBudget {
     public void enforce() {
       long limit = limitBytes.getAsLong();
       long equalShare = limit / shares.get();
-      long own = 0;
+      long loopBytes = 0;
       for (Holder holder : holders) {
-        own += holder.heldBytes();
+        loopBytes += holder.heldBytes();
       }
-      long excess = Math.min(used.get() - measuredBytes + own - limit, own - equalShare);
+      // Shed only if the total exceeds the budget, and never below this loop's equal share.
+      long excess =
+          Math.min(used.get() - measuredBytes + loopBytes - limit, loopBytes - equalShare);
       if (excess > 0) {
-        own -= shed(excess);
+        loopBytes -= shed(excess);
       }
-      isScarce = used.addAndGet(own - measuredBytes) > limit / 2;
-      measuredBytes = own;
+      isScarce = used.addAndGet(loopBytes - measuredBytes) > limit / 2;
+      measuredBytes = loopBytes;
+      // Measure again once the loop may have grown by a quarter of its share.
       headroomBytes = equalShare / 4;
     }
 
@@ -120,7 +124,7 @@ public final class MemoryBudget {
       List<Candidate> worstFirst =
           holders.stream()
               .map(holder -> new Candidate(holder, holder.heldBytes()))
-              .sorted(Comparator.comparingDouble(Candidate::rank).reversed())
+              .sorted(Comparator.comparingDouble(Candidate::sheddingPriority).reversed())
               .toList();
       long freed = 0;
       for (int i = 0; i < worstFirst.size() && freed < wantedBytes; i++) {

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes messages to one side. Errors reach the handler of the channel, which closes it.
+ * Writes HTTP/1.1 messages to the channel of a client or a server. Errors reach the handler of the
+ * channel, which closes it.
  *
  * <p>Heads and small parts of bodies are gathered in one buffer until the next {@link #flush}, so a
  * typical message needs one buffer and one system call. Large parts are passed on without a copy.
@@ -34,7 +35,7 @@ public final class MessageChannel {
   public static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(16 << 10, 32 << 10);
 
-  private static final int MAX_DESCRIPTION = 200;
+  private static final int MAX_DESCRIPTION_LENGTH = 200;
 
   private final Channel channel;
   private final LoopBuffers buffers;
@@ -43,7 +44,7 @@ public final class MessageChannel {
   /**
    * Creates a channel for messages.
    *
-   * @param buffers those of the event loop
+   * @param buffers the shared buffers of the channel's event loop
    */
   public MessageChannel(Channel channel, LoopBuffers buffers) {
     this.channel = channel;
@@ -51,8 +52,9 @@ public final class MessageChannel {
   }
 
   /**
-   * Returns a buffer with what has not been read from an input, which is released. So an idle
-   * connection holds no memory, and the input of the event loop is free for the next connection.
+   * Takes ownership of an input buffer, and returns a buffer with only its unread bytes. An idle
+   * connection thus holds no memory, and the event loop's shared input buffer becomes free for the
+   * next connection.
    */
   public ByteBuf rest(ByteBuf input) {
     if (input.isReadable() && input.refCnt() == 1) {
@@ -66,7 +68,10 @@ public final class MessageChannel {
     return rest;
   }
 
-  /** Returns an empty head, to be {@linkplain #write written} before any other. */
+  /**
+   * Returns the event loop's shared head buffer, cleared. {@linkplain #write Write} it before
+   * calling this method again.
+   */
   public HeadBytes head() {
     return buffers.head().clear();
   }
@@ -78,7 +83,7 @@ public final class MessageChannel {
   /**
    * Passes on a part of a body, as a chunk if the body is chunked.
    *
-   * @param input has the part at its beginning, from which it is removed
+   * @param input the buffer from which {@code length} bytes are consumed
    */
   public void writeBody(ByteBuf input, int length, boolean chunked) {
     if (chunked) {
@@ -87,7 +92,7 @@ public final class MessageChannel {
     if (length <= SMALL_BYTES) {
       gather(length).writeBytes(input, length);
     } else {
-      submit();
+      writeGathered();
       ChannelFuture unused =
           channel.write(buffers.take(channel.alloc(), input, length), channel.voidPromise());
     }
@@ -105,19 +110,19 @@ public final class MessageChannel {
   /** Returns a buffer with capacity for some more bytes. */
   private ByteBuf gather(int bytes) {
     if (gathered.writableBytes() < bytes) {
-      submit();
+      writeGathered();
       gathered = buffers.output(channel.alloc(), bytes);
     }
     return gathered;
   }
 
-  private void submit() {
+  private void writeGathered() {
     if (gathered.isReadable()) {
       ChannelFuture unused = channel.write(takeGathered(), channel.voidPromise());
     }
   }
 
-  /** The buffer is taken first, because a write may call back and gather further bytes. */
+  /** Detaches the gathered bytes. This must precede the write, whose callbacks may gather more. */
   private ByteBuf takeGathered() {
     ByteBuf taken = gathered;
     gathered = Unpooled.EMPTY_BUFFER;
@@ -135,7 +140,7 @@ public final class MessageChannel {
 
   /** Sends everything that was written, and then closes only the sending direction. */
   public void shutdownOutput() {
-    submit();
+    writeGathered();
     finishOutput(
         channel,
         () -> {
@@ -235,6 +240,6 @@ public final class MessageChannel {
   public static String describe(Throwable failure) {
     String text =
         Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName());
-    return text.substring(0, Math.min(text.length(), MAX_DESCRIPTION));
+    return text.substring(0, Math.min(text.length(), MAX_DESCRIPTION_LENGTH));
   }
 }

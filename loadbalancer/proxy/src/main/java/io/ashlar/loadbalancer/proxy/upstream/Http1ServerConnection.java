@@ -57,7 +57,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
 
   private boolean isOutputEnded;
 
-  /** Set by the pool. */
+  /** When the connection became idle, in nanoseconds. Set by the pool. */
   long idleSince;
 
   Http1ServerConnection(ServerPool pool, MessageChannel channel) {
@@ -175,6 +175,7 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
   }
 
   private boolean readHead(Requester current) throws MalformedMessageException {
+    // Fail early unless the input begins with the H of "HTTP/" or with an empty line.
     if (input.isReadable() && "H\r\n".indexOf(input.getByte(input.readerIndex())) < 0) {
       throw new MalformedMessageException(
           502, "not an HTTP/1.1 response; check the options protocol and tls");
@@ -222,7 +223,8 @@ final class Http1ServerConnection extends ChannelInboundHandlerAdapter implement
       requester = null;
       response = null;
       body = null;
-      // First, because the client's next request may follow immediately.
+      // Release the connection before ending the response, because the client's next request may
+      // follow immediately and could reuse it.
       if (!isReusable || closesAfterResponse) {
         channel.close();
       } else {

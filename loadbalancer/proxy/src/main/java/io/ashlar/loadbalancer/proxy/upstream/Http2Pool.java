@@ -16,11 +16,14 @@ import java.util.function.Consumer;
  * of its own. Confined to the event loop.
  */
 final class Http2Pool {
-  /** Servers limit their connections too: nginx, for example, to 512 for each worker. */
-  private static final int MAX_UNSHARED = 32;
+  /**
+   * Limits the connections that carry a single request, because servers accept only so many: nginx,
+   * for example, 512 for each worker.
+   */
+  private static final int MAX_DEDICATED_CONNECTIONS = 32;
 
   private final Connector connector;
-  private final List<Channel> unshared = new ArrayList<>();
+  private final List<Channel> dedicated = new ArrayList<>();
   private final List<Http2ServerConnection> connections = new ArrayList<>();
   private final Deque<Requester> waiting = new ArrayDeque<>();
   private boolean isConnecting;
@@ -44,20 +47,21 @@ final class Http2Pool {
 
   private void begin(Http2ServerConnection shared, Requester requester, boolean isReused) {
     if (!shared.tryBeginShared(requester, isReused)) {
-      openUnshared(requester);
+      openDedicated(requester);
     }
   }
 
-  private void openUnshared(Requester requester) {
-    unshared.removeIf(channel -> !channel.isOpen());
-    if (unshared.size() >= MAX_UNSHARED) {
+  private void openDedicated(Requester requester) {
+    dedicated.removeIf(channel -> !channel.isOpen());
+    if (dedicated.size() >= MAX_DEDICATED_CONNECTIONS) {
       requester.onFailure(
           Cause.CLIENT_CONNECTION_LIMIT,
           "too many requests with trailers or unusual headers need a connection of their own");
       return;
     }
-    ChannelFuture opening = open(own -> own.beginAlone(requester), requester::onFailure);
-    unshared.add(opening.channel());
+    ChannelFuture opening =
+        open(connection -> connection.beginAlone(requester), requester::onFailure);
+    dedicated.add(opening.channel());
     requester.onConnecting(() -> Connector.cancel(opening));
   }
 

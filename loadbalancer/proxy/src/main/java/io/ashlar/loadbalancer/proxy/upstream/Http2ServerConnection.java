@@ -44,7 +44,7 @@ final class Http2ServerConnection extends Http2Link {
   /** A stream's window bounds the bytes that wait in the proxy for a slow client. */
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
 
-  /** After this time, a connection is in doubt even if its requests have no timeout. */
+  /** After this time, a connection is suspect even if its requests have no timeout. */
   private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long PING_TIMEOUT_SECONDS = 20;
@@ -61,7 +61,7 @@ final class Http2ServerConnection extends Http2Link {
 
   private long silentSince;
 
-  /** Not null while the connection is in doubt. */
+  /** The timeout of the pending ping; non-null while the connection is suspect. */
   private @Nullable Future<?> pingTimer;
 
   /** Fails the connection if the server sends no settings; null after they have arrived. */
@@ -96,7 +96,7 @@ final class Http2ServerConnection extends Http2Link {
     super.handlerAdded(added);
   }
 
-  /** Returns whether the handshake was still in progress. */
+  /** Cancels the handshake timeout. Returns whether the handshake was still in progress. */
   private boolean endHandshake() {
     Future<?> timer = handshakeTimer;
     handshakeTimer = null;
@@ -111,7 +111,7 @@ final class Http2ServerConnection extends Http2Link {
     return new ResponseFrames();
   }
 
-  /** Returns whether another stream may be opened, not counting expired resets, which it drops. */
+  /** Returns whether another stream may be opened. First drops the resets that have expired. */
   boolean hasCapacity() {
     if (!isUsable()) {
       return false;
@@ -167,7 +167,7 @@ final class Http2ServerConnection extends Http2Link {
       return;
     }
     int id = connection().local().incrementAndGetNextStreamId();
-    isRetired |= id > Integer.MAX_VALUE - 4; // Stream ids are never reused.
+    isRetired |= id > Integer.MAX_VALUE - 4; // Ids are never reused, and are about to run out.
     Stream stream;
     try {
       stream = new Stream(connection().local().createStream(id, false), requester);
@@ -207,12 +207,12 @@ final class Http2ServerConnection extends Http2Link {
     if (connection().numActiveStreams() == 0 && idleBefore - idleSince >= 0) {
       shutDown();
     } else if (isSilent && resources.coarseNanos() - silentSince > MAX_SILENCE_NANOS) {
-      doubt();
+      suspendUntilPingAck();
     }
   }
 
   /** Stops giving requests to this connection until it has answered a ping. */
-  private void doubt() {
+  private void suspendUntilPingAck() {
     if (pingTimer != null) {
       return;
     } else if (!tolerance.tryPing()) {
@@ -240,7 +240,10 @@ final class Http2ServerConnection extends Http2Link {
     super.channelRead(ctx, message);
   }
 
-  /** Netty would answer each frame that was on its way to a cancelled stream with another reset. */
+  /**
+   * Ignores errors of closed streams. Netty would otherwise send another reset for each frame that
+   * was in transit when the stream was cancelled.
+   */
   @Override
   protected void onStreamError(
       ChannelHandlerContext ctx,
@@ -358,8 +361,8 @@ final class Http2ServerConnection extends Http2Link {
     @Override
     public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long code) {
       if (code != Http2Error.NO_ERROR.code()) {
-        tolerance.onReset(
-            resources.coarseNanos()); // Netty also limits the resets that it is made to send.
+        // A Netty server also limits the number of resets that a client causes it to send.
+        tolerance.onReset(resources.coarseNanos());
       }
       if (flow(streamId) instanceof Stream stream && !stream.isInputEnded()) {
         stream.fail(
@@ -397,7 +400,7 @@ final class Http2ServerConnection extends Http2Link {
         }
         ResponseHead head = Http2Fields.response(block, lines());
         if (head.isInterim()) {
-          if (current.acceptsResponse()) { // Headers have no flow control, and these are optional.
+          if (current.acceptsResponse()) { // Otherwise drop it: headers have no flow control.
             current.onInterim(head);
           }
         } else {
@@ -527,8 +530,9 @@ final class Http2ServerConnection extends Http2Link {
     public void abort() {
       requester = null;
       sendReset(Http2Error.CANCEL);
+      // Nothing has arrived since an earlier check interval, so the connection may be dead.
       if (isSilent && resources.coarseNanos() != silentSince) {
-        doubt();
+        suspendUntilPingAck();
       }
     }
   }

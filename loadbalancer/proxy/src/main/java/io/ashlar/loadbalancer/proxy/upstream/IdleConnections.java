@@ -21,30 +21,31 @@ import org.jspecify.annotations.Nullable;
  * connection after its response without an announcement. It cannot foresee that a server is
  * stopped.
  *
- * <p>The oldest connection shows for how long the server keeps one. POST requests leave it idle
- * until that is known, and then use the others again.
+ * <p>The idle time of the oldest connection proves how long the server keeps idle connections open.
+ * POST requests open new connections until that time is long enough, and then reuse idle ones
+ * again.
  */
 final class IdleConnections {
 
-  /** The clock stands still between two checks of the event loop. */
-  private static final long MARGIN_NANOS =
+  /** A safety margin, because the clock only advances at the event loop's periodic checks. */
+  private static final long CLOCK_MARGIN_NANOS =
       TimeUnit.MILLISECONDS.toNanos(2 * LoopResources.CHECK_MILLIS);
 
   private final LongSupplier clock;
-  private final AtomicInteger total;
+  private final AtomicInteger totalIdleCount;
 
   /** In the order in which they became idle. */
-  private final Deque<Http1ServerConnection> waiting = new ArrayDeque<>();
+  private final Deque<Http1ServerConnection> idle = new ArrayDeque<>();
 
   /** The time for which the server is known to keep an idle connection. */
-  private long keptNanos;
+  private long provenKeepAliveNanos;
 
-  /** When the server last closed a connection within that time. */
-  private long surpriseNanos;
+  /** When the server last closed a connection sooner than {@link #provenKeepAliveNanos}. */
+  private long lastEarlyCloseNanos;
 
   /**
-   * New connections that were opened although others than the oldest were idle. As many of those
-   * are closed.
+   * The number of connections that were opened although more than one was idle. The same number of
+   * idle connections is closed later, so that the pool does not keep growing.
    */
   private int surplus;
 
@@ -52,38 +53,38 @@ final class IdleConnections {
    * Creates an empty set.
    *
    * @param clock returns the time of the last check of the event loop
-   * @param total counts the idle connections to all servers
+   * @param totalIdleCount counts the idle connections to all servers
    */
-  IdleConnections(LongSupplier clock, AtomicInteger total) {
-    this.total = total;
+  IdleConnections(LongSupplier clock, AtomicInteger totalIdleCount) {
+    this.totalIdleCount = totalIdleCount;
     this.clock = clock;
-    this.surpriseNanos = clock.getAsLong();
+    this.lastEarlyCloseNanos = clock.getAsLong();
   }
 
   int size() {
-    return waiting.size();
+    return idle.size();
   }
 
   /** Adds a connection. */
   void add(Http1ServerConnection connection) {
-    if (waiting.isEmpty()) {
+    if (idle.isEmpty()) {
       surplus = 0;
     }
-    if (surplus > 0 && waiting.size() > 1) {
+    if (surplus > 0 && idle.size() > 1) {
       surplus--;
-      closeSecond();
+      closeSecondOldest();
     }
     connection.idleSince = clock.getAsLong();
-    waiting.add(connection);
-    total.incrementAndGet();
+    idle.add(connection);
+    totalIdleCount.incrementAndGet();
   }
 
   /** Closes the connection that has been idle for the longest time, except for the oldest. */
-  private void closeSecond() {
-    Http1ServerConnection oldest = waiting.removeFirst();
-    Http1ServerConnection second = waiting.removeFirst();
-    waiting.addFirst(oldest);
-    total.decrementAndGet();
+  private void closeSecondOldest() {
+    Http1ServerConnection oldest = idle.removeFirst();
+    Http1ServerConnection second = idle.removeFirst();
+    idle.addFirst(oldest);
+    totalIdleCount.decrementAndGet();
     second.abort();
   }
 
@@ -92,19 +93,19 @@ final class IdleConnections {
    * connections are skipped: the event loop reports them only after its current events.
    */
   @Nullable Http1ServerConnection take(RequestHead request) {
-    Http1ServerConnection latest = waiting.peekLast();
+    Http1ServerConnection latest = idle.peekLast();
     while (latest != null && !latest.isOpen()) {
       remove(latest);
-      latest = waiting.peekLast();
+      latest = idle.peekLast();
     }
     if (latest == null) {
       return null;
     }
     if (request.isRetryable() || tryProveSafe(latest)) {
-      total.decrementAndGet();
-      return waiting.pollLast();
+      totalIdleCount.decrementAndGet();
+      return idle.pollLast();
     }
-    surplus += waiting.size() > 1 ? 1 : 0;
+    surplus += idle.size() > 1 ? 1 : 0;
     return null;
   }
 
@@ -114,30 +115,30 @@ final class IdleConnections {
    */
   private boolean tryProveSafe(Http1ServerConnection latest) {
     long now = clock.getAsLong();
-    long proven = Math.min(now - waiting.getFirst().idleSince, now - surpriseNanos);
-    keptNanos = Math.max(keptNanos, proven);
-    return now - latest.idleSince + MARGIN_NANOS <= keptNanos;
+    long proven = Math.min(now - idle.getFirst().idleSince, now - lastEarlyCloseNanos);
+    provenKeepAliveNanos = Math.max(provenKeepAliveNanos, proven);
+    return now - latest.idleSince + CLOCK_MARGIN_NANOS <= provenKeepAliveNanos;
   }
 
   /** Removes a connection that the server has closed. */
   void remove(Http1ServerConnection connection) {
-    if (!waiting.remove(connection)) {
+    if (!idle.remove(connection)) {
       return;
     }
-    total.decrementAndGet();
+    totalIdleCount.decrementAndGet();
     long now = clock.getAsLong();
     long idleNanos = now - connection.idleSince;
-    if (idleNanos <= keptNanos) {
-      keptNanos = idleNanos;
-      surpriseNanos = now;
+    if (idleNanos <= provenKeepAliveNanos) {
+      provenKeepAliveNanos = idleNanos;
+      lastEarlyCloseNanos = now;
     }
   }
 
   /** Closes the connections that have been idle since a time, or longer. */
   void closeIdleSince(long time) {
-    while (!waiting.isEmpty() && time - waiting.getFirst().idleSince >= 0) {
-      total.decrementAndGet();
-      waiting.removeFirst().abort();
+    while (!idle.isEmpty() && time - idle.getFirst().idleSince >= 0) {
+      totalIdleCount.decrementAndGet();
+      idle.removeFirst().abort();
     }
   }
 }

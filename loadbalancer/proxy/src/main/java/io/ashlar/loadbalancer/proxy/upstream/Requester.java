@@ -27,8 +27,8 @@ public interface Requester {
   boolean isDone();
 
   /**
-   * Reports that the request waits for a connection. If it ends first, it runs the action, so that
-   * nothing keeps its memory.
+   * Reports that the request waits for a connection. If the requester ends before it gets one, it
+   * must run {@code cancel}, so that the pool releases its reference to the request.
    */
   default void onConnecting(Runnable cancel) {}
 

@@ -19,8 +19,8 @@ final class ServerTolerance {
   static final int SAFE_HEADER_BYTES = 8 << 10;
 
   /**
-   * Netty allows 200 resets in 30 seconds. Each open stream may become one, so this limits their
-   * sum.
+   * Netty allows 200 resets in 30 seconds. Any open stream may still be reset, so this limits the
+   * sum of recent resets and open streams.
    */
   private static final int MAX_RESETS = 128;
 
@@ -58,13 +58,17 @@ final class ServerTolerance {
   }
 
   /**
-   * Counts a frame with one byte. At the limit, only the streams that have sent many of them fail.
+   * Counts a frame with a single byte of data, and returns whether it may be sent. Once the
+   * connection has reached its limit, only streams that have sent many such frames are refused.
    */
-  boolean tryTinyFrame(int ofStream) {
-    return ++tinyFrames < MAX_TINY_FRAMES || ofStream < MAX_TINY_FRAMES / MAX_RESETS;
+  boolean tryTinyFrame(int tinyFramesOfStream) {
+    return ++tinyFrames < MAX_TINY_FRAMES || tinyFramesOfStream < MAX_TINY_FRAMES / MAX_RESETS;
   }
 
-  /** gRPC counts pings as abuse unless it has sent headers or data in between. */
+  /**
+   * Returns whether a ping may be sent now, and records it. A gRPC server treats two pings as abuse
+   * unless it has sent headers or data in between.
+   */
   boolean tryPing() {
     boolean allowed = mayPing;
     mayPing = false;
@@ -76,8 +80,8 @@ final class ServerTolerance {
   }
 
   /**
-   * gRPC-Java decodes fields whose names end in {@code -bin} within HPACK, where any error is
-   * fatal.
+   * Returns whether a binary field is not valid Base64. gRPC-Java decodes fields whose names end in
+   * {@code -bin} within HPACK, where any error is fatal.
    */
   static boolean hasInvalidBinaryField(Http2Headers block) {
     try {
