@@ -86,45 +86,52 @@ public final class BTreeMetrics implements MeterBinder {
     meters.gauge("retained", "bytes", "Old versions of pages", BTreeStats::oldVersionBytes);
     meters.gauge("log", "bytes", "Commits since the last checkpoint", BTreeStats::logBytes);
     meters.gauge("writable", null, "0 after a failed fsync", stats -> stats.isWritable() ? 1 : 0);
-    // Meters that a successor has replaced are equal to its own, so they are compared by identity.
-    store.onClose(
-        () -> registry.getMeters().stream().filter(meters.own::contains).forEach(registry::remove));
+    // A later store with the same name may have replaced these meters with equal ones, which must
+    // stay. The meters are therefore compared by identity.
+    store.onClose(() ->
+        registry.getMeters().stream()
+            .filter(meters.registered::contains)
+            .forEach(registry::remove));
   }
 
   /** The meters in one registry. */
   private final class Meters {
     final MeterRegistry registry;
-    final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+    final Set<Meter> registered = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean hasWarned;
 
     Meters(MeterRegistry registry) {
       this.registry = registry;
     }
 
-    void counter(String noun, String description, ToDoubleFunction<BTreeStats> value) {
-      own.add(
-          FunctionCounter.builder(claim(noun), store, open -> value.applyAsDouble(open.stats()))
+    void counter(String suffix, String description, ToDoubleFunction<BTreeStats> value) {
+      registered.add(
+          FunctionCounter.builder(
+                  claimName(suffix), store, open -> value.applyAsDouble(open.stats()))
               .description(description)
               .tags(tags)
               .register(registry));
     }
 
     void gauge(
-        String noun,
+        String suffix,
         @Nullable String unit,
         String description,
         ToDoubleFunction<BTreeStats> value) {
-      own.add(
-          Gauge.builder(claim(noun), store, open -> value.applyAsDouble(open.stats()))
+      registered.add(
+          Gauge.builder(claimName(suffix), store, open -> value.applyAsDouble(open.stats()))
               .description(description)
               .baseUnit(unit)
               .tags(tags)
               .register(registry));
     }
 
-    /** Removes a predecessor's meter, which Micrometer would otherwise keep. */
-    private String claim(String noun) {
-      String name = "ashlar.btree." + noun;
+    /**
+     * Returns a meter's full name, after removing any meter with that name and the same tags.
+     * Micrometer would otherwise keep the old meter and ignore the new one.
+     */
+    private String claimName(String suffix) {
+      String name = "ashlar.btree." + suffix;
       Meter predecessor =
           registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
       if (predecessor != null && !hasWarned) {

@@ -185,6 +185,7 @@ public final class BTreeOptionsBuilder {
   }
 
   private static void startCheckpointThread(Runnable checkpoint) {
+    // The default thread group and stack size, but without the committer's thread-local values.
     Thread thread = new Thread(null, checkpoint, "ashlar-btree-checkpoint", 0, false);
     thread.setDaemon(true);
     thread.start();

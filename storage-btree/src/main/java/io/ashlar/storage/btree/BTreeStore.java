@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * IllegalStateException}.
  */
 public final class BTreeStore implements AutoCloseable {
+  /** The number of conflicts after which a transaction's function runs exclusively. */
   private static final int OPTIMISTIC_ATTEMPTS = 3;
 
   private final Path directory;

@@ -26,6 +26,8 @@ public final class Cursor<K, V> {
   private final KeyRange range;
   private final EntryCursor entries;
   private boolean ascending;
+
+  /** Set before each move and cleared after it, so that it stays set if the move throws. */
   private boolean failed;
 
   Cursor(ReadState state, KeySpace<K, V> space, KeyRange range) {
@@ -89,7 +91,7 @@ public final class Cursor<K, V> {
   public void next() {
     requireEntry();
     if (!ascending) {
-      seekUp(Keys.successor(entries.key(0)));
+      seekUp(Keys.successor(entries.key(/* skipped= */ 0)));
       return;
     }
     failed = true;
@@ -105,7 +107,7 @@ public final class Cursor<K, V> {
   public void prev() {
     requireEntry();
     if (ascending) {
-      seekDown(entries.key(0));
+      seekDown(entries.key(/* skipped= */ 0));
       return;
     }
     failed = true;
@@ -172,7 +174,10 @@ public final class Cursor<K, V> {
     }
   }
 
-  /** Moves only when the next entry is requested, so that it sees the writes of a loop's body. */
+  /**
+   * Returns an iterator that moves this cursor only when the next entry is requested, so that it
+   * sees the writes of a loop's body.
+   */
   Iterator<Map.Entry<K, V>> iterator(ScanOrder order) {
     if (order == ScanOrder.ASCENDING) {
       seekToFirst();

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pass of compaction over all leaves, in steps that are small commits. A step copies adjacent
- * leaves of one parent. It continues at a key, so other commits can run between the steps.
+ * leaves of one parent. The pass remembers its position as a key rather than a page, so other
+ * commits can run between the steps.
  */
 public final class CompactionPass {
   /** The maximum number of leaves that a step copies. */
@@ -44,7 +45,9 @@ public final class CompactionPass {
     return Arrays.equals(position, Keys.MAX);
   }
 
-  /** Continues after the last step. Until then a step that has failed can be repeated. */
+  /**
+   * Moves past the leaves of the last step. Until this is called, a failed step can be repeated.
+   */
   public void advance() {
     position = nextPosition;
   }

@@ -5,10 +5,10 @@ public interface EntryCursor {
   /** Returns whether the cursor is at an entry. */
   boolean isValid();
 
-  /** Moves to the first entry at or above a key, which is not below the range. */
+  /** Moves to the first entry at or above a key. The key must not be below the range. */
   void seek(byte[] key);
 
-  /** Moves to the last entry below a key, which is not above the range. */
+  /** Moves to the last entry below a key. The key must not be above the range. */
   void seekBelow(byte[] key);
 
   /** Moves from an entry to the next one, after {@link #seek}. */
@@ -17,13 +17,16 @@ public interface EntryCursor {
   /** Moves from an entry to the previous one, after {@link #seekBelow}. */
   void previous();
 
-  /** Returns a copy of the key without its first bytes. */
+  /** Returns a copy of the key without its first {@code skipped} bytes. */
   byte[] key(int skipped);
 
   /** Returns a copy of the value. */
   byte[] value();
 
-  /** Copies the key without its first bytes if it fits, and returns that length. */
+  /**
+   * Copies the key without its first {@code skipped} bytes, if it fits into the target. Returns the
+   * length of the shortened key in either case.
+   */
   default int copyKey(int skipped, byte[] target) {
     return copy(key(skipped), target);
   }

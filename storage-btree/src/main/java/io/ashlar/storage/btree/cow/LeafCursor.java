@@ -30,7 +30,10 @@ public final class LeafCursor implements EntryCursor {
   private byte[] leaf = Keys.MIN;
   private int index = -1;
 
-  /** The indexes of the leaf's entries in the range, so that a step compares no keys. */
+  /**
+   * The leaf's entries from {@code start} up to, but not including, {@code end} are in the range. A
+   * step within the leaf therefore compares no keys.
+   */
   private int start;
 
   private int end;

@@ -84,7 +84,8 @@ public final class PageBuilder {
   }
 
   /**
-   * Returns the number of replaced pages that will never be written, unless a reader keeps them.
+   * Returns how many replaced pages are dirty. They will never be written to the file, unless a
+   * reader retains a version that contains them.
    */
   public int replacedDirtyPages() {
     int count = 0;
@@ -143,7 +144,8 @@ public final class PageBuilder {
   }
 
   /**
-   * Packs the cells of a page that has shrunk. If they fill under a third, the parent merges it.
+   * Packs the cells of a page that has shrunk. If they fill less than a third of a page, the new
+   * page is marked as underfull, and is merged with a sibling when its parent is rebuilt.
    */
   List<Cell> packShrunk(int level, byte[] lowerBound, List<Cell> cells) {
     List<Cell> parents = pack(level, lowerBound, cells, Packing.EVEN);
@@ -157,7 +159,10 @@ public final class PageBuilder {
     return cellBytes < pager.file().pageBytes() / 3;
   }
 
-  /** Replaces a leaf with an edited copy. If that has shrunk too far, the parent merges it. */
+  /**
+   * Replaces a leaf with an edited copy. If the copy has shrunk to less than a third of a page, it
+   * is marked as underfull, like a page from {@link #packShrunk}.
+   */
   Page replaceLeaf(Page page, byte[] edited) {
     retire(page);
     Page copy = create(PageLayout.count(edited), edited);

@@ -19,7 +19,7 @@ public final class PageShapes {
   private final Pager pager;
   private final KeyRange range;
   private final Function<byte[], String> labels;
-  private int nodes;
+  private int lastId;
 
   private PageShapes(Pager pager, byte[] prefix, Function<byte[], String> labels) {
     this.pager = pager;
@@ -56,7 +56,8 @@ public final class PageShapes {
           IntStream.range(PageTree.ceiling(leaf, range.from()), PageTree.ceiling(leaf, range.to()))
               .mapToObj(i -> labels.apply(PageLayout.key(leaf, i, range.from().length)))
               .toList();
-      return new NodeShape(++nodes, true, keys, List.of(), 0, capacity(leaf));
+      return new NodeShape(
+          ++lastId, /* leaf= */ true, keys, List.of(), /* next= */ 0, capacity(leaf));
     }
     List<NodeShape> children = new ArrayList<>();
     for (int i = branch.indexOf(range.from()); i <= branch.indexOf(range.to()); i++) {
@@ -68,9 +69,11 @@ public final class PageShapes {
     // Stored separators are truncated, so a codec cannot decode them. The first key stands in.
     List<String> keys = children.stream().skip(1).map(PageShapes::firstKey).toList();
     if (children.isEmpty()) {
-      return new NodeShape(++nodes, true, keys, children, 0, 1);
+      return new NodeShape(
+          ++lastId, /* leaf= */ true, keys, children, /* next= */ 0, /* capacity= */ 1);
     }
-    return new NodeShape(++nodes, false, keys, children, 0, capacity(branch.separators()));
+    return new NodeShape(
+        ++lastId, /* leaf= */ false, keys, children, /* next= */ 0, capacity(branch.separators()));
   }
 
   private static String firstKey(NodeShape node) {

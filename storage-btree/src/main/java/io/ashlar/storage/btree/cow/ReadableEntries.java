@@ -63,7 +63,7 @@ public final class ReadableEntries {
     entries.accept(Cell.of(entry.key(), value));
   }
 
-  /** Formats a key, or a separator that can end anywhere. */
+  /** Formats a key or a separator. A separator may be truncated, even within the tree's name. */
   private static String describe(byte[] key) {
     if (key.length == 0 || Arrays.equals(key, Keys.MAX)) {
       return key.length == 0 ? "the start" : "the end";

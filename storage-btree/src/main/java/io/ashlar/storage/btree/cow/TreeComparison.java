@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * changes and on the tree's height, not on the size of the range.
  */
 public final class TreeComparison {
+  /** The level assigned to a single entry. Leaves are on level 0, so entries are below that. */
   private static final int ENTRY_LEVEL = -1;
 
   /** A subtree whose root is on some level, or a single entry. */

@@ -21,12 +21,15 @@ public final class TreeEditor {
   private final PageBuilder builder;
   private final Pager pager;
 
-  /** The chunks of large values that were overwritten or deleted. */
+  /** The {@linkplain Overflow chunks} of large values that were overwritten or deleted. */
   private final List<KeyRange> obsoleteChunks = new ArrayList<>();
 
   private final DeletionSurvey survey;
 
-  /** Whether the leaves that are being deleted can point to chunks. If not, they are not read. */
+  /**
+   * Whether the leaves that are being deleted can point to chunks. If they cannot, those leaves are
+   * dropped without being read.
+   */
   private boolean mayHaveChunks;
 
   private Page root;

@@ -62,9 +62,13 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   final CountedTree tree;
   private final @Nullable Comparator<? super K> comparator;
   private final boolean compact;
-  private final RangeView<K, V> all = new RangeView<>(this, null, null, 1);
+  private final RangeView<K, V> all =
+      new RangeView<>(this, /* low= */ null, /* high= */ null, /* step= */ 1);
 
-  /** In natural order, chosen again for each first key. */
+  /**
+   * The order of the keys. With natural ordering, it is chosen from the class of the first key
+   * whenever the map is filled from empty, because only some classes have key prefixes.
+   */
   private KeyOrder order;
 
   /** Creates an empty map with natural ordering and default properties. */
@@ -172,7 +176,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
       node = inner.children[order.childFor(inner, key, prefix)];
     }
     if (node.size == 0) {
-      order.compare(key, key);
+      order.compare(key, key); // Throws if the comparator rejects the key.
     }
     return (EntryLeaf) node;
   }
@@ -184,7 +188,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
    * @return the key's rank if it is in the map, 0 for the first key
    */
   public int rank(K key) {
-    return rank(key, false);
+    return rank(key, /* orEqual= */ false);
   }
 
   int rank(K key, boolean orEqual) {
@@ -245,7 +249,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
 
   /** Prepares an empty tree for its first key. */
   private void begin(K key) {
-    order.compare(key, key);
+    order.compare(key, key); // Throws if the comparator rejects the key.
     if (comparator == null) {
       NaturalPrefixes prefixes = compact ? null : NaturalPrefixes.of(key.getClass());
       order = prefixes == null ? KeyOrder.NATURAL : KeyOrder.prefixed(prefixes);
@@ -296,7 +300,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   @SuppressWarnings("unchecked")
   public @Nullable V remove(@Nullable Object key) {
     if (tree.size == 0) {
-      order.compare(key, key);
+      order.compare(key, key); // Throws if the comparator rejects the key.
       return null;
     }
     V old = (V) remove(tree.root, key, order.prefix(key));
@@ -397,23 +401,23 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     if (!(fillFactor >= 0.5 && fillFactor <= 1)) {
       throw new IllegalArgumentException("fillFactor=" + fillFactor + ", must be 0.5 to 1");
     }
-    int most = (int) Math.ceil(tree.limits.leafCapacity() * fillFactor);
+    int entriesPerLeaf = (int) Math.ceil(tree.limits.leafCapacity() * fillFactor);
     Iterator<? extends Map.Entry<? extends K, ? extends V>> entries = sorted.iterator();
     List<Node> leaves = new ArrayList<>();
     EntryLeaf last = null;
     while (entries.hasNext()) {
-      EntryLeaf leaf = new EntryLeaf(tree.newId(), false);
-      leaf.take(entries, most);
+      EntryLeaf leaf = new EntryLeaf(tree.newId(), /* hasPrefixes= */ false);
+      leaf.take(entries, entriesPerLeaf);
       if (last == null) {
         begin(keyAt(leaf, 0));
       } else {
         leaf.linkAfter(last);
       }
       order.addPrefixes(leaf);
-      int wrong = order.firstOutOfOrder(last, leaf);
-      if (wrong < leaf.size) {
+      int firstUnsorted = order.firstOutOfOrder(last, leaf);
+      if (firstUnsorted < leaf.size) {
         throw new IllegalArgumentException(
-            "key is not greater than the previous key: " + leaf.key(wrong));
+            "key is not greater than the previous key: " + leaf.key(firstUnsorted));
       }
       leaves.add(leaf);
       last = leaf;
@@ -425,6 +429,11 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
 
   // Navigation
 
+  /**
+   * Returns the nearest entry above a key if the direction is 1, or below it if the direction is
+   * -1. If {@code inclusive} is true, the entry of the key itself counts. Returns null if there is
+   * no such entry.
+   */
   Map.@Nullable Entry<K, V> nearest(K key, int direction, boolean inclusive) {
     long prefix = order.prefix(key);
     Leaf leaf = leafFor(key, prefix);
@@ -445,6 +454,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
     return leaf == null ? null : snapshot((EntryLeaf) leaf, index);
   }
 
+  /** Returns the last entry for the direction 1 and the first for -1, or null if there is none. */
   Map.@Nullable Entry<K, V> outermost(int direction) {
     if (tree.size == 0) {
       return null;
@@ -466,32 +476,32 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
 
   @Override
   public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-    return nearest(key, -1, false);
+    return nearest(key, /* direction= */ -1, /* inclusive= */ false);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> floorEntry(K key) {
-    return nearest(key, -1, true);
+    return nearest(key, /* direction= */ -1, /* inclusive= */ true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-    return nearest(key, 1, true);
+    return nearest(key, /* direction= */ 1, /* inclusive= */ true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> higherEntry(K key) {
-    return nearest(key, 1, false);
+    return nearest(key, /* direction= */ 1, /* inclusive= */ false);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> firstEntry() {
-    return outermost(-1);
+    return outermost(/* direction= */ -1);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> lastEntry() {
-    return outermost(1);
+    return outermost(/* direction= */ 1);
   }
 
   @Override

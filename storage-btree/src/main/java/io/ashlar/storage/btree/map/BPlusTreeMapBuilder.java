@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * nodes.
  */
 public final class BPlusTreeMapBuilder {
-  private static final int LARGEST = 4_096;
+  private static final int MAX_NODE_SIZE = 4_096;
 
   private int order = 128;
   private int leafCapacity = 64;
@@ -53,10 +53,10 @@ public final class BPlusTreeMapBuilder {
     return this;
   }
 
-  private static int checked(String name, int value, int least) {
-    if (value < least || value > LARGEST) {
+  private static int checked(String name, int value, int min) {
+    if (value < min || value > MAX_NODE_SIZE) {
       throw new IllegalArgumentException(
-          name + "=" + value + ", must be " + least + " to " + LARGEST);
+          name + "=" + value + ", must be " + min + " to " + MAX_NODE_SIZE);
     }
     return value;
   }

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Above 0, a checkpoint starts in the background.
- *   <li>Between 0 and 1, each commit waits briefly for it, and longer as the backlog grows. Many
- *       short delays take the place of one long stall.
+ *   <li>Between 0 and 1, each commit waits briefly for that checkpoint, and longer as the backlog
+ *       grows. Many short delays take the place of one long stall.
  *   <li>At 1, the committer takes a checkpoint itself. This bounds the memory and the log even if
  *       the executor does nothing, and reports a persistent failure to a caller.
  * </ul>
@@ -81,8 +81,8 @@ final class CheckpointScheduler {
   }
 
   /**
-   * Takes a checkpoint in the calling thread if commits have outrun the checkpoints, and the
-   * running one does not suffice. All commits wait meanwhile.
+   * Takes a checkpoint in the calling thread if commits have outrun the checkpoints, and a
+   * checkpoint is still due after the running one has ended. All commits wait meanwhile.
    */
   void checkpointHereIfOverdue() {
     if (backlog() >= 1) {
@@ -95,8 +95,9 @@ final class CheckpointScheduler {
   }
 
   /**
-   * Takes a checkpoint if a condition holds after the running one has ended. It never waits for
-   * that one under the commit lock, which would stop all commits.
+   * Takes a checkpoint if a condition holds after the running one has ended. This method never
+   * waits for the running checkpoint while it holds the commit lock, because that would stop all
+   * commits.
    */
   void checkpointWhenIdle(BooleanSupplier isNeeded) {
     AtomicBoolean wasOvertaken = new AtomicBoolean();

@@ -38,6 +38,8 @@ final class Checkpoints {
 
   private final Pager pager;
   private final Versions versions;
+
+  /** The memory of dirty pages above which commits {@linkplain #spill spill} their new pages. */
   private final long spillBytes;
 
   /** Serializes checkpoints and spills. A thread that also needs the commit lock takes it first. */
@@ -52,6 +54,7 @@ final class Checkpoints {
   @GuardedBy("lock")
   private long lastSyncPosition;
 
+  /** The version of the last checkpoint, which stays retained until the next checkpoint. */
   @GuardedBy("lock")
   private Version durable;
 

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * interrupts, as the store's I/O does.
  */
 final class CommitLock {
+  /** How long {@link #yieldToWaiters} pauses, so that a waiting thread can take the lock. */
   private static final long HAND_OVER_NANOS = 200_000;
+
   private static final int MAX_SPINS = 256;
 
   /** Exposes the owner. */
@@ -90,15 +92,20 @@ final class CommitLock {
     }
   }
 
-  /** The lock is unfair, so a loop that takes it again immediately would starve other threads. */
+  /**
+   * Pauses briefly if other threads are waiting. The lock is unfair, so a loop that takes it again
+   * immediately would otherwise starve them.
+   */
   void yieldToWaiters() {
     if (lock.hasQueuedThreads()) {
       boolean interrupted = false;
       long end = System.nanoTime() + HAND_OVER_NANOS;
       // An interrupted thread does not park. Even a cleared interrupt ends the next park at once.
-      for (long left = HAND_OVER_NANOS; left > 0; left = end - System.nanoTime()) {
+      for (long remainingNanos = HAND_OVER_NANOS;
+          remainingNanos > 0;
+          remainingNanos = end - System.nanoTime()) {
         interrupted |= Thread.interrupted();
-        LockSupport.parkNanos(left);
+        LockSupport.parkNanos(remainingNanos);
       }
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -222,8 +222,9 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Fsyncs earlier buffered commits on behalf of a durable commit that changes nothing. Its caller
-   * relies on the state that it has seen, so that state must be durable too.
+   * Fsyncs earlier buffered commits on behalf of a durable commit that changes nothing. The
+   * transaction's caller relies on the state that the transaction has read, so that state must be
+   * durable too.
    */
   void syncEarlierCommits(Durability durability) {
     if (durability == Durability.SYNC && bufferedPosition != 0) {
@@ -392,20 +393,24 @@ public final class Engine implements AutoCloseable {
     scheduler.checkpointWhenIdle(() -> true);
   }
 
+  /**
+   * Takes a checkpoint if a condition holds under the commit lock. In that case the checkpoint
+   * releases the lock, as soon as commits may continue.
+   */
   private void checkpointIf(BooleanSupplier isNeeded) {
     commitLock.lock();
-    boolean isHandedOver = false;
+    boolean takesCheckpoint = false;
     try {
       requireWritable();
       requireFiles();
       versions.reclaim();
-      isHandedOver = isNeeded.getAsBoolean();
+      takesCheckpoint = isNeeded.getAsBoolean();
     } finally {
-      if (!isHandedOver) {
+      if (!takesCheckpoint) {
         commitLock.unlock();
       }
     }
-    if (isHandedOver) {
+    if (takesCheckpoint) {
       checkpoints.take(log, commitLock::unlock);
     }
   }

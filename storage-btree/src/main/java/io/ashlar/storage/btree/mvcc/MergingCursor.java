@@ -25,13 +25,14 @@ final class MergingCursor implements EntryCursor {
   private byte @Nullable [] baseKey;
   private byte @Nullable [] key;
 
-  /** The current entry, if it is the transaction's own. */
-  private @Nullable Cell own;
+  /** The current entry if the transaction wrote it, or null if it comes from the snapshot. */
+  private @Nullable Cell ownWrite;
 
   /**
    * Creates a cursor without a position.
    *
-   * @param scanned gets the keys that each move has passed, including the gaps between entries
+   * @param scanned receives the key range that each move has passed, including the gaps between
+   *     entries
    */
   MergingCursor(PageTree tree, KeyRange range, WriteSet writes, Consumer<KeyRange> scanned) {
     this.base = new LeafCursor(tree, range);
@@ -62,19 +63,19 @@ final class MergingCursor implements EntryCursor {
     while (true) {
       skipBaseBelow(from);
       Cell written = inRange(writes.entries.ceilingEntry(from));
-      own =
+      ownWrite =
           written == null || (baseKey != null && Keys.isBelow(baseKey, written.key()))
               ? null
               : written;
-      if (own == null || !own.isDeletion()) {
+      if (ownWrite == null || !ownWrite.isDeletion()) {
         break;
       }
-      writes.vacant.add(new KeyRange(from, Keys.successor(own.key())));
-      from = requireNonNull(writes.vacant.find(own.key())).intersection(range).to();
+      writes.vacant.add(new KeyRange(from, Keys.successor(ownWrite.key())));
+      from = requireNonNull(writes.vacant.find(ownWrite.key())).intersection(range).to();
       base.seek(from);
       readBaseKey();
     }
-    key = own != null ? own.key() : baseKey;
+    key = ownWrite != null ? ownWrite.key() : baseKey;
     scanned.accept(new KeyRange(origin, key == null ? range.to() : Keys.successor(key)));
   }
 
@@ -109,19 +110,19 @@ final class MergingCursor implements EntryCursor {
     while (true) {
       skipBaseFrom(below);
       Cell written = inRange(writes.entries.lowerEntry(below));
-      own =
+      ownWrite =
           written == null || (baseKey != null && Keys.isBelow(written.key(), baseKey))
               ? null
               : written;
-      if (own == null || !own.isDeletion()) {
+      if (ownWrite == null || !ownWrite.isDeletion()) {
         break;
       }
-      writes.vacant.add(new KeyRange(own.key(), below));
-      below = requireNonNull(writes.vacant.find(own.key())).intersection(range).from();
+      writes.vacant.add(new KeyRange(ownWrite.key(), below));
+      below = requireNonNull(writes.vacant.find(ownWrite.key())).intersection(range).from();
       base.seekBelow(below);
       readBaseKey();
     }
-    key = own != null ? own.key() : baseKey;
+    key = ownWrite != null ? ownWrite.key() : baseKey;
     scanned.accept(new KeyRange(key == null ? range.from() : key, origin));
   }
 
@@ -155,6 +156,6 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public byte[] value() {
-    return own != null ? own.source().clone() : base.value();
+    return ownWrite != null ? ownWrite.source().clone() : base.value();
   }
 }

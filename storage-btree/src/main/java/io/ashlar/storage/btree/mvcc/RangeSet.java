@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Disjoint ranges of keys. Ranges that overlap or touch are joined. Not thread-safe. */
 final class RangeSet {
-  /** The heap that an element of a set takes beyond its keys. */
+  /** The approximate heap memory of one range or buffered entry, apart from its keys and value. */
   static final int ELEMENT_BYTES = 96;
 
   private final NavigableMap<byte[], KeyRange> ranges = new TreeMap<>(Keys.ORDER);

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 final class RedoLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedoLog.class);
 
-  /** Large, because it is normally a checkpoint that begins the next segment. */
+  /**
+   * The size at which the log begins a new segment by itself. It is large because each checkpoint
+   * begins a new segment anyway.
+   */
   private static final int SEGMENT_BYTES = 1 << 30;
 
   /** A segment's file grows in about this many steps until a checkpoint is due. */
@@ -45,7 +48,10 @@ final class RedoLog implements AutoCloseable {
 
   private final AtomicLong bytes = new AtomicLong();
   private long lastReplayed;
+
+  /** Describes the incomplete record at which the replay ended, or null if there was none. */
   private @Nullable String dropped;
+
   private volatile @Nullable StorageException failure;
 
   /** Opens the log, and passes each commit after a checkpoint to a consumer. */

@@ -63,7 +63,8 @@ public final class StoreFiles {
   /** Writes a version as a new store. It gets its own id, so that no other log is applied to it. */
   static void backup(Version version, Path target) {
     StoreKind.BTREE.requireNoOtherIn(target);
-    try (StoreDirectory directory = StoreDirectory.lock(target, StoreKind.BTREE, true)) {
+    try (StoreDirectory directory =
+        StoreDirectory.lock(target, StoreKind.BTREE, /* create= */ true)) {
       requireNoStore(target);
       int pageBytes = version.tree.pager().file().pageBytes();
       create(
@@ -81,7 +82,10 @@ public final class StoreFiles {
     }
   }
 
-  /** Without the marker, the directory of a failed backup would open as a new, empty store. */
+  /**
+   * Leaves a marker file in the directory of a failed backup, which would otherwise open as a new,
+   * empty store.
+   */
   private static void markAsFailed(Path target, StorageException failure) {
     try {
       Path marker = target.resolve(UNFINISHED_BACKUP);
@@ -113,7 +117,10 @@ public final class StoreFiles {
     }
   }
 
-  /** The file gets its name when it is complete, so a crash leaves a whole store or none. */
+  /**
+   * Writes a data file under a temporary name, and renames it once it is complete. A crash
+   * therefore leaves either a whole store or none.
+   */
   private static void create(
       StoreDirectory directory,
       String name,

@@ -28,7 +28,10 @@ public final class TransactionState implements ReadState {
 
   private boolean closed;
 
-  /** A rejected write. A caller that ignores it must not commit the other writes. */
+  /**
+   * The exception with which a write was rejected, or null. It makes the commit fail, so that a
+   * caller that ignores the exception cannot commit only the other writes.
+   */
   private @Nullable RuntimeException rejection;
 
   /** Begins a transaction at the visible version. */
@@ -48,7 +51,7 @@ public final class TransactionState implements ReadState {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return get(key, this::scanned);
+    return get(key, this::recordRead);
   }
 
   /** Reads a key. The commit validates this read at every isolation level. */
@@ -58,16 +61,16 @@ public final class TransactionState implements ReadState {
 
   private byte @Nullable [] get(byte[] key, Consumer<KeyRange> onRead) {
     PageTree tree = committed();
-    Cell own = writes.entries.get(key);
-    if (own != null || writes.deleted.find(key) != null) {
-      return own == null || own.isDeletion() ? null : own.source().clone();
+    Cell ownWrite = writes.entries.get(key);
+    if (ownWrite != null || writes.deleted.find(key) != null) {
+      return ownWrite == null || ownWrite.isDeletion() ? null : ownWrite.source().clone();
     }
     byte[] value = tree.get(key);
     onRead.accept(KeyRange.of(key));
     return value;
   }
 
-  private void scanned(KeyRange range) {
+  private void recordRead(KeyRange range) {
     if (isolation == Isolation.SERIALIZABLE) {
       reads.add(range);
     }
@@ -100,10 +103,10 @@ public final class TransactionState implements ReadState {
       KeyRange part = deleted.intersection(range);
       count -= part.isEmpty() ? 0 : committed.applyAsLong(part);
     }
-    for (Cell own : writes.within(range)) {
-      count += own.isDeletion() ? 0 : 1;
-      if (writes.deleted.find(own.key()) == null) {
-        count -= committed.applyAsLong(KeyRange.of(own.key()));
+    for (Cell ownWrite : writes.within(range)) {
+      count += ownWrite.isDeletion() ? 0 : 1;
+      if (writes.deleted.find(ownWrite.key()) == null) {
+        count -= committed.applyAsLong(KeyRange.of(ownWrite.key()));
       }
     }
     return count;
@@ -113,27 +116,27 @@ public final class TransactionState implements ReadState {
   public EntryCursor cursor(KeyRange range) {
     PageTree tree = committed();
 
-    return new MergingCursor(tree, range, writes, this::scanned);
+    return new MergingCursor(tree, range, writes, this::recordRead);
   }
 
   /** Sets or deletes an entry. The arrays belong to this transaction from now on. */
   public void write(byte[] key, byte @Nullable [] value) {
     requireOpen();
-    requireFits(key);
+    requireKeyFits(key);
     writes.put(Cell.of(key, value));
-    requireSmall();
+    requireWithinSizeLimit();
   }
 
   /** Deletes the entries of a range. */
   public void delete(KeyRange range) {
     requireOpen();
-    requireFits(range.from());
-    requireFits(range.to());
+    requireKeyFits(range.from());
+    requireKeyFits(range.to());
     writes.delete(range);
-    requireSmall();
+    requireWithinSizeLimit();
   }
 
-  private void requireFits(byte[] key) {
+  private void requireKeyFits(byte[] key) {
     int treePrefixLength = 1 + (key[0] & 0xFF);
     if (key.length > engine.maxKeyBytes()) {
       throw reject(
@@ -146,7 +149,7 @@ public final class TransactionState implements ReadState {
     }
   }
 
-  private void requireSmall() {
+  private void requireWithinSizeLimit() {
     if (writes.bytes() > maxBytes) {
       throw reject(
           new IllegalArgumentException(

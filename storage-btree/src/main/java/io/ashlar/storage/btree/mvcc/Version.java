@@ -15,7 +15,7 @@ final class Version {
   /** The log must be durable up to this position before readers may see this version. */
   final long syncPosition;
 
-  /** Once it has reached 0, it never rises again. */
+  /** The number of holders that retain this version. Once it is 0, it never rises again. */
   final AtomicInteger references = new AtomicInteger(1);
 
   // Guarded by the lock of Versions.

@@ -37,7 +37,10 @@ final class Versions {
   /** Guards the links and the garbage of all versions. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Retained by its committer until it is published, and then as the visible version. */
+  /**
+   * The newest version. Its committer holds a reference to it, which {@link #visible} takes over
+   * when the version is published.
+   */
   private volatile Version latest;
 
   private volatile long garbagePages;
@@ -120,7 +123,10 @@ final class Versions {
     release(before.number < version.number ? before : version);
   }
 
-  /** Processes the garbage of released versions. Readers leave that to the writers. */
+  /**
+   * Processes the garbage of released versions. {@link #release} only queues a version, so that
+   * readers need not do this work.
+   */
   void reclaim() {
     if (released.isEmpty()) {
       return;
@@ -183,8 +189,8 @@ final class Versions {
   }
 
   /**
-   * Returns the error that has left a version half reclaimed, or null. No space map may be written
-   * after one.
+   * Returns the error that has left a version half reclaimed, or null. After such an error, no
+   * space map may be written.
    */
   @Nullable Throwable failure() {
     return failure;

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 
 /**
  * The uncommitted changes of a transaction. They exist only here, so a rollback needs no undo log.
- * The entries are newer than the deleted ranges. Not thread-safe.
+ * Deleting a range removes the buffered entries in it, so an entry within a deleted range was
+ * written later, and takes precedence. Not thread-safe.
  */
 final class WriteSet {
   final NavigableMap<byte[], Cell> entries = new TreeMap<>(Keys.ORDER);

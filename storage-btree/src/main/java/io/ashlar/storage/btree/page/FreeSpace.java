@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // The counts are written under the lock.
 public final class FreeSpace {
+  /** The minimum number of pages by which the file grows. */
   private static final int GROWTH_PAGES = 16;
 
   private final PageFile file;
@@ -24,7 +25,7 @@ public final class FreeSpace {
   @GuardedBy("lock")
   private int lowestFree;
 
-  /** Volatile for statistics. */
+  /** This count and the next are volatile so that statistics can read them without the lock. */
   private volatile int usedPages;
 
   private volatile int filePages;

@@ -18,7 +18,9 @@ public final class Page {
   private static final AtomicReferenceFieldUpdater<Page, Object> CONTENT =
       AtomicReferenceFieldUpdater.newUpdater(Page.class, Object.class, "content");
 
+  /** The number of the first version of the store that contains this page. */
   private final long born;
+
   private final long entries;
 
   /**
@@ -79,7 +81,10 @@ public final class Page {
     return CONTENT.compareAndSet(this, null, loaded);
   }
 
-  /** Removes the content. Of several threads that do so, only one gets it. */
+  /**
+   * Removes the content. Returns it, or null if there was none. If several threads call this
+   * concurrently, only one of them receives the content.
+   */
   @Nullable Object unload() {
     return CONTENT.getAndSet(this, null);
   }

@@ -10,12 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  */
 public final class PageCache {
-  /** The headers of a page's objects, and its node in the queue. */
+  /** The memory of a page's object headers, and of its node in the CLOCK queue. */
   private static final int PAGE_OVERHEAD = 64;
 
-  /** A {@link Page} and the pointer to it. */
+  /** The memory for each child of an inner page: a {@link Page} and the pointer to it. */
   private static final int CHILD_BYTES = 52;
 
+  /** The queue is purged once its stale nodes outnumber the clean pages by more than this. */
   private static final int MIN_STALE_NODES = 1024;
 
   private final long maxBytes;
@@ -25,7 +26,10 @@ public final class PageCache {
   private final AtomicLong dirtyBytes = new AtomicLong();
   private final AtomicLong dirtyPages = new AtomicLong();
 
-  /** An upper bound for the nodes of reclaimed pages in {@link #clock}. */
+  /**
+   * An upper bound for the number of stale nodes in {@link #clock}. A node is stale if its page has
+   * already been reclaimed.
+   */
   private final AtomicLong staleNodes = new AtomicLong();
 
   PageCache(long maxBytes) {

@@ -49,10 +49,13 @@ public final class PageFile implements AutoCloseable {
     }
   }
 
-  /** The first copy is written first, so the second is newer only if the disk has lost a write. */
+  /**
+   * Returns the newer of the valid meta pages. The first copy is always written first, so the
+   * second can be newer only if the disk has lost a write.
+   */
   private static MetaPage newestMeta(UninterruptibleChannel channel) {
-    MetaPage first = MetaPage.read(channel, 0);
-    MetaPage second = MetaPage.read(channel, 1);
+    MetaPage first = MetaPage.read(channel, /* slot= */ 0);
+    MetaPage second = MetaPage.read(channel, /* slot= */ 1);
     MetaPage newest =
         first == null || (second != null && second.checkpoint() > first.checkpoint())
             ? second
@@ -72,7 +75,8 @@ public final class PageFile implements AutoCloseable {
 
   /** Throws an exception unless both meta pages are valid. */
   public void verifyMeta() {
-    if (MetaPage.read(channel, 0) == null || MetaPage.read(channel, 1) == null) {
+    if (MetaPage.read(channel, /* slot= */ 0) == null
+        || MetaPage.read(channel, /* slot= */ 1) == null) {
       throw corruption("a meta page has a wrong checksum; the next checkpoint replaces it");
     }
   }
@@ -84,22 +88,23 @@ public final class PageFile implements AutoCloseable {
 
   /** Fsyncs the pages written so far. A failed fsync must not be repeated. */
   public void force() {
-    channel.force(false);
+    channel.force(/* metaData= */ false);
   }
 
   /**
-   * Makes all written pages durable, then one meta page, and then the other. So one of them is
-   * valid at any moment, and afterwards neither refers to pages of the previous checkpoint.
+   * Makes all written pages durable, then one meta page, and then the other. One of the two meta
+   * pages is therefore valid at any moment, and afterwards neither refers to pages of the previous
+   * checkpoint.
    */
   public void commit(MetaPage meta) {
-    channel.force(true);
-    writeMeta(meta, 0);
-    writeMeta(meta, 1);
+    channel.force(/* metaData= */ true);
+    writeMeta(meta, /* slot= */ 0);
+    writeMeta(meta, /* slot= */ 1);
   }
 
   private void writeMeta(MetaPage meta, int slot) {
     channel.write(meta.encode(), (long) slot * MetaPage.BLOCK_BYTES);
-    channel.force(false);
+    channel.force(/* metaData= */ false);
   }
 
   /** Returns the size of a page. */
@@ -135,7 +140,7 @@ public final class PageFile implements AutoCloseable {
     writes.add(count);
   }
 
-  /** Allocates disk space, or none if that fails. */
+  /** Grows the file from {@code pages} to {@code newPages}. If that fails, it keeps its size. */
   void extend(int pages, int newPages) {
     channel.extend((long) pages * pageBytes, (long) newPages * pageBytes);
   }

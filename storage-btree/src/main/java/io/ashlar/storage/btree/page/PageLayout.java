@@ -44,12 +44,18 @@ public final class PageLayout {
   /** The bytes of a cell's abbreviated key and offset, which are stored outside the cell. */
   private static final int SLOT_BYTES = ABBREVIATED_BYTES + OFFSET_BYTES;
 
+  /** The number of abbreviated keys in each block that {@link #firstNotBelow} skips at once. */
   private static final int STRIDE = 8;
+
+  // The offsets of the fields in a page's header.
   private static final int LEVEL = 0;
   private static final int COUNT = 2;
   private static final int PREFIX_LENGTH = 4;
   private static final int PREFIX = 6;
+
+  /** Set in a cell's key length if its value is a pointer to overflow pages. */
   private static final int OVERFLOW_FLAG = 0x8000;
+
   private static final VarHandle CHAR =
       MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle INT =

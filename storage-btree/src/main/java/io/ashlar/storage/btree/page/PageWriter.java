@@ -15,7 +15,10 @@ import java.util.function.IntConsumer;
 public final class PageWriter {
   private static final int BUFFER_BYTES = 128 << 10;
 
-  /** After this many unread leaves in a row, a store of twice the cache's size caches no more. */
+  /**
+   * Once more than this many leaves in a row were written without having been read, written leaves
+   * are no longer cached. This applies only to a store of more than twice the cache's size.
+   */
   private static final int MAX_UNREAD_LEAVES = 256;
 
   private final Pager pager;

@@ -39,7 +39,8 @@ final class DotDrawing {
   }
 
   /**
-   * Returns a table, because Graphviz loses links between adjacent nodes with the shape "record".
+   * Returns a node's label as an HTML table. The shape "record" would be simpler, but Graphviz
+   * loses the links between adjacent nodes of that shape.
    */
   private static String label(NodeShape node) {
     StringBuilder label = new StringBuilder("<table border=\"0\" cellborder=\"1\"");

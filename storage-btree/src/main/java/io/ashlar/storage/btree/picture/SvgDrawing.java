@@ -12,9 +12,9 @@ import java.util.Set;
  * Renders a tree as a self-contained SVG image that follows the reader's light or dark color
  * scheme.
  *
- * <p>The image shows keys, pointers, the links between leaves, and how full each node is. The last
- * is shown as the colored part of the node's edge, or of the whole node if there is no space for
- * its keys.
+ * <p>The image shows keys, pointers, the links between leaves, and how full each node is. A colored
+ * bar along a node's lower edge shows how full it is. If a leaf has no space for all its keys, the
+ * leaf itself is colored instead, from the bottom up.
  */
 final class SvgDrawing {
   /** The style shared by images and films. */

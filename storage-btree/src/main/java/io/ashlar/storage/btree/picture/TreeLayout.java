@@ -66,11 +66,14 @@ final class TreeLayout {
   final double width;
   final double height;
 
+  /** The width of one key, or of a whole leaf if not all keys are shown. */
   private final double cell;
+
+  /** The horizontal distance between two leaves. */
   private final double gap;
 
   /** The horizontal position of the next leaf. */
-  private double cursor = MARGIN;
+  private double nextLeafLeft = MARGIN;
 
   TreeLayout(TreeShape shape) {
     List<NodeShape> all = new ArrayList<>();
@@ -84,22 +87,24 @@ final class TreeLayout {
         longest = Math.max(longest, label(key).length());
       }
     }
-    double text = Math.max(24, longest * CHARACTER_WIDTH + 10);
-    if (keys * text + leaves * GAP_WITH_KEYS <= MAX_WIDTH_WITH_KEYS) {
+    // The longest label with 10 pixels of padding, but at least 24 pixels.
+    double labelWidth = Math.max(24, longest * CHARACTER_WIDTH + 10);
+    if (keys * labelWidth + leaves * GAP_WITH_KEYS <= MAX_WIDTH_WITH_KEYS) {
       detail = Detail.KEYS;
-      cell = text;
+      cell = labelWidth;
       gap = GAP_WITH_KEYS;
-    } else if (leaves * (text + GAP_WITH_ENDS) <= MAX_WIDTH_WITH_ENDS) {
+    } else if (leaves * (labelWidth + GAP_WITH_ENDS) <= MAX_WIDTH_WITH_ENDS) {
       detail = Detail.ENDS;
-      cell = text;
+      cell = labelWidth;
       gap = GAP_WITH_ENDS;
     } else {
       detail = Detail.FILL;
+      // Leaves get three quarters of the width, but at least 1.5 pixels each. Gaps get the rest.
       cell = Math.max(1.5, 0.75 * WIDTH_OF_FILL / leaves);
       gap = cell / 3;
     }
     root = place(shape.root(), MARGIN);
-    width = cursor - gap + MARGIN;
+    width = nextLeafLeft - gap + MARGIN;
     height = bottomOf(root) + MARGIN;
   }
 
@@ -124,35 +129,36 @@ final class TreeLayout {
   }
 
   private Box placeLeaf(NodeShape node, double top) {
-    double left = cursor;
+    double left = nextLeafLeft;
     int cells = detail == Detail.KEYS ? Math.max(1, node.keys().size()) : 1;
-    cursor += cells * cell + gap;
+    nextLeafLeft += cells * cell + gap;
     List<Double> middles = new ArrayList<>();
     for (int i = 0; i < cells; i++) {
       middles.add(left + (i + 0.5) * cell);
     }
-    double tall = detail == Detail.KEYS ? ROW_HEIGHT : COLUMN_HEIGHT;
-    return new Box(node, left, top, cells * cell, tall, List.of(), middles, List.of());
+    double boxHeight = detail == Detail.KEYS ? ROW_HEIGHT : COLUMN_HEIGHT;
+    return new Box(node, left, top, cells * cell, boxHeight, List.of(), middles, List.of());
   }
 
   private Box placeInner(NodeShape node, double top) {
-    double tall = detail == Detail.FILL ? ROW_HEIGHT / 3 : ROW_HEIGHT;
-    double below = top + tall + (detail == Detail.FILL ? BETWEEN_THIN_LEVELS : BETWEEN_LEVELS);
+    double boxHeight = detail == Detail.FILL ? ROW_HEIGHT / 3 : ROW_HEIGHT;
+    double childTop =
+        top + boxHeight + (detail == Detail.FILL ? BETWEEN_THIN_LEVELS : BETWEEN_LEVELS);
     List<Box> children = new ArrayList<>();
     for (NodeShape child : node.children()) {
-      children.add(place(child, below));
+      children.add(place(child, childTop));
     }
     Box first = children.get(0);
     Box last = children.get(children.size() - 1);
     return detail == Detail.KEYS
         ? compact(node, top, (first.middle() + last.middle()) / 2, children)
-        : stretched(node, top, tall, children);
+        : stretched(node, top, boxHeight, children);
   }
 
   /** Returns a node with alternating pointers and keys, as in textbooks. */
   private Box compact(NodeShape node, double top, double middle, List<Box> children) {
-    double wide = children.size() * PORT_WIDTH + node.keys().size() * cell;
-    double left = middle - wide / 2;
+    double boxWidth = children.size() * PORT_WIDTH + node.keys().size() * cell;
+    double left = middle - boxWidth / 2;
     List<Double> ports = new ArrayList<>();
     List<Double> separators = new ArrayList<>();
     for (int i = 0; i < children.size(); i++) {
@@ -162,14 +168,14 @@ final class TreeLayout {
         separators.add(port + (PORT_WIDTH + cell) / 2);
       }
     }
-    return new Box(node, left, top, wide, ROW_HEIGHT, ports, separators, children);
+    return new Box(node, left, top, boxWidth, ROW_HEIGHT, ports, separators, children);
   }
 
   /**
    * Returns a node as wide as everything below it, with each separator above the gap that it
    * represents.
    */
-  private static Box stretched(NodeShape node, double top, double tall, List<Box> children) {
+  private static Box stretched(NodeShape node, double top, double boxHeight, List<Box> children) {
     List<Double> ports = new ArrayList<>();
     List<Double> separators = new ArrayList<>();
     for (int i = 0; i < children.size(); i++) {
@@ -181,7 +187,7 @@ final class TreeLayout {
     }
     double left = children.get(0).left;
     Box last = children.get(children.size() - 1);
-    double wide = last.left + last.width - left;
-    return new Box(node, left, top, wide, tall, ports, separators, children);
+    double boxWidth = last.left + last.width - left;
+    return new Box(node, left, top, boxWidth, boxHeight, ports, separators, children);
   }
 }

@@ -50,24 +50,24 @@ public final class CountedTree {
   public int modifications;
 
   public @Nullable StepListener listener;
-  private int ids;
+  private int lastId;
 
-  public CountedTree(NodeLimits limits, Leaf only) {
+  public CountedTree(NodeLimits limits, Leaf emptyLeaf) {
     this.limits = limits;
-    this.root = only;
-    this.last = only;
-    this.ids = only.id;
+    this.root = emptyLeaf;
+    this.last = emptyLeaf;
+    this.lastId = emptyLeaf.id;
   }
 
   /** Returns a new id for a node in this tree. */
   public int newId() {
-    return ++ids;
+    return ++lastId;
   }
 
   /** Replaces all nodes with one empty leaf. */
-  public void reset(Leaf only) {
-    root = only;
-    last = only;
+  public void reset(Leaf emptyLeaf) {
+    root = emptyLeaf;
+    last = emptyLeaf;
     size = 0;
     height = 1;
     modifications++;
@@ -76,13 +76,13 @@ public final class CountedTree {
   /** Returns the position of the entry with the given rank, 0 for the first. */
   public Place placeAt(int rank) {
     Node node = root;
-    int left = rank;
+    int remaining = rank;
     while (node instanceof InnerNode inner) {
-      int child = inner.childAt(left);
-      left -= inner.entries(0, child);
+      int child = inner.childAt(remaining);
+      remaining -= inner.entries(0, child);
       node = inner.children[child];
     }
-    return new Place((Leaf) node, left);
+    return new Place((Leaf) node, remaining);
   }
 
   /** The position of an entry, valid until the next change to the tree. */
@@ -260,14 +260,14 @@ public final class CountedTree {
 
   private void merge(InnerNode parent, int left) {
     Node child = parent.children[left];
-    Node gone = parent.children[left + 1];
-    parent.shiftLeft(left, gone.size);
+    Node absorbed = parent.children[left + 1];
+    parent.shiftLeft(left, absorbed.size);
     parent.removeChildren(left + 1, 1);
-    if (gone instanceof Leaf leaf) {
+    if (absorbed instanceof Leaf leaf) {
       last = last == leaf ? (Leaf) child : last;
       leaf.unlink();
     }
-    report(TreeStep.Kind.MERGE, child, gone);
+    report(TreeStep.Kind.MERGE, child, absorbed);
   }
 
   /** Moves items between two neighbors until the left one has {@code wanted} items. */
@@ -304,38 +304,38 @@ public final class CountedTree {
   private void cut(Node node, int total, int from, int to) {
     if (node instanceof InnerNode inner) {
       inner.settleLastCount(total);
-      int firstGone = 0;
-      int gone = 0;
+      int firstRemoved = 0;
+      int removedCount = 0;
       int start = 0;
       for (int i = 0; i < inner.size; i++) {
         int count = inner.counts[i];
         int cutFrom = Math.max(from - start, 0);
         int cutTo = Math.min(to - start, count);
         if (cutTo - cutFrom == count) {
-          firstGone = gone == 0 ? i : firstGone;
-          gone++;
+          firstRemoved = removedCount == 0 ? i : firstRemoved;
+          removedCount++;
         } else if (cutFrom < cutTo) {
           cut(inner.children[i], count, cutFrom, cutTo);
           inner.counts[i] -= cutTo - cutFrom;
         }
         start += count;
       }
-      inner.removeChildren(firstGone, gone);
+      inner.removeChildren(firstRemoved, removedCount);
     } else {
       ((Leaf) node).remove(from, to - from);
     }
   }
 
   /**
-   * Refills the nodes on both sides of a gap. Each pass works from the leaves upwards. It cannot
-   * refill a node that has no neighbor under its parent, but it refills the parent, so that the
-   * next pass can.
+   * Refills the nodes on both sides of a gap. Each pass works from the leaves upwards. A pass
+   * cannot refill a node that is its parent's only child. It refills the parent instead, which
+   * gives the node a neighbor for the next pass.
    */
   void refillAround(int rank) {
-    boolean again = true;
-    while (again) {
-      again = rank > 0 && maybeRefillPathTo(root, rank - 1);
-      again |= rank < size && maybeRefillPathTo(root, rank);
+    boolean refilledAny = true;
+    while (refilledAny) {
+      refilledAny = rank > 0 && maybeRefillPathTo(root, rank - 1);
+      refilledAny |= rank < size && maybeRefillPathTo(root, rank);
       settleRoot();
     }
   }

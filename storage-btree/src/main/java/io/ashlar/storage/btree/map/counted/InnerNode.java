@@ -30,8 +30,8 @@ public final class InnerNode extends Node {
   /** Returns the index of the child that contains the entry with the given rank. */
   int childAt(int rank) {
     int child = 0;
-    for (int left = rank; child < size - 1 && left >= counts[child]; child++) {
-      left -= counts[child];
+    for (int remaining = rank; child < size - 1 && remaining >= counts[child]; child++) {
+      remaining -= counts[child];
     }
     return child;
   }

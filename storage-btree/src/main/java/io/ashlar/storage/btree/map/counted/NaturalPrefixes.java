@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The natural ordering of a type, with prefixes. */
 public final class NaturalPrefixes implements KeyPrefixComparator<Object> {
+  /** The number of UTF-16 code units that fit into a 64-bit prefix. */
   private static final int CHARS = 4;
+
   private static final Map<Class<?>, NaturalPrefixes> KNOWN =
       Map.of(
           Integer.class, new NaturalPrefixes(key -> (Integer) key, /* exact= */ true),

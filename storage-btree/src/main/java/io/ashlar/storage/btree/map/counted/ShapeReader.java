@@ -28,13 +28,14 @@ public final class ShapeReader {
         }
         children.add(read(inner.children[i], limits));
       }
-      return new NodeShape(node.id, false, keys, children, 0, limits.order() - 1);
+      return new NodeShape(
+          node.id, /* leaf= */ false, keys, children, /* next= */ 0, limits.order() - 1);
     }
     Leaf leaf = (Leaf) node;
     for (int i = 0; i < leaf.size; i++) {
       keys.add(String.valueOf(leaf.key(i)));
     }
     int next = leaf.next == null ? 0 : leaf.next.id;
-    return new NodeShape(node.id, true, keys, children, next, limits.leafCapacity());
+    return new NodeShape(node.id, /* leaf= */ true, keys, children, next, limits.leafCapacity());
   }
 }

@@ -46,23 +46,23 @@ final class Slots {
    * shorter one.
    */
   static long[] close(long[] array, int used, int at, int count) {
-    int left = used - count;
-    System.arraycopy(array, at + count, array, at, left - at);
-    return isWasteful(array.length, left) ? Arrays.copyOf(array, lengthFor(left)) : array;
+    int remaining = used - count;
+    System.arraycopy(array, at + count, array, at, remaining - at);
+    return isWasteful(array.length, remaining) ? Arrays.copyOf(array, lengthFor(remaining)) : array;
   }
 
   static int[] close(int[] array, int used, int at, int count) {
-    int left = used - count;
-    System.arraycopy(array, at + count, array, at, left - at);
-    return isWasteful(array.length, left) ? Arrays.copyOf(array, lengthFor(left)) : array;
+    int remaining = used - count;
+    System.arraycopy(array, at + count, array, at, remaining - at);
+    return isWasteful(array.length, remaining) ? Arrays.copyOf(array, lengthFor(remaining)) : array;
   }
 
   /** Removes elements as above, and clears the references to them. */
   static <T extends @Nullable Object> T[] close(T[] array, int used, int at, int count) {
-    int left = used - count;
-    System.arraycopy(array, at + count, array, at, left - at);
-    Arrays.fill(array, left, used, null);
-    return isWasteful(array.length, left) ? Arrays.copyOf(array, lengthFor(left)) : array;
+    int remaining = used - count;
+    System.arraycopy(array, at + count, array, at, remaining - at);
+    Arrays.fill(array, remaining, used, null);
+    return isWasteful(array.length, remaining) ? Arrays.copyOf(array, lengthFor(remaining)) : array;
   }
 
   /** Adds a sixteenth and one or two more slots, so that the length is even. */
@@ -70,6 +70,7 @@ final class Slots {
     return used + (used >> 4) + 2 & ~1;
   }
 
+  /** Returns whether the unused slots exceed a quarter of the used ones by more than 8. */
   private static boolean isWasteful(int length, int used) {
     return length - used > (used >> 2) + 8;
   }

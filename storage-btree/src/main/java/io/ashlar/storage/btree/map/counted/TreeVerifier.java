@@ -32,7 +32,7 @@ public final class TreeVerifier {
   }
 
   public void verify() {
-    int entries = verify(tree.root, 1, null, null);
+    int entries = verify(tree.root, /* level= */ 1, /* low= */ null, /* high= */ null);
     if (entries != tree.size) {
       throw broken("count", tree.root, entries + " entries in a tree of size " + tree.size);
     }
@@ -75,16 +75,17 @@ public final class TreeVerifier {
     int entries = 0;
     int last = node.size - 1;
     for (int i = 0; i <= last; i++) {
-      Bound<@Nullable Object> from = i == 0 ? low : new Bound<>(node.key(i), true);
-      Bound<@Nullable Object> to = i == last ? high : new Bound<>(node.key(i + 1), false);
-      int below = verify(node.children[i], level + 1, from, to);
-      if (i < last && node.counts[i] != below) {
+      Bound<@Nullable Object> from = i == 0 ? low : new Bound<>(node.key(i), /* inclusive= */ true);
+      Bound<@Nullable Object> to =
+          i == last ? high : new Bound<>(node.key(i + 1), /* inclusive= */ false);
+      int childEntries = verify(node.children[i], level + 1, from, to);
+      if (i < last && node.counts[i] != childEntries) {
         throw broken(
             "count",
             node,
-            "child " + i + " has " + below + " entries, but its count is " + node.counts[i]);
+            "child " + i + " has " + childEntries + " entries, but its count is " + node.counts[i]);
       }
-      entries += below;
+      entries += childEntries;
     }
     return entries;
   }
@@ -124,8 +125,8 @@ public final class TreeVerifier {
     }
   }
 
-  private static IllegalStateException broken(String invariant, Node node, String how) {
+  private static IllegalStateException broken(String invariant, Node node, String detail) {
     return new IllegalStateException(
-        "invariant '" + invariant + "' is broken in node " + node.id + ": " + how);
+        "invariant '" + invariant + "' is broken in node " + node.id + ": " + detail);
   }
 }
