@@ -46,7 +46,7 @@ final class CommitPipeline {
   /**
    * The suggested delay before a retry if all memtables are full, about the duration of a flush.
    */
-  static final Duration RETRY = Duration.ofMillis(100);
+  static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   /** Smaller batches usually fit into memory that the memtable already has. */
   private static final int SMALL_BATCH_BYTES = 32 << 10;
@@ -104,7 +104,10 @@ final class CommitPipeline {
   @GuardedBy("lock")
   private long nextSpaceCheck = DiskReserve.CHECK_INTERVAL_BYTES;
 
-  /** A sequence number of the last batch that has bypassed the log, or 0. Read without the lock. */
+  /**
+   * The first sequence number of the last batch that bypassed the log, or 0 if none has. Read
+   * without the lock.
+   */
   private volatile long lastUnlogged;
 
   /** The position after the last write in the log, or 0 if there is none. */
@@ -166,7 +169,7 @@ final class CommitPipeline {
       MemTable target; // Null if the batch has its own memtable.
       long last;
       long ticket;
-      boolean needsMemTable = lockWhenThereIsRoom(large, options.onStall());
+      boolean needsMemTable = lockWhenWritable(large, options.onStall());
       try {
         requireUsable();
         if (options.durability() != Durability.NONE) {
@@ -241,10 +244,10 @@ final class CommitPipeline {
    * @return whether the write needs a new memtable
    */
   @SuppressWarnings("GuardedBy") // It returns with the lock held, which the checker cannot follow.
-  private boolean lockWhenThereIsRoom(boolean large, StallPolicy policy) {
+  private boolean lockWhenWritable(boolean large, StallPolicy policy) {
     lock.lock();
     boolean needsMemTable = large || isFull();
-    if (!needsMemTable || hasRoom()) {
+    if (!needsMemTable || canFreezeMemTable()) {
       return needsMemTable;
     }
     long begin = nanoTime.getAsLong();
@@ -255,10 +258,10 @@ final class CommitPipeline {
       stalls.await(
           "all memtables are waiting to be flushed",
           left,
-          nanos -> maintenance.await(flushes.unlessStuck(this::hasRoom), nanos));
+          nanos -> maintenance.await(flushes.unlessStuck(this::canFreezeMemTable), nanos));
       lock.lock();
       needsMemTable = large || isFull();
-    } while (needsMemTable && !hasRoom());
+    } while (needsMemTable && !canFreezeMemTable());
     return needsMemTable;
   }
 
@@ -273,7 +276,7 @@ final class CommitPipeline {
     return active.bytes() >= limit || tree.needsEarlyFlush();
   }
 
-  private boolean hasRoom() {
+  private boolean canFreezeMemTable() {
     return !tree.isOpen() || tree.frozen().size() < LsmOptions.MEMTABLES - 1;
   }
 
@@ -322,8 +325,9 @@ final class CommitPipeline {
 
   /**
    * Writes a large batch into a log segment of its own, and adds it, sorted, as a frozen memtable
-   * of its own. In the active memtable it would displace many other writes. The active memtable
-   * would also keep the large amount of memory, because its memory is recycled.
+   * of its own. In the active memtable, the batch would displace many other writes. Its memory
+   * would also stay allocated after the flush, because the memory of ordinary memtables is
+   * recycled.
    */
   @GuardedBy("lock")
   private long commitAlone(WriteBatch batch, long last, Durability durability) {
@@ -343,6 +347,7 @@ final class CommitPipeline {
     return position;
   }
 
+  /** Appends a batch to the log. Returns the position after it, or 0 if it bypasses the log. */
   @GuardedBy("lock")
   private long append(WriteBatch batch, Durability durability) {
     if (durability == Durability.NONE) {

@@ -107,8 +107,8 @@ final class Engine implements AutoCloseable {
               options.comparator,
               options.prefixRule,
               new MemTableAllocator(quota.pool, options.memTableBytes, quota::fairBytes));
-      // Opening the manifest deletes the tables that it does not list, so the log must confirm it
-      // first.
+      // Opening the manifest deletes the tables that it does not list. Replay the log first, which
+      // fails if the log shows that the manifest has lost its last edits.
       Replay replay = replayLog(memTables);
       Manifest manifest = parts.add(openManifest());
       publication = new SequencePublisher(replay.lastSequence(), health);
@@ -141,7 +141,7 @@ final class Engine implements AutoCloseable {
       long nextLog = 0;
       if (log != null) {
         nextLog = log.segment();
-        parts.add((AutoCloseable) () -> noteEnd(log, manifest));
+        parts.add((AutoCloseable) () -> recordLogEnd(log, manifest));
       }
       List<FrozenMemTable> replayed = replay.frozen(options.comparator, nextLog);
       if (log != null && replayed.isEmpty()) {
@@ -269,15 +269,15 @@ final class Engine implements AutoCloseable {
 
   /**
    * Names the new log segment in the manifest, and deletes the segments of earlier runs, which
-   * contain no writes. Each run begins a segment, and without writes there is no flush that
-   * releases it.
+   * contain no writes. Each opening of the store begins a segment. If nothing is written, no flush
+   * would ever release that segment.
    */
   private void releaseEmptySegments(SegmentedLog log, Manifest manifest) {
     manifest.commit(VersionEdit.builder().logNumber(log.segment()).build());
     log.release(log.segment());
   }
 
-  private static void noteEnd(SegmentedLog log, Manifest manifest) {
+  private static void recordLogEnd(SegmentedLog log, Manifest manifest) {
     long synced = log.synced();
     if (LogPosition.offset(synced) > 0) { // Otherwise not even the segment's name is durable.
       manifest.endLog(synced);

@@ -20,7 +20,10 @@ final class KeyCheck {
     this.order = order;
   }
 
-  /** Throws an {@link IllegalArgumentException} if a non-empty batch contains such a key. */
+  /**
+   * Throws an {@link IllegalArgumentException} if the comparator fails on a key of the batch. The
+   * batch must not be empty.
+   */
   void check(WriteBatch batch) {
     BatchFormat.putHeader(batch.bytes(), 0, batch.count());
     BatchReader change = batch.reader();
@@ -33,14 +36,14 @@ final class KeyCheck {
   }
 
   private void check(byte[] bytes, int offset, int length) {
-    boolean isItself;
+    boolean equalsItself;
     try {
       order.head(bytes, offset, length); // May throw as well.
-      isItself = order.compare(bytes, offset, length, bytes, offset, length) == 0;
+      equalsItself = order.compare(bytes, offset, length, bytes, offset, length) == 0;
     } catch (RuntimeException e) {
       throw rejection("cannot compare", bytes, offset, length, e);
     }
-    if (!isItself) {
+    if (!equalsItself) {
       throw rejection("returns nonzero for two copies of", bytes, offset, length, null);
     }
   }

@@ -117,7 +117,10 @@ final class KeySpace<K, V> {
     return length < 0 ? null : Arrays.copyOf(first, length);
   }
 
-  /** The end always exists, because a name has no byte 0xFF. */
+  /**
+   * Returns the first key after all keys with a prefix. There always is one, because the prefix
+   * includes the view's name, which has no 0xFF byte.
+   */
   private static byte[] end(byte[] prefix) {
     return requireNonNull(ReadOptions.endOf(prefix));
   }

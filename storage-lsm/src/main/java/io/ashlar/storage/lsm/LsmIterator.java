@@ -60,7 +60,11 @@ public final class LsmIterator implements AutoCloseable {
   /** After this many consecutive old versions of one key, a seek is cheaper than further steps. */
   private static final int STEPS_BEFORE_SEEK = 8;
 
-  /** The position of the cursor relative to the current entry. */
+  /**
+   * The position of the underlying cursor relative to the iterator's current entry. It is {@code
+   * AFTER} the entry once a forward step has read past merge operands, and {@code BEFORE} it after
+   * a backward step. {@code NOWHERE} means that the iterator has no current entry.
+   */
   private enum Place {
     NOWHERE,
     AT,
@@ -82,7 +86,7 @@ public final class LsmIterator implements AutoCloseable {
   /** Null unless the iterator is restricted to an exact prefix. */
   private final @Nullable PrefixScan prefix;
 
-  private final DeadRun dead;
+  private final DeadRun deadRun;
   private Place place = Place.NOWHERE;
   private boolean closed;
 
@@ -131,14 +135,14 @@ public final class LsmIterator implements AutoCloseable {
     this.upper = upper;
     this.prefix = prefix;
     order = state.tables.version.order();
-    dead = new DeadRun(tree, state, snapshot, clock, prefix);
+    deadRun = new DeadRun(tree, state, snapshot, clock, prefix);
   }
 
   // Positioning
 
   /** Moves to the first key. */
   public void seekToFirst() {
-    leave();
+    clearPosition();
     if (lower == null) {
       cursor.seekToFirst();
     } else {
@@ -149,7 +153,7 @@ public final class LsmIterator implements AutoCloseable {
 
   /** Moves to the last key. */
   public void seekToLast() {
-    leave();
+    clearPosition();
     if (upper == null) {
       cursor.seekToLast();
     } else {
@@ -164,7 +168,7 @@ public final class LsmIterator implements AutoCloseable {
    * @param target the key to search for
    */
   public void seek(byte[] target) {
-    leave();
+    clearPosition();
     byte[] from = lower != null && compare(target, lower) < 0 ? lower : target;
     cursor.seek(from, 0, from.length, NEWEST);
     findForward(/* skipRememberedKey= */ false);
@@ -176,7 +180,7 @@ public final class LsmIterator implements AutoCloseable {
    * @param target the key to search for
    */
   public void seekForPrev(byte[] target) {
-    leave();
+    clearPosition();
     if (upper != null && compare(target, upper) >= 0) {
       seekBefore(upper, upper.length, NEWEST);
     } else {
@@ -190,7 +194,7 @@ public final class LsmIterator implements AutoCloseable {
    */
   public void next() {
     requireValid();
-    switch (leave()) {
+    switch (clearPosition()) {
       case AT -> {
         rememberKey(cursor);
         cursor.next();
@@ -207,7 +211,7 @@ public final class LsmIterator implements AutoCloseable {
    */
   public void prev() {
     requireValid();
-    Place from = leave();
+    Place from = clearPosition();
     if (from != Place.BEFORE) {
       if (from == Place.AT) {
         rememberKey(cursor);
@@ -309,7 +313,7 @@ public final class LsmIterator implements AutoCloseable {
    * Leaves the current entry, and returns where the cursor was. If a read then fails, the iterator
    * has no position.
    */
-  private Place leave() {
+  private Place clearPosition() {
     requireOpen();
     Place from = place;
     place = Place.NOWHERE;
@@ -325,7 +329,7 @@ public final class LsmIterator implements AutoCloseable {
   private void findForward(boolean skipRememberedKey) {
     boolean isSkipping = skipRememberedKey;
     int skippedVersions = 0;
-    dead.begin();
+    deadRun.begin();
     while (cursor.isValid()) {
       if (Trailer.sequence(cursor.trailer()) > snapshot) {
         cursor.next();
@@ -343,7 +347,7 @@ public final class LsmIterator implements AutoCloseable {
         break;
       } else {
         rememberKey(cursor);
-        byte[] edge = dead.pass(rememberedKey, rememberedLength, /* forwards= */ true);
+        byte[] edge = deadRun.pass(rememberedKey, rememberedLength, /* forwards= */ true);
         isSkipping = edge == null;
         skippedVersions = 0;
         if (edge == null) {
@@ -353,7 +357,7 @@ public final class LsmIterator implements AutoCloseable {
         }
       }
     }
-    dead.end(/* forwards= */ true);
+    deadRun.end(/* forwards= */ true);
   }
 
   /**
@@ -411,7 +415,7 @@ public final class LsmIterator implements AutoCloseable {
 
   /** Moves backward from the cursor to the last key with a value. */
   private void findBackward() {
-    dead.begin();
+    deadRun.begin();
     while (cursor.isValid() && !isBeforeLower()) {
       if (hasOtherPrefix()) {
         cursor.previous();
@@ -422,7 +426,7 @@ public final class LsmIterator implements AutoCloseable {
       newerOperands.clear();
       do {
         if (Trailer.sequence(cursor.trailer()) <= snapshot) {
-          live = takeNewer(live);
+          live = applyNewerVersion(live);
         }
         cursor.previous();
       } while (cursor.isValid() && isAtRememberedKey());
@@ -435,19 +439,20 @@ public final class LsmIterator implements AutoCloseable {
         place = Place.BEFORE;
         break;
       }
-      byte[] edge = dead.pass(rememberedKey, rememberedLength, /* forwards= */ false);
+      byte[] edge = deadRun.pass(rememberedKey, rememberedLength, /* forwards= */ false);
       if (edge != null) {
         seekBefore(edge, edge.length, OLDEST);
       }
     }
-    dead.end(/* forwards= */ false);
+    deadRun.end(/* forwards= */ false);
   }
 
   /**
-   * Adds the cursor's entry to the older versions of its key. Returns whether there is a value
-   * beneath the operands, which are folded last, because a newer version may overwrite them.
+   * Applies the cursor's entry on top of the older versions of its key, during a backward step.
+   * Merge operands are only collected, because a newer version may still overwrite them. Takes and
+   * returns whether the key has a value beneath the collected operands.
    */
-  private boolean takeNewer(boolean live) {
+  private boolean applyNewerVersion(boolean live) {
     int kind = Trailer.kind(cursor.trailer());
     if (kind == Trailer.MERGE) {
       newerOperands.add(copyOfValue(/* headerBytes= */ 0));
@@ -502,11 +507,11 @@ public final class LsmIterator implements AutoCloseable {
    */
   private boolean recordIfExpired() {
     long until = BatchFormat.longAt(cursor.value(), cursor.valueOffset());
-    boolean over = clock.isOver(until);
-    if (over) {
-      dead.expired(until);
+    boolean hasExpired = clock.isOver(until);
+    if (hasExpired) {
+      deadRun.expired(until);
     }
-    return over;
+    return hasExpired;
   }
 
   private byte[] copyOfValue(int headerBytes) {

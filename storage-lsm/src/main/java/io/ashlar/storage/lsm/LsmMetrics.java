@@ -205,16 +205,16 @@ public final class LsmMetrics implements MeterBinder {
       MeterRegistry registry,
       MeterSet meters,
       String name,
-      Tags all,
+      Tags meterTags,
       @Nullable String unit,
       ToDoubleFunction<LsmStats> value) {
     meters.add(
         "ashlar.lsm." + name,
-        all,
+        meterTags,
         () ->
             Gauge.builder("ashlar.lsm." + name, store, of(value))
                 .description(DESCRIPTIONS.get(name))
-                .tags(all)
+                .tags(meterTags)
                 .baseUnit(unit)
                 .register(registry));
   }
@@ -223,16 +223,16 @@ public final class LsmMetrics implements MeterBinder {
       MeterRegistry registry,
       MeterSet meters,
       String name,
-      Tags all,
+      Tags meterTags,
       String unit,
       ToDoubleFunction<LsmStats> value) {
     meters.add(
         "ashlar.lsm." + name,
-        all,
+        meterTags,
         () ->
             FunctionCounter.builder("ashlar.lsm." + name, store, of(value))
                 .description(DESCRIPTIONS.get(name))
-                .tags(all)
+                .tags(meterTags)
                 .baseUnit(unit)
                 .register(registry));
   }

@@ -24,14 +24,17 @@ public final class LsmOptions {
   /** The maximum number of memtables: the active one, and those that wait to be flushed. */
   static final int MEMTABLES = 4;
 
-  /** Null for the name of the store's directory. */
+  /** The store's name in metrics, or null if the name of its directory is used instead. */
   final @Nullable String name;
 
   final KeyComparator comparator;
   final @Nullable MergeOperator mergeOperator;
   final PrefixRule prefixRule;
   final CompressionCodec compression;
+
+  /** The budget shared with other stores, or null if the store creates a budget of its own. */
   final @Nullable MemoryBudget memory;
+
   final long memoryBytes;
   final long memTableBytes;
   final long tableBytes;
@@ -39,12 +42,18 @@ public final class LsmOptions {
   final int filterBitsPerKey;
   final CompactionStyle compactionStyle;
 
-  /** 0 for the size of ten flushes. */
+  /**
+   * The minimum target size of the first level in use below level 0. If it is 0, the store derives
+   * the size itself, as ten times the size of a flushed memtable on disk.
+   */
   final long baseLevelBytes;
 
   final int levelRatio;
 
-  /** 0 for no reserve, and negative for the automatic size. */
+  /**
+   * The disk space kept for deletions on a full disk. 0 means no reserve. With {@link
+   * io.ashlar.storage.lsm.background.DiskReserve#AUTOMATIC}, the store chooses the size.
+   */
   final long reserveBytes;
 
   final int maxOpenTables;
@@ -55,7 +64,10 @@ public final class LsmOptions {
   final boolean createIfMissing;
   final boolean readOnly;
   final Duration closeTimeout;
+
+  /** Runs flushes and compactions. If it is null, the threads of the memory budget run them. */
   final @Nullable Executor executor;
+
   final InstantSource clock;
   final LongSupplier ticker;
   final RandomGenerator random;
@@ -89,6 +101,7 @@ public final class LsmOptions {
     clock = builder.clock;
     ticker = builder.ticker;
     random = builder.random;
+    // Memtables may use half of the memory, and all of the store's memtables must fit into it.
     if (2 * MEMTABLES * memTableBytes > memoryBytes) {
       throw new IllegalArgumentException(
           "memTableBytes="
@@ -99,21 +112,23 @@ public final class LsmOptions {
   }
 
   /**
-   * Returns the default number of compaction threads. Leveling merges small parts. The other styles
-   * merge whole runs. With only one thread, new tables would pile up during such a merge until
-   * writers are throttled heavily.
+   * Returns the default number of compaction threads: half of the processors, at most 4. Leveled
+   * compaction merges a few tables at a time, so one thread can be enough. Size-tiered compaction
+   * gets at least two, because it merges whole sorted runs. With only one thread, new tables would
+   * pile up during such a long merge until writers are throttled heavily.
    */
   private static long compactionThreadsFor(CompactionStyle style) {
-    int least = style == CompactionStyle.LEVELED ? 1 : 2;
-    return clamp(Runtime.getRuntime().availableProcessors() / 2, least, 4);
+    int minThreads = style == CompactionStyle.LEVELED ? 1 : 2;
+    return clamp(Runtime.getRuntime().availableProcessors() / 2, minThreads, 4);
   }
 
-  private static long orElse(long set, long otherwise) {
-    return set == 0 ? otherwise : set;
+  /** Returns the configured value, or the default if the builder's field is still 0 (not set). */
+  private static long orElse(long configured, long defaultValue) {
+    return configured == 0 ? defaultValue : configured;
   }
 
-  static long clamp(long value, long least, long most) {
-    return Math.max(least, Math.min(value, most));
+  static long clamp(long value, long min, long max) {
+    return Math.max(min, Math.min(value, max));
   }
 
   /** {@return the default options} */

@@ -31,16 +31,27 @@ public final class LsmOptionsBuilder {
   CompressionCodec compression = Compression.lz4();
   long memoryBytes = LsmOptions.clamp(Runtime.getRuntime().maxMemory() / 4, 4 << 20, 512 << 20);
   @Nullable MemoryBudget memory;
+
+  /** 0 if it is not set. {@link LsmOptions} then derives it from the memory limit. */
   long memTableBytes;
+
+  /** 0 if it is not set. It then defaults to the size of a memtable. */
   long tableBytes;
+
   int blockBytes = 4096;
   int filterBitsPerKey = 10;
   CompactionStyle compactionStyle = CompactionStyle.LEVELED;
+
+  /** 0 if it is not set: see {@link LsmOptions#baseLevelBytes}. */
   long baseLevelBytes;
+
   int levelRatio = 10;
   long reserveBytes = DiskReserve.AUTOMATIC;
   int maxOpenTables = 1000;
+
+  /** 0 if it is not set. It then depends on the processors and the compaction style. */
   int compactionThreads;
+
   long compactionBytesPerSecond = Long.MAX_VALUE;
   WriteOptions writeOptions = WriteOptions.ofDefaults();
   RecoveryMode recoveryMode = RecoveryMode.POINT_IN_TIME;
@@ -438,14 +449,14 @@ public final class LsmOptionsBuilder {
     }
   }
 
-  private static long check(String name, long value, long least, long most) {
-    if (value < least || value > most) {
+  private static long check(String name, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
           name
               + "="
               + value
               + ", must be "
-              + (most == Long.MAX_VALUE ? ">= " + least : "from " + least + " to " + most));
+              + (max == Long.MAX_VALUE ? ">= " + min : "from " + min + " to " + max));
     }
     return value;
   }

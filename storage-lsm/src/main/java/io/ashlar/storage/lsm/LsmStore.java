@@ -152,7 +152,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     the key
    */
   public void put(byte[] key, byte[] value) {
-    writeAlone(batch().put(key, value));
+    writeAndRecycle(batch().put(key, value));
   }
 
   /**
@@ -168,7 +168,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public void put(byte[] key, byte[] value, Duration timeToLive) {
     long until = expiryMillisAfter(timeToLive);
-    writeAlone(batch().put(key, value, until));
+    writeAndRecycle(batch().put(key, value, until));
   }
 
   long expiryMillisAfter(Duration timeToLive) {
@@ -193,7 +193,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @throws IllegalArgumentException if the key is too long or the comparator rejects it
    */
   public void delete(byte[] key) {
-    writeAlone(batch().delete(key));
+    writeAndRecycle(batch().delete(key));
   }
 
   /**
@@ -213,7 +213,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
     if (compare(from, to) < 0) { // An empty range needs no log record.
       batch.deleteRange(from, to);
     }
-    writeAlone(batch);
+    writeAndRecycle(batch);
   }
 
   /**
@@ -260,7 +260,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     the operand is too long, or the comparator rejects the key
    */
   public void merge(byte[] key, byte[] operand) {
-    writeAlone(batch().merge(key, operand));
+    writeAndRecycle(batch().merge(key, operand));
   }
 
   private WriteBatch batch() {
@@ -268,7 +268,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
     return spare == null ? new WriteBatch() : spare;
   }
 
-  private void writeAlone(WriteBatch batch) {
+  private void writeAndRecycle(WriteBatch batch) {
     write(batch);
     if (batch.sizeBytes() <= SPARE_BATCH_BYTES) {
       batch.clear();

@@ -68,7 +68,10 @@ public final class MemoryBudget {
   /** Iterators may use 1/32 of the budget, across all stores, to remember runs of deleted keys. */
   private static final int DEAD_RANGES_DIVISOR = 32;
 
-  /** Enough for a few thousand runs in one store. Each change copies the list of all of them. */
+  /**
+   * The limit for one store's {@link DeadRanges}, enough for a few thousand ranges. It is low
+   * because each change copies the whole list of ranges.
+   */
   private static final long MAX_DEAD_RANGE_BYTES = 512 << 10;
 
   private final long bytes;
@@ -130,21 +133,27 @@ public final class MemoryBudget {
     return share;
   }
 
-  /** A few stores cannot use all of the memtables' half, and leave the rest to the cache. */
+  /**
+   * Returns the memory set aside for memtables. This is half of the budget, unless the open stores
+   * are too few to use that much. The cache then gets the difference.
+   */
   @GuardedBy("this")
   private long memTableBytes() {
     return Math.min(wantedMemTableBytes, bytes / 2);
   }
 
-  /** Returns the memory that is left for the cache. Negative if the others take too much. */
+  /**
+   * Returns the memory left for the cache. The result is negative if other uses already exceed the
+   * budget.
+   */
   @GuardedBy("this")
-  private long left() {
+  private long bytesLeftForCache() {
     return bytes - memTableBytes() - otherBytes - Math.max(0, stores - 1) * STORE_BYTES;
   }
 
   @GuardedBy("this")
   private void resize() {
-    cache.resize(Math.max(0, left()));
+    cache.resize(Math.max(0, bytesLeftForCache()));
     quota.setReservedBytes(memTableBytes());
   }
 
@@ -212,7 +221,7 @@ public final class MemoryBudget {
     /** Returns the current maximum size of the block cache of all stores. */
     long cacheCapacityBytes() {
       synchronized (MemoryBudget.this) {
-        return Math.max(0, left());
+        return Math.max(0, bytesLeftForCache());
       }
     }
 

@@ -18,7 +18,7 @@ final class MeterSet {
   private final MeterRegistry registry;
 
   @GuardedBy("this")
-  private final Set<Meter> own = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Meter> registered = Collections.newSetFromMap(new IdentityHashMap<>());
 
   @GuardedBy("this")
   private boolean hasWarned;
@@ -27,7 +27,10 @@ final class MeterSet {
     this.registry = registry;
   }
 
-  /** Registers a meter in place of its predecessor, which Micrometer would otherwise keep. */
+  /**
+   * Registers a meter, and first removes any meter with the same name and tags. Micrometer would
+   * otherwise keep the old meter and ignore the new one.
+   */
   synchronized void add(String name, Tags tags, Supplier<Meter> registration) {
     Meter predecessor =
         registry.removeByPreFilterId(new Meter.Id(name, tags, null, null, Meter.Type.OTHER));
@@ -38,16 +41,16 @@ final class MeterSet {
               + " give each a name of its own",
           predecessor.getId());
     }
-    own.add(registration.get());
+    registered.add(registration.get());
   }
 
-  /** Removes the meters, except those that a successor has replaced. */
+  /** Removes the meters, except those that another object has since replaced with its own. */
   synchronized void remove() {
     for (Meter meter : registry.getMeters()) {
-      if (own.contains(meter)) {
+      if (registered.contains(meter)) {
         registry.remove(meter);
       }
     }
-    own.clear();
+    registered.clear();
   }
 }

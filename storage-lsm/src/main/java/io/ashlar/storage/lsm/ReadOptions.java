@@ -13,7 +13,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ReadOptions {
-  private static final ReadOptions DEFAULTS = new ReadOptions(null, null, null, false, true);
+  private static final ReadOptions DEFAULTS =
+      new ReadOptions(
+          /* from= */ null,
+          /* to= */ null,
+          /* prefix= */ null,
+          /* isPrefixExact= */ false,
+          /* fillCache= */ true);
 
   private final byte @Nullable [] from;
   private final byte @Nullable [] to;
@@ -122,11 +128,12 @@ public final class ReadOptions {
   }
 
   /**
-   * Returns the first key after all keys with a prefix, or null if there is none, as after 0xFFFF.
+   * Returns the first key after all keys with a prefix. Returns null if there is no such key,
+   * because the prefix is empty or consists only of 0xFF bytes.
    */
   static byte @Nullable [] endOf(byte[] prefix) {
     int length = prefix.length;
-    while (length > 0 && prefix[length - 1] == -1) {
+    while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
       length--;
     }
     if (length == 0) {

@@ -91,6 +91,10 @@ final class Repair {
    */
   private record Table(long number, long uniqueId) {}
 
+  /**
+   * The files to read: the tables, the number of the oldest log segment, and the position up to
+   * which the log is known to be durable, or 0 if that is unknown.
+   */
   private record Sources(List<Table> tables, long oldestLog, long durableLog) {}
 
   private Sources findSources(StoreDirectory from) {
@@ -145,17 +149,17 @@ final class Repair {
   /** Chains disjoint tables into sorted runs, because a buffer for each could exceed the heap. */
   private void addTableCursors() {
     KeyComparator order = options.comparator;
-    List<FileMetadata> left = new ArrayList<>(readers.keySet());
+    List<FileMetadata> unassigned = new ArrayList<>(readers.keySet());
     Comparator<byte[]> byKey = (a, b) -> order.compare(a, 0, a.length, b, 0, b.length);
-    left.sort(Comparator.comparing(FileMetadata::smallest, byKey));
-    while (!left.isEmpty()) {
+    unassigned.sort(Comparator.comparing(FileMetadata::smallest, byKey));
+    while (!unassigned.isEmpty()) {
       List<FileMetadata> run = new ArrayList<>();
-      for (FileMetadata file : left) {
+      for (FileMetadata file : unassigned) {
         if (run.isEmpty() || run.get(run.size() - 1).keys().isBefore(file.keys(), order)) {
           run.add(file);
         }
       }
-      left.removeAll(Set.copyOf(run));
+      unassigned.removeAll(Set.copyOf(run));
       cursors.add(
           new LevelCursor(
               order,
@@ -164,7 +168,11 @@ final class Repair {
     }
   }
 
-  /** Keeps operands as they are. Without a manifest, nothing tells whether a store has any. */
+  /**
+   * Stands in for the merge operator if the options have none. It always fails, which makes the
+   * merge keep operands as they are. Without a manifest, the repair cannot know whether the store
+   * has operands.
+   */
   private record MissingOperator(String name) implements MergeOperator {
     @Override
     public byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer) {

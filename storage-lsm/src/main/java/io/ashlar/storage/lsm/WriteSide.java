@@ -58,17 +58,19 @@ final class WriteSide implements AutoCloseable {
   /** With more files than this in level 0, compactions have fallen behind and reads slow down. */
   private static final int MANY_LEVEL0_FILES = 2 * COMPACTION_TRIGGER;
 
-  /** The default size of the smallest worthwhile level, in flushes. */
+  /** The default of {@link #baseBytes}, as a multiple of the size of one flush. */
   private static final int BASE_FLUSHES = 10;
 
   /**
-   * The compaction debt at which writers are throttled most, as a multiple of that level's size.
+   * The {@linkplain CompactionStrategy#debtBytes compaction debt} at which writers are throttled
+   * most, as a multiple of the initial {@link #baseBytes}.
    */
-  private static final int MAX_DEBT = 25;
+  private static final int MAX_DEBT_FACTOR = 25;
 
   /** A change in the flush size is ignored if it is smaller than a quarter. */
   private static final int MIN_CHANGE_DIVISOR = 4;
 
+  /** The maximum time that {@link #reclaimBeforeClosing} waits for compactions. */
   private static final long CLOSING_RECLAMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Engine engine;
@@ -94,7 +96,10 @@ final class WriteSide implements AutoCloseable {
    */
   private volatile CompactionStrategy strategy;
 
-  /** The size of the smallest worthwhile level. Accessed by the same flush. */
+  /**
+   * The {@linkplain TreeShape#baseBytes target size of the first level} in use below level 0. After
+   * the constructor, only the flush in progress accesses it.
+   */
   private long baseBytes;
 
   private final DiskReserve reserve;
@@ -110,7 +115,9 @@ final class WriteSide implements AutoCloseable {
   private final Map<CompactionReason, LongAdder> tableBytesWritten =
       new EnumMap<>(CompactionReason.class);
 
-  /** Written by {@link #runPeriodicCheck}, and negative before its first call. */
+  /**
+   * The total bytes written when {@link #runPeriodicCheck} last ran, or -1 before its first run.
+   */
   private volatile long writtenAtLastCheck = -1;
 
   /**
@@ -145,7 +152,7 @@ final class WriteSide implements AutoCloseable {
     baseBytes =
         options.baseLevelBytes > 0 ? options.baseLevelBytes : BASE_FLUSHES * options.memTableBytes;
     strategy = strategy(options, baseBytes);
-    pressure = new Pressure(() -> strategy, LsmOptions.MEMTABLES, MAX_DEBT * baseBytes);
+    pressure = new Pressure(() -> strategy, LsmOptions.MEMTABLES, MAX_DEBT_FACTOR * baseBytes);
 
     WriteLimiter limiter =
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
@@ -475,7 +482,11 @@ final class WriteSide implements AutoCloseable {
     });
   }
 
-  /** Flushes, and leaves the waiting to a caller: see {@link WriteStalls#await}. */
+  /**
+   * Starts a flush, and passes the waiter a function that waits for its end. That function takes a
+   * timeout in nanoseconds and returns whether the flush has ended, as {@link WriteStalls#await}
+   * expects.
+   */
   private void flush(Consumer<LongPredicate> waiter) {
     flushes.endPause();
     long last = pipeline.freeze();
@@ -547,6 +558,7 @@ final class WriteSide implements AutoCloseable {
       long delayedWrites,
       long delayedNanos,
       List<String> corruption) {
+    /** The counts of a read-only store, which has no write side: all are zero or empty. */
     static final Counts NONE = new Counts(0, byReason(reason -> 0), 0, 0, 0, 0, List.of());
   }
 
@@ -570,8 +582,9 @@ final class WriteSide implements AutoCloseable {
   }
 
   /**
-   * Returns whether level 0 has many files that are quickly merged. If a program always closes its
-   * store soon after it has opened it, they are merged only if closing waits for that.
+   * Returns whether level 0 has many files that are small enough to be merged quickly. Closing
+   * waits for that merge. Otherwise the files would pile up if a program always closes its store
+   * soon after opening it.
    */
   private boolean hasManySmallTables() {
     Version version = engine.tree.version();

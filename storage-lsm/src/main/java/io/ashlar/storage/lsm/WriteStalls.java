@@ -40,11 +40,13 @@ final class WriteStalls {
     if (maxWaitNanos > 0) {
       stalledWrites.increment();
     }
-    for (long left = maxWaitNanos; !awaitSlice(left, timedWait); left -= SLICE_NANOS) {
-      if (left <= SLICE_NANOS) {
-        throw new WriteStallException(reason, CommitPipeline.RETRY);
+    for (long remainingNanos = maxWaitNanos;
+        !awaitSlice(remainingNanos, timedWait);
+        remainingNanos -= SLICE_NANOS) {
+      if (remainingNanos <= SLICE_NANOS) {
+        throw new WriteStallException(reason, CommitPipeline.RETRY_AFTER);
       }
-      warn(reason, maxWaitNanos - left + SLICE_NANOS);
+      warn(reason, maxWaitNanos - remainingNanos + SLICE_NANOS);
     }
   }
 

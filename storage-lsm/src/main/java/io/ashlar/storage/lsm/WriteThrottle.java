@@ -58,7 +58,7 @@ final class WriteThrottle {
   private final LongConsumer sleeper;
 
   /** The end of the last reserved interval. */
-  private final AtomicLong reserved;
+  private final AtomicLong reservedUntil;
 
   private final LongAdder delayedNanos = new LongAdder();
   private final LongAdder delayedWrites = new LongAdder();
@@ -91,18 +91,18 @@ final class WriteThrottle {
     this.nanoTime = nanoTime;
     this.sleeper = sleeper;
     countedUntil = nanoTime.getAsLong();
-    reserved = new AtomicLong(countedUntil);
+    reservedUntil = new AtomicLong(countedUntil);
   }
 
   /** Records the beginning of a flush or compaction. */
   synchronized void begin() {
-    count();
+    accumulateWork();
     jobs++;
   }
 
   /** Records the end of a flush or compaction. */
   synchronized void end() {
-    count();
+    accumulateWork();
     jobs--;
   }
 
@@ -111,7 +111,7 @@ final class WriteThrottle {
    * writes made meanwhile.
    */
   @GuardedBy("this")
-  private void count() {
+  private void accumulateWork() {
     long now = nanoTime.getAsLong();
     workNanos += jobs * (now - countedUntil);
     countedUntil = now;
@@ -119,7 +119,7 @@ final class WriteThrottle {
 
   /** Records that a flush has written the given number of bytes to a table. */
   synchronized void flushed(long bytes) {
-    count();
+    accumulateWork();
     if (bytes > 0) {
       double latest =
           Math.min((double) workNanos / bytes, MAX_COST_GROWTH * Math.max(1, costNanos));
@@ -140,7 +140,8 @@ final class WriteThrottle {
     delayNanos = next;
     if (next < before) {
       long now = nanoTime.getAsLong();
-      reserved.updateAndGet(last -> last - now > 0 ? now + scaled(last - now, next, before) : last);
+      reservedUntil.updateAndGet(
+          last -> last - now > 0 ? now + scaled(last - now, next, before) : last);
     }
   }
 
@@ -185,16 +186,20 @@ final class WriteThrottle {
     }
   }
 
+  /**
+   * Reserves the next {@code length} nanoseconds of the timeline, and returns how long the writer
+   * must wait for the end of that interval.
+   */
   private long reserve(long now, long length, long maxWaitNanos) {
     while (true) {
-      long last = reserved.get();
+      long last = reservedUntil.get();
       long begin = Math.max(last - now, -CREDIT_NANOS) + now;
       long wait = begin + length - now;
       if (wait >= MIN_SLEEP_NANOS && wait > maxWaitNanos) {
         throw new WriteStallException(
             "flushes and compactions cannot keep up", Duration.ofNanos(wait));
       }
-      if (reserved.compareAndSet(last, begin + length)) {
+      if (reservedUntil.compareAndSet(last, begin + length)) {
         return wait;
       }
     }

@@ -39,7 +39,7 @@ public final class DiskReserve {
   private static final int SLACK_BYTES = 4 * CHECK_INTERVAL_BYTES;
 
   /** A disk is nearly full if the reserve would leave less than this. */
-  private static final long AMPLE_BYTES = 2L << 30;
+  private static final long MIN_FREE_BYTES = 2L << 30;
 
   /** How long the reserve stays released, so that the failed work can use its space. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -102,7 +102,7 @@ public final class DiskReserve {
   private long automaticBytes(long addedBytes) {
     long largestTable = Math.min(tableBytes.getAsLong(), tree.version().bytes());
     long maxAutomaticBytes = Math.max(MAX_MEMTABLES * memTableBytes, MAX_TABLES * largestTable);
-    if (space.usableBytes() > AMPLE_BYTES + maxAutomaticBytes) {
+    if (space.usableBytes() > MIN_FREE_BYTES + maxAutomaticBytes) {
       return 0;
     }
     ReadState state = tree.enter();

@@ -179,9 +179,9 @@ public final class Flushes implements Maintenance.Work {
   }
 
   /** Releases the log segments whose writes are now in tables. A failure only wastes disk space. */
-  private void releaseLog(long below) {
+  private void releaseLog(long oldestNeeded) {
     try {
-      log.release(below);
+      log.release(oldestNeeded);
     } catch (StorageException e) {
       LOG.warn("cannot release old log segments", e);
     }

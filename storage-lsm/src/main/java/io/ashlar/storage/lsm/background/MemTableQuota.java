@@ -177,13 +177,13 @@ public final class MemTableQuota {
       lock.lock();
       try {
         action.run();
-        Usage now = isOpen ? usage.get() : Usage.NONE;
-        boolean isRequested = isFlushRequested && now.canFlush;
-        long counted = Math.min(now.bytes, limitBytes / 2);
+        Usage currentUsage = isOpen ? usage.get() : Usage.NONE;
+        boolean isRequested = isFlushRequested && currentUsage.canFlush;
+        long counted = Math.min(currentUsage.bytes, limitBytes / 2);
         if (counted < used || !isOpen) {
           memoryFreed.signalAll();
         }
-        set(counted, isRequested ? 0 : Math.min(now.flushableBytes, counted), isRequested);
+        set(counted, isRequested ? 0 : Math.min(currentUsage.flushableBytes, counted), isRequested);
         setReservedBytes(reservedBytes); // Adapts the pool's idle limit to the new usage.
         chosen = requestFlushes();
       } finally {
@@ -217,8 +217,8 @@ public final class MemTableQuota {
      * @throws StorageException if the thread was interrupted. The interrupt status is preserved
      */
     public boolean awaitRoom(Runnable requireUsable, long maxWaitNanos) {
-      for (long left = maxWaitNanos; ; left -= RECHECK_NANOS) {
-        if (awaitRoom(Math.min(left, RECHECK_NANOS))) {
+      for (long remainingNanos = maxWaitNanos; ; remainingNanos -= RECHECK_NANOS) {
+        if (awaitRoom(Math.min(remainingNanos, RECHECK_NANOS))) {
           return true;
         }
         for (Account account : accounts) {
@@ -231,7 +231,7 @@ public final class MemTableQuota {
           return true;
         }
         requireUsable.run();
-        if (left <= RECHECK_NANOS) {
+        if (remainingNanos <= RECHECK_NANOS) {
           return false;
         }
       }
@@ -240,8 +240,8 @@ public final class MemTableQuota {
     private boolean awaitRoom(long nanos) {
       lock.lock();
       try {
-        for (long left = nanos; left > 0 && !hasRoom(); ) {
-          left = memoryFreed.awaitNanos(left);
+        for (long remainingNanos = nanos; remainingNanos > 0 && !hasRoom(); ) {
+          remainingNanos = memoryFreed.awaitNanos(remainingNanos);
         }
         return hasRoom();
       } catch (InterruptedException e) {

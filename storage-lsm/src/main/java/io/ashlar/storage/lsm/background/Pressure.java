@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 
 /**
  * Measures how much work is waiting for flushes and compactions, from 0 (nothing unusual) to 1 (the
- * limit). It is the maximum of three ratios. It changes in small steps, because each flush or
- * compaction changes it only a little.
+ * limit). It is the maximum of three ratios, each relative to its own limit: the frozen memtables,
+ * the files in level 0, and the {@linkplain CompactionStrategy#debtBytes compaction debt}. It
+ * changes in small steps, because each flush or compaction changes it only a little.
  */
 public final class Pressure {
   /**

@@ -18,7 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the estimate of a store's dead data current, and decides when to free it. Thread-safe.
+ * Keeps the estimate of a store's dead data current, and decides when to free it. Data is dead if
+ * it is overwritten, deleted or expired, and a {@linkplain GarbageSurvey survey} estimates its size
+ * from samples. Thread-safe.
  *
  * <p>Obsolete tables go first, because dropping them costs nothing. Other dead data competes with
  * the compactions that keep the tree in shape. A busy store always has some of those to do, and a
@@ -140,16 +142,16 @@ public final class Reclamation {
     if (drop != null) {
       return drop;
     }
-    CompactionPlan shaping = strategy.pick(version, busy);
-    if (shaping == null || turnBytes > 0) {
-      CompactionPlan freeing = reclaim(version, strategy, busy);
-      if (freeing != null) {
-        turnBytes -= freeing.bytes();
-        return freeing;
+    CompactionPlan strategyPlan = strategy.pick(version, busy);
+    if (strategyPlan == null || turnBytes > 0) {
+      CompactionPlan reclaimPlan = reclaim(version, strategy, busy);
+      if (reclaimPlan != null) {
+        turnBytes -= reclaimPlan.bytes();
+        return reclaimPlan;
       }
     }
-    turnBytes = shaping == null ? 0 : shaping.bytes();
-    return shaping;
+    turnBytes = strategyPlan == null ? 0 : strategyPlan.bytes();
+    return strategyPlan;
   }
 
   private @Nullable CompactionPlan reclaim(
@@ -161,14 +163,14 @@ public final class Reclamation {
   /** Picks a compaction that is only worthwhile while the store is idle. */
   @Nullable CompactionPlan pickIdle(
       Version version, CompactionStrategy strategy, Predicate<FileMetadata> busy) {
-    CompactionPlan freeing =
+    CompactionPlan reclaimPlan =
         garbage.reclaim(
             version,
             strategy,
             busy,
             strategy.maxDeadFraction() / IDLE_TOLERANCE_DIVISOR,
             /* slackBytes= */ 0);
-    return freeing != null ? freeing : strategy.pickIdle(version, busy);
+    return reclaimPlan != null ? reclaimPlan : strategy.pickIdle(version, busy);
   }
 
   /** Returns whether the store has too much dead data, or no estimate. */

@@ -19,23 +19,23 @@ final class RetryDelay {
   private record FailedAttempt(StorageException error, long atNanos) {}
 
   private final String work;
-  private final long nanos;
+  private final long pauseNanos;
   private final LongSupplier nanoTime;
   private final DiskReserve reserve;
 
-  /** Null if the work may begin. */
+  /** The attempt that began the last pause, or null if there is none or the pause was ended. */
   private volatile @Nullable FailedAttempt last;
 
   /**
    * Creates a pause that has not begun.
    *
    * @param work the name of the work for messages
-   * @param nanos the length of the pause
+   * @param pauseNanos the length of the pause
    * @param reserve released if the disk is full, in which case the work is retried immediately
    */
-  RetryDelay(String work, long nanos, LongSupplier nanoTime, DiskReserve reserve) {
+  RetryDelay(String work, long pauseNanos, LongSupplier nanoTime, DiskReserve reserve) {
     this.work = work;
-    this.nanos = nanos;
+    this.pauseNanos = pauseNanos;
     this.nanoTime = nanoTime;
     this.reserve = reserve;
   }
@@ -66,7 +66,7 @@ final class RetryDelay {
   /** Returns whether the work must wait. */
   boolean isActive() {
     FailedAttempt attempt = last;
-    return attempt != null && nanoTime.getAsLong() - attempt.atNanos < nanos;
+    return attempt != null && nanoTime.getAsLong() - attempt.atNanos < pauseNanos;
   }
 
   /** Ends the pause, so that the work can begin immediately. */

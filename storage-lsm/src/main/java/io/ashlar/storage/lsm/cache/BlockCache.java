@@ -19,7 +19,8 @@ public final class BlockCache {
   private static final long MIN_SHARD_BYTES = 4 << 20;
 
   /**
-   * Obsolete rows may take an eighth of the used memory, because a sweep visits the whole cache.
+   * The rows of closed tables are removed only once they may take an eighth of the used memory,
+   * because removing them requires a sweep of the whole cache.
    */
   private static final int MAX_OBSOLETE_DIVISOR = 8;
 

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * or a filter page. The entry carries its own links, so the cache needs no other object for it.
  */
 public abstract class CacheEntry {
+  /**
+   * The cap on the use count, which limits how often an entry escapes eviction without a new use.
+   */
   private static final int MAX_USES = 3;
 
   /**

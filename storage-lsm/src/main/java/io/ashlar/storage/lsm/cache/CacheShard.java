@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * is evicted. A scan therefore passes through that tenth and leaves the rest untouched. In the main
  * queue, a block goes round once more for each use, up to three. A block that is needed again soon
  * after its eviction was evicted too early, and goes directly to the main queue. The paper
- * remembers such blocks in a third queue. Here each hash bucket remembers the last block that it
- * lost.
+ * remembers such blocks in a third queue. Here each hash bucket instead remembers the last of its
+ * blocks that was evicted.
  *
  * <p>Readers search the hash table without the lock. While a bucket changes, they may miss a cached
  * block, which only costs a read.
@@ -67,7 +67,7 @@ final class CacheShard {
 
   synchronized void resize(long newCapacityBytes) {
     capacityBytes = newCapacityBytes;
-    makeRoom(0);
+    evictToFit(0);
   }
 
   /** Returns a cached block, or null. Takes no lock. */
@@ -93,7 +93,7 @@ final class CacheShard {
     if (block.memoryBytes() > capacityBytes || find(block.id) != null) {
       return;
     }
-    makeRoom(block.memoryBytes());
+    evictToFit(block.memoryBytes());
     if (2 * (small.size() + main.size()) >= buckets.length) {
       grow();
     }
@@ -178,7 +178,7 @@ final class CacheShard {
   }
 
   @GuardedBy("this")
-  private void makeRoom(int bytes) {
+  private void evictToFit(int bytes) {
     while (usedBytes() + bytes > capacityBytes) {
       boolean isFromSmall =
           small.bytes() > capacityBytes / SMALL_QUEUE_DIVISOR || main.bytes() == 0;

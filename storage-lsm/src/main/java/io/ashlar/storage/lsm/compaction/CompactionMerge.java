@@ -96,6 +96,8 @@ final class CompactionMerge {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final byte[] NOTHING = {};
   private static final int NO_STRIPE = -1;
+
+  /** Stands for no tombstone, where a trailer or a sequence number is expected. */
   private static final long NONE = -1;
 
   /** The number of entries between two checks for cancellation. */
@@ -120,7 +122,9 @@ final class CompactionMerge {
   /** The stripe from which no further entry of this key is needed. */
   private int hiddenStripe;
 
-  /** The tombstone that is held back until an older entry follows, or {@link #NONE}. */
+  /**
+   * The trailer of the tombstone that is held back until an older entry follows, or {@link #NONE}.
+   */
   private long tombstone;
 
   /** The operands that have not been passed on yet. All are in {@link #operandStripe}. */

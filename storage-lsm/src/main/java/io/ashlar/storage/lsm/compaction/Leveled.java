@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one sorted run per level, with each level T times larger than the one above: low read and
- * space amplification, at the cost of higher write amplification.
+ * Keeps one sorted run per level, with each level T times larger than the one above, where T is
+ * {@link TreeShape#ratio}. This gives low read and space amplification, at the cost of higher write
+ * amplification.
  *
  * <p><b>Level sizes are derived from the bottommost level.</b> The bottommost level contains nearly
  * all data. In the worst case, everything above it is a newer version of data below, which makes
@@ -25,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A level must be worthwhile.</b> Merging into a level of N bytes in portions of n bytes
  * costs (N + n) / n writes per byte. An intermediate level makes the last step cheaper, but is a
- * step of its own. A level that holds little more than one portion saves nothing. Therefore, if 1/T
- * of the level below is less than {@link TreeShape#baseBytes}, a level may have that size instead,
- * but no more than a third of the level below. If even that is too small, the level does not exist.
- * Small stores thus trade space for fewer writes, until they are idle.
+ * step of its own. A level that holds little more than one such portion saves nothing. Therefore,
+ * if 1/T of the level below is less than {@link TreeShape#baseBytes}, a level may have that size
+ * instead, but no more than a third of the level below. If even that is too small, the level does
+ * not exist. Small stores thus trade space for fewer writes, until they are idle.
  *
  * <p><b>Levels may be skipped.</b> If a portion would make a level exceed its size, most of the
  * data would soon have to move on. It is therefore merged into the next level immediately, together
@@ -322,18 +323,20 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    */
   private @Nullable CompactionPlan compactIntraL0(Version version, Predicate<FileMetadata> busy) {
     List<FileMetadata> files = version.level(0);
-    int free = 0;
-    while (free < files.size() && !busy.test(files.get(free))) {
-      free++;
+    int freeFiles = 0;
+    while (freeFiles < files.size() && !busy.test(files.get(freeFiles))) {
+      freeFiles++;
     }
     int minFiles = 2 * shape.runs();
-    if (free < minFiles) {
+    if (freeFiles < minFiles) {
       return null;
     }
     Tiers tiers = new Tiers(version, busy, shape);
-    CompactionPlan all = tiers.merge(CompactionReason.LEVEL0_BLOCKED, 0, free);
+    CompactionPlan all = tiers.merge(CompactionReason.LEVEL0_BLOCKED, 0, freeFiles);
     boolean leavesLevel0 = all != null && all.outputLevel() > 0;
-    return leavesLevel0 ? all : tiers.mergeSimilar(CompactionReason.LEVEL0_BLOCKED, minFiles, free);
+    return leavesLevel0
+        ? all
+        : tiers.mergeSimilar(CompactionReason.LEVEL0_BLOCKED, minFiles, freeFiles);
   }
 
   /**
@@ -417,10 +420,10 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   private boolean isCheaper(
       Version version,
       int level,
-      List<FileMetadata> more,
+      List<FileMetadata> candidateFiles,
       CompactionPlan plan,
       Predicate<FileMetadata> busy) {
-    CompactionPlan larger = intoNextLevel(plan.reason(), version, level, more);
+    CompactionPlan larger = intoNextLevel(plan.reason(), version, level, candidateFiles);
     long maxBytes =
         Math.max(
             MAX_MERGE_FILES * shape.fileBytes(), MAX_MERGE_GROWN_FILES * larger.targetFileBytes());

@@ -35,7 +35,7 @@ final class OlderEntries {
    * be in tables yet.
    */
   static OlderEntries everywhere(KeyComparator order) {
-    return new OlderEntries(order, List.of(), true);
+    return new OlderEntries(order, List.of(), /* everywhere= */ true);
   }
 
   /** Returns the rule for a merge of some files of a version. */
@@ -51,7 +51,7 @@ final class OlderEntries {
         older.add(SortedRun.of(run.level(), others));
       }
     }
-    return new OlderEntries(version.order(), older, false);
+    return new OlderEntries(version.order(), older, /* everywhere= */ false);
   }
 
   /** Returns whether an older version of a key in a range may exist. */

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * size. This gives low write amplification, at the cost of higher read and space amplification. It
  * suits data that is written more often than read, or never overwritten.
  *
- * <p>Each byte is written once per size, that is log_T(N/M) times. An overwritten key may be in
- * every run. Therefore, everything is merged once all other runs together are twice as large as the
- * oldest one, or once two thirds of the data are dead for any other reason. The strategy became
+ * <p>Each byte is written once per size, that is log_T(N/M) times, where T is {@link
+ * TreeShape#runs}, N the size of the store and M the size of a memtable. An overwritten key may be
+ * in every run. Therefore, everything is merged once all other runs together are twice as large as
+ * the oldest one, or once two thirds of the data are dead for any other reason. The strategy became
  * known through Cassandra (Size-Tiered Compaction, after Google's <i>Bigtable</i>, OSDI 2006).
  *
  * @param shape the target sizes; {@link TreeShape#ratio} is ignored

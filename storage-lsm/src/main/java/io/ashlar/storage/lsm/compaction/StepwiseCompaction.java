@@ -22,6 +22,7 @@ import java.util.Set;
  * terminates. Immutable.
  */
 public final class StepwiseCompaction {
+  /** The maximum number of tables in the lower level that one step rewrites. */
   private static final int MAX_LOWER_TABLES = 3;
 
   private final Set<FileMetadata> original;

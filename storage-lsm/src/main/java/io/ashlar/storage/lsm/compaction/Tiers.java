@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges whole runs of adjacent age into one.
  *
- * <p>Runs are worth merging if none of them makes up more than half of the result. Every byte then
- * moves into a run at least twice as large as its previous one, so it is written at most log2(N/M)
- * times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The number of
- * runs that are not worth merging grows only with the logarithm of N/M, whatever their sizes.
+ * <p>Below, N is the size of the store, M the size of a memtable, and T the number of runs merged
+ * at once. Runs are worth merging if none of them makes up more than half of the result. Every byte
+ * then moves into a run at least twice as large as its previous one, so it is written at most
+ * log2(N/M) times, and log_T(N/M) times in the ideal case where T runs of one size are merged. The
+ * number of runs that are not worth merging grows only with the logarithm of N/M, whatever their
+ * sizes.
  */
 final class Tiers {
   private final Version version;
@@ -84,7 +86,8 @@ final class Tiers {
   }
 
   /**
-   * Returns how much data has accumulated in level 0. A file produced by a merge counts as a few
+   * Returns by how many bytes level 0 exceeds twice the base size. This is the {@linkplain
+   * CompactionStrategy#debtBytes compaction debt}. A file produced by a merge counts as a few
    * flushes at most, so that the debt does not jump.
    */
   static long debtBytes(Version version, TreeShape shape) {

@@ -47,9 +47,9 @@ public final class WriteLimiter {
    * @return the delay for writes that can wait, in nanoseconds
    */
   public long count(long bytes) {
-    long price = (long) (bytes * nanosPerByte);
+    long costNanos = (long) (bytes * nanosPerByte);
     long now = nanos.getAsLong();
-    return paidAtNanos.updateAndGet(paid -> Math.max(0, paid - now) + now + price) - now;
+    return paidAtNanos.updateAndGet(paid -> Math.max(0, paid - now) + now + costNanos) - now;
   }
 
   /**

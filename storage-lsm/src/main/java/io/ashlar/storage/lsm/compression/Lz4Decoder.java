@@ -19,7 +19,10 @@ import java.nio.ByteOrder;
 final class Lz4Decoder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** The largest length that fits into a token's four bits. It means that more bytes follow. */
   private static final int MAX_IN_TOKEN = 15;
+
   private static final int MIN_MATCH = 4;
   private static final int SHORT_LITERALS = 2 * Long.BYTES;
 

@@ -29,6 +29,8 @@ final class Lz4Encoder {
   private static final int TABLE_BITS = 12;
   private static final int MAX_DISTANCE = 0xFFFF;
   private static final int MIN_MATCH = 4;
+
+  /** The largest length that fits into a token's four bits. It means that more bytes follow. */
   private static final int MAX_IN_TOKEN = 15;
 
   /**
@@ -46,7 +48,7 @@ final class Lz4Encoder {
   private static final int LAST_WITHOUT_MATCH = 12;
 
   /** The number of the last position of each hash of five bytes. */
-  private final int[] seen = new int[1 << TABLE_BITS];
+  private final int[] lastSeen = new int[1 << TABLE_BITS];
 
   /** The number of the next block's first position. */
   private int nextNumber;
@@ -68,11 +70,11 @@ final class Lz4Encoder {
     int in = offset + 1;
     int misses = 0;
     while (in <= lastStart) {
-      long here = (long) LONG.get(source, in);
-      int slot = slot(here);
-      int match = Math.max(offset, seen[slot] - numberOffset);
-      seen[slot] = in + numberOffset;
-      if ((int) INT.get(source, match) != (int) here || in - match > MAX_DISTANCE) {
+      long nextBytes = (long) LONG.get(source, in);
+      int slot = slot(nextBytes);
+      int match = Math.max(offset, lastSeen[slot] - numberOffset);
+      lastSeen[slot] = in + numberOffset;
+      if ((int) INT.get(source, match) != (int) nextBytes || in - match > MAX_DISTANCE) {
         in += 1 + (misses++ >>> SKIP_SHIFT);
         continue;
       }
@@ -86,7 +88,7 @@ final class Lz4Encoder {
       in = matchEnd;
       anchor = matchEnd;
       if (in <= lastStart) {
-        seen[slot((long) LONG.get(source, in - 2))] = in - 2 + numberOffset;
+        lastSeen[slot((long) LONG.get(source, in - 2))] = in - 2 + numberOffset;
       }
     }
     return putLast(source, anchor, end - anchor, target, out) - targetOffset;
@@ -95,7 +97,7 @@ final class Lz4Encoder {
   /** Assigns numbers to the positions of a block, after those of all previous blocks. */
   private int reserveNumbers(int length) {
     if (nextNumber > Integer.MAX_VALUE - length) {
-      Arrays.fill(seen, 0);
+      Arrays.fill(lastSeen, 0);
       nextNumber = 0;
     }
     int first = nextNumber;

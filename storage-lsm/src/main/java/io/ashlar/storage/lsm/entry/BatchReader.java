@@ -13,7 +13,7 @@ public final class BatchReader {
   private int at;
   private int end;
   private long nextSequence;
-  private int left;
+  private int changesLeft;
 
   private long sequence;
   private int kind;
@@ -31,22 +31,22 @@ public final class BatchReader {
     at = offset + BatchFormat.HEADER_LENGTH;
     end = offset + length;
     nextSequence = BatchFormat.longAt(batch, offset + BatchFormat.SEQUENCE);
-    left = BatchFormat.intAt(batch, offset + BatchFormat.COUNT);
-    if (left < 0 || nextSequence < 0 || nextSequence > Trailer.MAX_SEQUENCE - left) {
+    changesLeft = BatchFormat.intAt(batch, offset + BatchFormat.COUNT);
+    if (changesLeft < 0 || nextSequence < 0 || nextSequence > Trailer.MAX_SEQUENCE - changesLeft) {
       throw new CorruptionException(
-          "a batch has an invalid header: sequence=" + nextSequence + ", count=" + left);
+          "a batch has an invalid header: sequence=" + nextSequence + ", count=" + changesLeft);
     }
   }
 
   /** Moves to the next change. Returns false if there is none. */
   public boolean next() {
-    if (left == 0) {
+    if (changesLeft == 0) {
       if (at != end) {
         throw new CorruptionException("a batch has " + (end - at) + " bytes after its end");
       }
       return false;
     }
-    left--;
+    changesLeft--;
     sequence = nextSequence++;
     kind = readByte();
     if (kind > Trailer.DELETE_RANGE) {
@@ -66,7 +66,7 @@ public final class BatchReader {
 
   private int readByte() {
     if (at >= end) {
-      throw new CorruptionException("a batch ends " + (left + 1) + " changes early");
+      throw new CorruptionException("a batch ends " + (changesLeft + 1) + " changes early");
     }
     return bytes[at++] & 0xFF;
   }

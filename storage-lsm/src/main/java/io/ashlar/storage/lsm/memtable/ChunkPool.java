@@ -63,13 +63,13 @@ public final class ChunkPool {
   }
 
   synchronized void give(byte[] chunk) {
-    if (hasRoom()) {
+    if (canKeepChunk()) {
       bytes.push(chunk);
     }
   }
 
   synchronized void give(long[] chunk) {
-    if (hasRoom()) {
+    if (canKeepChunk()) {
       words.push(chunk);
     }
   }
@@ -87,7 +87,7 @@ public final class ChunkPool {
   }
 
   @GuardedBy("this")
-  private boolean hasRoom() {
+  private boolean canKeepChunk() {
     return idleBytes() + CHUNK_BYTES <= maximumIdleBytes;
   }
 }

@@ -38,8 +38,8 @@ final class ChunkSpace {
   /**
    * The number of the last chunk in the upper bits, and a position in the lower ones. A chunk is
    * full when the position reaches {@link #maxChunkLength}, so a shorter chunk begins at a later
-   * position, and a single atomic addition serves for chunks of any length. Starts as if a chunk -1
-   * were full.
+   * position, and a single atomic addition serves for chunks of any length. The initial value
+   * describes a full chunk with the number -1, so the first reservation adds chunk 0.
    */
   private volatile long top;
 

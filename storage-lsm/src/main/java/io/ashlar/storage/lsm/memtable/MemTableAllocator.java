@@ -28,7 +28,7 @@ public final class MemTableAllocator {
   private final long memTableBytes;
   private final LongSupplier fairBytes;
 
-  /** Describes the last memtable, like the next two fields. Replaced when one is recycled. */
+  /** This field and the next two describe the last recycled memtable, and predict the next. */
   private volatile byte[] expectedPrefix = {};
 
   private volatile long expectedKeys;
@@ -77,7 +77,10 @@ public final class MemTableAllocator {
     return Math.max(Long.BYTES, Math.min(likelyBytes / FILTER_DIVISOR, MAX_FILTER_BYTES));
   }
 
-  /** Returns the size of the next chunk, for a part of a memtable that has the given size. */
+  /**
+   * Returns the size of the next chunk, given how much the memtable's towers or entries have
+   * allocated so far.
+   */
   int nextChunkBytes(long allocatedBytes) {
     long part = Long.highestOneBit(Math.max(allocatedBytes, expectedBytes) / CHUNK_DIVISOR);
     return (int) Math.max(MIN_CHUNK_BYTES, Math.min(part, ChunkPool.CHUNK_BYTES));

@@ -13,30 +13,33 @@ import org.jspecify.annotations.Nullable;
  * tombstones, costs one volatile read.
  */
 final class RangeDeletions {
-  private static final int OVERHEAD = 80;
+  /** The approximate memory of a range tombstone, apart from the bytes of its two keys. */
+  private static final int OBJECT_BYTES = 80;
 
   @GuardedBy("this")
   private final List<RangeTombstone> added = new ArrayList<>();
 
+  /** The copy for readers, or null if a tombstone was added since it was made. */
   private volatile @Nullable List<RangeTombstone> copy = List.of(); // Written under the lock.
+
   private volatile long bytes; // Written under the lock.
 
   synchronized void add(RangeTombstone tombstone) {
     added.add(tombstone);
-    bytes = bytes + OVERHEAD + tombstone.from().length + tombstone.to().length;
+    bytes = bytes + OBJECT_BYTES + tombstone.from().length + tombstone.to().length;
     copy = null;
   }
 
   List<RangeTombstone> list() {
     List<RangeTombstone> current = copy;
-    return current != null ? current : copied();
+    return current != null ? current : createCopy();
   }
 
   long bytes() {
     return bytes;
   }
 
-  private synchronized List<RangeTombstone> copied() {
+  private synchronized List<RangeTombstone> createCopy() {
     List<RangeTombstone> current = copy;
     if (current == null) {
       current = List.copyOf(added);

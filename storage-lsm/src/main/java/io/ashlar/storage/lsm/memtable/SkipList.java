@@ -80,7 +80,13 @@ final class SkipList {
     partialKeys = new PartialKeys(order, allocator.expectedPrefix());
     entries = new EntryBytes(allocator);
     towers = new Towers(allocator);
-    root = towers.add(0, 0, 0, 0, MAXIMUM_HEIGHT);
+    root =
+        towers.add(
+            /* partialKey= */ 0,
+            /* trailer= */ 0,
+            /* entry= */ 0,
+            /* keyLength= */ 0,
+            MAXIMUM_HEIGHT);
   }
 
   void add(

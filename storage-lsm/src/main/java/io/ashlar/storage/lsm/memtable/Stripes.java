@@ -6,6 +6,7 @@ package io.ashlar.storage.lsm.memtable;
  * current processor.
  */
 final class Stripes {
+  /** The binary logarithm of {@link #COUNT}. */
   private static final int BITS =
       Math.min(6, 33 - Integer.numberOfLeadingZeros(Runtime.getRuntime().availableProcessors()));
 

@@ -9,9 +9,9 @@ import java.util.Arrays;
  * Compares keys as unsigned bytes from left to right. The head consists of the first eight bytes,
  * padded with zeros.
  *
- * <p>Keys of common length are compared word by word. The last word may overlap the one before. A
- * key of sixteen bytes thus takes two steps. The JDK's method is designed for long arrays and has a
- * higher fixed cost.
+ * <p>Keys of typical length, from 8 to 63 bytes, are compared word by word. The last word may
+ * overlap the one before. A key of sixteen bytes thus takes two steps. The JDK's method is designed
+ * for long arrays and has a higher fixed cost.
  */
 final class BytewiseOrder implements KeyComparator {
   static final BytewiseOrder INSTANCE = new BytewiseOrder();
@@ -37,10 +37,10 @@ final class BytewiseOrder implements KeyComparator {
     }
     int last = common - Long.BYTES;
     for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
-      long ours = (long) LONG.get(a, aOffset + at);
-      long theirs = (long) LONG.get(b, bOffset + at);
-      if (ours != theirs) {
-        return Long.compareUnsigned(ours, theirs);
+      long aWord = (long) LONG.get(a, aOffset + at);
+      long bWord = (long) LONG.get(b, bOffset + at);
+      if (aWord != bWord) {
+        return Long.compareUnsigned(aWord, bWord);
       }
       if (at == last) {
         return aLength - bLength;

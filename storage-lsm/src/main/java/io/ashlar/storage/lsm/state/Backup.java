@@ -40,7 +40,7 @@ public final class Backup {
    * Writes a backup. The caller ensures that the tables in the manifest are not deleted meanwhile.
    */
   static void write(StoreDirectory from, ManifestState manifest, Path to) {
-    try (StoreDirectory target = StoreDirectory.lock(to, StoreKind.LSM, true)) {
+    try (StoreDirectory target = StoreDirectory.lock(to, StoreKind.LSM, /* create= */ true)) {
       if (Manifest.exists(target) || hasNumberedFiles(target)) {
         throw new StorageException(
             "cannot make a backup in "

@@ -91,11 +91,11 @@ public final class DeadRun {
     if (followsRange || length >= MIN_EXTENSION_KEYS) {
       record(forwards);
     }
-    byte[] far = forwards ? known.before : known.after;
+    byte[] farEnd = forwards ? known.before : known.after;
     begin();
-    start = copy(far, far.length, start);
+    start = copy(farEnd, farEnd.length, start);
     followsRange = true;
-    return far;
+    return farEnd;
   }
 
   /**
@@ -144,7 +144,10 @@ public final class DeadRun {
     }
   }
 
-  /** A prefix scan knows nothing about the keys of other prefixes, which may be live. */
+  /**
+   * Cuts a search off at the first key of another prefix. A prefix scan has not evaluated such
+   * keys, so they may be live.
+   */
   private void stopAtOtherPrefix(DeadRanges.Search search, byte[] lowest, byte[] highest) {
     PrefixScan scan = prefix;
     if (scan == null) {

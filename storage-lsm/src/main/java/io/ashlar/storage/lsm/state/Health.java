@@ -26,14 +26,14 @@ public final class Health {
   }
 
   /** Makes the store read-only. Only the first call has an effect. */
-  public void fail(String what, Throwable cause) {
+  public void fail(String description, Throwable cause) {
     synchronized (this) {
       if (failure != null) {
         return;
       }
       failure = cause;
     }
-    LOG.error("{}: {}; the store is read-only until it is reopened", name, what, cause);
+    LOG.error("{}: {}; the store is read-only until it is reopened", name, description, cause);
   }
 
   /** Returns the error that made the store read-only, or null. */

@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.LongAdder;
  * of all iterators. Used by one thread at a time.
  */
 public final class IteratorBuffers implements AutoCloseable {
-  private final LongAdder all;
-  private long own;
+  private final LongAdder totalBytes;
+  private long ownBytes;
 
   /** Creates an empty set. The size of its buffers is added to the given sum. */
-  public IteratorBuffers(LongAdder all) {
-    this.all = all;
+  public IteratorBuffers(LongAdder totalBytes) {
+    this.totalBytes = totalBytes;
   }
 
   /** Creates another buffer. */
@@ -22,15 +22,15 @@ public final class IteratorBuffers implements AutoCloseable {
   }
 
   private void count(long bytes) {
-    own += bytes;
-    all.add(bytes);
+    ownBytes += bytes;
+    totalBytes.add(bytes);
   }
 
   /** Releases the buffers. Must be called once. */
   @Override
   public void close() {
-    if (own > 0) {
-      all.add(-own);
+    if (ownBytes > 0) {
+      totalBytes.add(-ownBytes);
     }
   }
 }

@@ -220,7 +220,7 @@ public final class Lookup {
     int[] levels = tables.sortedRuns;
     for (int i = 0; i < level0.length; i++) {
       OpenTable table = level0[i];
-      noteDeletions(table.rangeTombstones);
+      updateDeletedAt(table.rangeTombstones);
       boolean isOldestRun = levels.length == 0 && i == level0.length - 1;
       if (isOldestRun ? searchOldestRun(table) : search(table)) {
         return true;
@@ -228,7 +228,7 @@ public final class Lookup {
     }
     for (int i = 0; i < levels.length; i++) {
       int level = levels[i];
-      noteDeletions(tables.rangeTombstones(level));
+      updateDeletedAt(tables.rangeTombstones(level));
       int index = tables.version.find(level, key, 0, key.length, head);
       if (index < 0) {
         continue;
@@ -243,7 +243,7 @@ public final class Lookup {
   }
 
   private boolean search(MemorySource source) {
-    noteDeletions(source.rangeTombstones());
+    updateDeletedAt(source.rangeTombstones());
     if (!source.entries.mayContain(hash)) {
       return false;
     }
@@ -287,7 +287,7 @@ public final class Lookup {
     return false;
   }
 
-  private void noteDeletions(RangeTombstones tombstones) {
+  private void updateDeletedAt(RangeTombstones tombstones) {
     if (!tombstones.isEmpty()) {
       deletedAt = Math.max(deletedAt, tombstones.newestCovering(key, 0, key.length, snapshot));
     }

@@ -19,7 +19,7 @@ final class ReadBuffers {
   /** Returns an unused buffer. */
   ReadBuffer next() {
     if (used == buffers.size()) {
-      buffers.add(new ReadBuffer(more -> bytes += more));
+      buffers.add(new ReadBuffer(addedBytes -> bytes += addedBytes));
     }
     return buffers.get(used++);
   }

@@ -82,7 +82,8 @@ public final class ScanSources {
 
   /**
    * Leaves out the entries of a run. Its range tombstones still delete those of older runs. The
-   * active memtable always keeps the first place: see {@link MergingCursor#steppedOver}.
+   * active memtable always remains the first source, even as an empty cursor, because {@link
+   * MergingCursor#steppedOver} counts the entries of the first source.
    */
   private void skip(RangeTombstones tombstones) {
     if (!tombstones.isEmpty() || cursors.isEmpty()) {

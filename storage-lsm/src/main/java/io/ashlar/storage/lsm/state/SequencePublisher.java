@@ -25,6 +25,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class SequencePublisher {
   private static final int SLOTS = 1024;
+
+  // A waiting thread spins for its first SPINS tries, yields until it has made YIELDS tries in all,
+  // and then parks.
   private static final int SPINS = 50;
   private static final int YIELDS = 200;
   private static final long PARK_NANOS = 20_000;
@@ -51,7 +54,7 @@ public final class SequencePublisher {
   /** The oldest unpublished ticket. Advanced by any writer that finds its slot marked. */
   private final AtomicLong oldest = new AtomicLong();
 
-  /** Only increases. Advanced by the same writer. */
+  /** The last visible sequence number. Raised by each writer that advances {@link #oldest}. */
   private volatile long visible;
 
   /** Guarded by the commit lock. */

@@ -36,7 +36,7 @@ public final class SnapshotList {
   public void remove(long sequence) {
     lock.lock();
     try {
-      counts.merge(sequence, -1, (count, less) -> count + less == 0 ? null : count + less);
+      counts.merge(sequence, -1, (count, delta) -> count + delta == 0 ? null : count + delta);
     } finally {
       lock.unlock();
     }

@@ -25,7 +25,7 @@ public final class TableSet {
   private final RangeTombstones[] deletions;
 
   private final Function<FileMetadata, OpenTable> open;
-  private final Consumer<OpenTable> unused;
+  private final Consumer<OpenTable> whenUnused;
 
   /** The number of read states that use this set. */
   private final AtomicInteger uses = new AtomicInteger();
@@ -35,12 +35,13 @@ public final class TableSet {
    *
    * @param version the version
    * @param open returns the open table of a file
-   * @param unused receives each table that no set uses any more
+   * @param whenUnused receives each table that no set uses any more
    */
-  TableSet(Version version, Function<FileMetadata, OpenTable> open, Consumer<OpenTable> unused) {
+  TableSet(
+      Version version, Function<FileMetadata, OpenTable> open, Consumer<OpenTable> whenUnused) {
     this.version = version;
     this.open = open;
-    this.unused = unused;
+    this.whenUnused = whenUnused;
     levels = new OpenTable[version.levels()][];
     for (int level = 0; level < levels.length; level++) {
       levels[level] = version.level(level).stream().map(open).toArray(OpenTable[]::new);
@@ -90,7 +91,7 @@ public final class TableSet {
     if (uses.decrementAndGet() == 0) {
       for (OpenTable table : all()) {
         if (table.release()) {
-          unused.accept(table);
+          whenUnused.accept(table);
         }
       }
     }

@@ -229,17 +229,17 @@ public final class Tree implements AutoCloseable {
    * Returns the memory that is retained only for readers of outdated states: flushed memtables, and
    * the indexes of replaced tables.
    *
-   * @param now the current state, which the caller has entered
+   * @param currentState the current state, which the caller has entered
    */
-  public long outdatedBytes(ReadState now) {
+  public long outdatedBytes(ReadState currentState) {
     Set<MemorySource> memTables = new HashSet<>();
     Set<OpenTable> tables = new HashSet<>();
     for (ReadState state : outdated) {
       state.memTables().forEach(memTables::add);
       tables.addAll(state.tables.all());
     }
-    now.memTables().forEach(memTables::remove);
-    now.tables.all().forEach(tables::remove);
+    currentState.memTables().forEach(memTables::remove);
+    currentState.tables.all().forEach(tables::remove);
     return memTables.stream().mapToLong(table -> table.entries.bytes()).sum()
         + tables.stream().mapToLong(OpenTable::memoryBytes).sum();
   }
@@ -271,16 +271,16 @@ public final class Tree implements AutoCloseable {
    */
   public void backup(StoreDirectory from, Path to) {
     ReadState state;
-    ManifestState named;
+    ManifestState manifestState;
     installing.lock();
     try {
       state = enter(); // Retains the tables that the manifest lists.
-      named = manifest.state();
+      manifestState = manifest.state();
     } finally {
       installing.unlock();
     }
     try {
-      Backup.write(from, named, to);
+      Backup.write(from, manifestState, to);
     } finally {
       state.leave();
     }

@@ -86,7 +86,8 @@ public final class BatchSearch {
    * Returns a copy of the value that was found for a key.
    *
    * @param index 0 for the first key that was added
-   * @return the value, or null if the block does not decide whether there is one
+   * @return the value, or null if the search found no plain value. The key may still have one, so
+   *     the caller must then look it up on its own
    */
   public byte @Nullable [] copy(int index) {
     Search search = searches[index];

@@ -65,6 +65,8 @@ final class Block extends CacheEntry {
    */
   private long[] restarts = NO_RESTARTS;
 
+  // For each column: its offset in the data, the bytes per number, and the base that is added to
+  // each stored number. The column of shared lengths has no base.
   private int sharedAt;
   private int sharedWidth;
   private int suffixAt;
@@ -154,7 +156,10 @@ final class Block extends CacheEntry {
     restarts = found;
   }
 
-  /** Reads the places at which a search begins, so that they are in the processor's cache. */
+  /**
+   * Reads the memory at which a search begins, to load it into the processor's cache. The result is
+   * meaningless, but the caller must store it so that the JIT compiler keeps the reads.
+   */
   int prefetch() {
     int firstKey = (int) (restarts[restarts.length >>> 1] >>> 32);
     return (int) restarts[0] + data[trailerAt] + data[firstKey];
@@ -196,14 +201,14 @@ final class Block extends CacheEntry {
   }
 
   private long load(int column, int entry, int width) {
-    return (long) LONG.get(data, column + entry * width) & lowest(width);
+    return (long) LONG.get(data, column + entry * width) & lowBytesMask(width);
   }
 
   /**
    * Returns a mask for the lowest bytes, from none to all 8. It shifts twice, because a single
    * shift by 64 would have no effect.
    */
-  private static long lowest(int width) {
+  private static long lowBytesMask(int width) {
     return ~((-1L << (4 * width)) << (4 * width));
   }
 
@@ -259,9 +264,9 @@ final class Block extends CacheEntry {
     }
     int entry = Math.min(low << restartShift, count);
     if (restartShift != 0 && low > 0) {
-      int among = scanAfterRestart(low - 1, entry, key, offset, length, trailer);
-      if (among != ~entry) {
-        return among;
+      int scanResult = scanAfterRestart(low - 1, entry, key, offset, length, trailer);
+      if (scanResult != ~entry) {
+        return scanResult;
       }
     }
     return entry < count && restarts[low] == head && compare(low, key, offset, length) == 0
@@ -271,9 +276,9 @@ final class Block extends CacheEntry {
 
   private boolean isBefore(
       int restart, byte[] key, int offset, int length, long head, long trailer) {
-    long own = restarts[restart];
-    if (own != head) {
-      return Long.compareUnsigned(own, head) < 0;
+    long restartHead = restarts[restart];
+    if (restartHead != head) {
+      return Long.compareUnsigned(restartHead, head) < 0;
     }
     int byKey = compare(restart, key, offset, length);
     return byKey < 0

@@ -15,7 +15,10 @@ final class BlockFile {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** Twice the default size of a block, which ends only after it has reached that size. */
+  /**
+   * The size of a pooled buffer. It is twice the default block size, because a block ends only
+   * after it has reached its nominal size, and so is usually a little longer.
+   */
   private static final int POOLED_BYTES = 8 << 10;
 
   /** Lookups read blocks into these buffers. Allocating one would make a miss a fifth slower. */
@@ -126,9 +129,9 @@ final class BlockFile {
     }
   }
 
-  private CorruptionException corruption(long position, String what, @Nullable Throwable cause) {
+  private CorruptionException corruption(long position, String problem, @Nullable Throwable cause) {
     return new CorruptionException(
-        "block at " + position + " of " + file.path() + ": " + what, cause);
+        "block at " + position + " of " + file.path() + ": " + problem, cause);
   }
 
   void close() {

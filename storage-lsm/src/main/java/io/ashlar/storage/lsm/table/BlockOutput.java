@@ -12,6 +12,8 @@ import java.util.zip.CRC32C;
 final class BlockOutput {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** Blocks are buffered until they reach this total size, and then appended to the file. */
   static final int APPEND_BYTES = 64 << 10;
 
   /**
@@ -32,7 +34,7 @@ final class BlockOutput {
   private long appended;
 
   /** The number of data blocks since the last one that was stored compressed. */
-  private int plainBlocks;
+  private int rawBlockStreak;
 
   /**
    * Starts a file.
@@ -61,7 +63,7 @@ final class BlockOutput {
   int write(byte kind, ByteSink unpacked, CompressionCodec codec) {
     int length = unpacked.size();
     boolean isPromising =
-        kind != TableLayout.DATA || plainBlocks < SAMPLING || plainBlocks % SAMPLING == 0;
+        kind != TableLayout.DATA || rawBlockStreak < SAMPLING || rawBlockStreak % SAMPLING == 0;
     boolean tryToPack = isPromising && codec.id() != Codecs.none().id();
     pending.reserve(
         TableLayout.BLOCK_HEADER_BYTES
@@ -70,11 +72,11 @@ final class BlockOutput {
     int header = pending.size();
     int body = header + TableLayout.BLOCK_HEADER_BYTES;
     int packed = tryToPack ? codec.compress(unpacked.array(), 0, length, target, body) : length;
-    boolean worthIt = packed < length - (length >>> 3);
+    boolean savesEnough = packed < length - (length >>> 3);
     if (kind == TableLayout.DATA) {
-      plainBlocks = worthIt ? 0 : plainBlocks + 1;
+      rawBlockStreak = savesEnough ? 0 : rawBlockStreak + 1;
     }
-    if (!worthIt) {
+    if (!savesEnough) {
       packed = length;
       System.arraycopy(unpacked.array(), 0, target, body, length);
     }
@@ -82,7 +84,7 @@ final class BlockOutput {
     INT.set(target, header + TableLayout.BLOCK_LENGTH, packed);
     INT.set(target, header + TableLayout.BLOCK_UNPACKED_LENGTH, length);
     target[header + TableLayout.BLOCK_KIND] = kind;
-    target[header + TableLayout.BLOCK_CODEC] = (byte) (worthIt ? codec : Codecs.none()).id();
+    target[header + TableLayout.BLOCK_CODEC] = (byte) (savesEnough ? codec : Codecs.none()).id();
     INT.set(
         target,
         header + TableLayout.BLOCK_CHECKSUM,

@@ -17,11 +17,12 @@ final class BlockReader {
   private final ReadPurpose purpose;
 
   /**
-   * The current block of a compaction. It is not shared, so the next block replaces its content.
+   * The block into which a compaction reads, or null for other purposes. It is not shared, so each
+   * block read replaces its content.
    */
-  private final @Nullable Block own;
+  private final @Nullable Block reusedBlock;
 
-  /** Contains the piece read last. */
+  /** Contains the last <i>piece</i>: one or more adjacent blocks, fetched by a single read. */
   private final ReadBuffer buffer;
 
   private long pieceStart;
@@ -48,7 +49,7 @@ final class BlockReader {
     this.order = order;
     this.purpose = purpose;
     this.buffer = buffer;
-    own = purpose == ReadPurpose.COMPACTION ? new Block(order) : null;
+    reusedBlock = purpose == ReadPurpose.COMPACTION ? new Block(order) : null;
   }
 
   /** Returns the number of data blocks. */
@@ -88,7 +89,7 @@ final class BlockReader {
       blockAfterPiece =
           number + readPiece(fences, inPartition, Math.max(wanted, purpose.firstReadBytes));
     }
-    Block block = own != null ? own : new Block(order);
+    Block block = reusedBlock != null ? reusedBlock : new Block(order);
     int at = (int) (position - pieceStart);
     file.read(block, position, buffer.bytes(), at, fences.length(inPartition));
     if (purpose == ReadPurpose.QUERY) {

@@ -34,7 +34,9 @@ import java.util.Arrays;
  * filter.
  */
 public final class BloomFilter extends CacheEntry {
+  /** 2^64 divided by the golden ratio. Multiplying by it mixes all bits into the top ones. */
   private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
+
   private static final int WORDS_PER_LINE = 8;
   private static final int LINE_BITS = 512;
 
@@ -54,6 +56,8 @@ public final class BloomFilter extends CacheEntry {
   private static final int MAX_PROBES = 6;
 
   private static final int PAGE_LINES = 32;
+
+  /** The approximate memory of a cached page, apart from its words. */
   private static final int OBJECT_BYTES = 104;
 
   /** A block's header and the number of probes. */

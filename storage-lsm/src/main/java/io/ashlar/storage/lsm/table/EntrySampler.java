@@ -13,12 +13,16 @@ import java.util.SplittableRandom;
  * <p>Each slot is a reservoir for one entry (Vitter, "Random Sampling with a Reservoir", 1985). An
  * entry that was chosen after n bytes must still be there after m bytes with probability n / m. The
  * slot therefore draws the position of its next replacement in advance, and all other entries cost
- * one comparison. Taking every k-th entry instead would misjudge a program that deletes every k-th.
+ * one comparison. Taking every k-th entry instead would give a biased sample if a program happens
+ * to delete every k-th key.
  */
 final class EntrySampler {
   private static final int SLOTS = 16;
 
-  /** The sample stays in memory, so it has fewer entries if the keys are long. */
+  /**
+   * No more entries are written to the sample once its keys reach this total size, because readers
+   * keep the sample in memory.
+   */
   private static final int MAX_KEY_BYTES = 1024;
 
   private final SplittableRandom random;

@@ -30,11 +30,12 @@ final class TableIndex {
   private final int partitionShift;
   private final FenceIndex topLevel;
 
-  /** By partition: the stored length of its index, with which it ends. */
+  /** By partition: the stored length of its index, which is the partition's last block. */
   private final int[] indexLengths;
 
   /**
-   * By partition: the number of lines in its filter, which precedes its index, or 0 if it has none.
+   * By partition: the number of 64-byte lines in its filter, or 0 if it has no filter. The filter
+   * is stored directly before the partition's index.
    */
   private final int[] filterLines;
 

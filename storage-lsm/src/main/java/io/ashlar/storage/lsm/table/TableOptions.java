@@ -69,7 +69,14 @@ public record TableOptions(
    * @return the defaults, with {@link #ANY_ID}
    */
   public static TableOptions of(KeyComparator order) {
-    return new TableOptions(order, 4096, 16, Codecs.lz4(), 10, PrefixRule.NONE, ANY_ID);
+    return new TableOptions(
+        order,
+        /* blockBytes= */ 4096,
+        /* restartInterval= */ 16,
+        Codecs.lz4(),
+        /* filterBitsPerKey= */ 10,
+        PrefixRule.NONE,
+        ANY_ID);
   }
 
   /**

@@ -235,7 +235,7 @@ public final class TableReader implements AutoCloseable {
       return rows.get(key, offset, length, head, seekTrailer, found);
     }
     int partition = index.findPartition(key, offset, length, head);
-    // Entries of the key that are too new may fill whole blocks, and even partitions.
+    // Versions of the key that are too new for the reader may fill whole blocks, even partitions.
     while (!getInPartition(partition, key, offset, length, head, seekTrailer, found)) {
       partition++;
       if (!index.continues(partition, key, offset, length)) {

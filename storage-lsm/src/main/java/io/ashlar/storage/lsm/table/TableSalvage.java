@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     corruption
  */
 public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
-  /** The size of the pieces that are given up if the disk cannot read them. */
+  /** The size of each read. If the disk fails a read, this many bytes count as corrupted. */
   private static final int PIECE_BYTES = 4096;
 
   /**
@@ -83,6 +83,8 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
     private final ReadableFile file;
     private final long size;
     private final byte[] piece = new byte[PIECE_BYTES];
+
+    /** The file position of {@link #piece}, or -1 before the first read. */
     private long piecePosition = -1;
 
     Window(ReadableFile file) {

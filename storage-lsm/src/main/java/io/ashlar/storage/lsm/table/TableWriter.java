@@ -36,7 +36,7 @@ public final class TableWriter implements AutoCloseable {
   private int lastLength;
   private long lastTrailer;
 
-  /** The fence before the current block. */
+  /** The {@linkplain FenceIndex fence}, or separator key, before the current block. */
   private final ByteSink fence = new ByteSink(64);
 
   private long dataBytes;
@@ -113,6 +113,7 @@ public final class TableWriter implements AutoCloseable {
     }
   }
 
+  /** Returns an entry's expiry time, with the special values of {@link SampledEntry}. */
   private static long expiryMillis(long trailer, byte[] value, int valueOffset) {
     return switch (Trailer.kind(trailer)) {
       case Trailer.DELETE -> Long.MIN_VALUE;

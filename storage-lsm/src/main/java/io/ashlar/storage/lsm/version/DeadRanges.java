@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Memory</b> is limited. Writes into a deleted range leave many fragments that no reader
  * needs, so ranges that no reader has skipped are discarded first. A split also costs its writer a
- * copy of the list. Each recording therefore pays for a limited number of splits. Beyond that, a
- * write only cuts its range short, so refilling a deleted range soon costs nothing.
+ * copy of the list. Each recorded range therefore allows only a limited number of further splits.
+ * Once those are used up, a write keeps only the part of the range below its key, so refilling a
+ * deleted range soon costs nothing.
  *
  * <p>Thread-safe. If there are no records and no searches, {@link #isEmpty} costs a writer two
  * volatile reads. Otherwise each written key costs a binary search, without a lock.
@@ -89,9 +90,10 @@ public final class DeadRanges {
   /** The number of random ranges among which an eviction looks for one that was never skipped. */
   private static final int EVICTION_CANDIDATES = 8;
 
-  /** The number of splits that each recorded run allows, and the number that can be saved up. */
-  private static final int SPLITS_PER_RECORD = 64;
+  /** The number of further splits that writers may make for each range that a reader records. */
+  private static final int SPLITS_PER_RANGE = 64;
 
+  /** The maximum number of unused splits that can accumulate. */
   private static final int MAX_SAVED_SPLITS = 4096;
 
   private final KeyComparator order;
@@ -356,7 +358,7 @@ public final class DeadRanges {
     }
     if (isLess(merged.after, merged.before)) {
       merged.wasSkipped = true; // Its reader has just needed it.
-      splitsLeft = Math.min(splitsLeft + SPLITS_PER_RECORD, MAX_SAVED_SPLITS);
+      splitsLeft = Math.min(splitsLeft + SPLITS_PER_RANGE, MAX_SAVED_SPLITS);
       replace(from, to, merged);
       evictExcess();
     }

@@ -18,8 +18,13 @@ final class LevelBounds {
 
   private final KeyComparator order;
   private final List<FileMetadata> files;
+
+  /** The head of each file's first key. */
   private final long[] starts;
+
+  /** The head of each file's last key after the common prefix, as {@link #end} returns it. */
   private final long[] ends;
+
   private final int prefixLength;
 
   LevelBounds(KeyComparator order, List<FileMetadata> files) {
@@ -106,15 +111,15 @@ final class LevelBounds {
    */
   private int firstNotBelow(long head) {
     int first = 0;
-    int left = ends.length;
-    while (left > MAX_LINEAR_SEARCH) {
-      int half = (left + 1) >>> 1;
+    int candidates = ends.length;
+    while (candidates > MAX_LINEAR_SEARCH) {
+      int half = (candidates + 1) >>> 1;
       // The shift gives a mask of ones if that end is below the head, and zero otherwise.
       first += half & (int) ((ends[first + half - 1] - head) >> 63);
-      left -= half;
+      candidates -= half;
     }
     int below = 0;
-    for (int i = first; i < first + left; i++) {
+    for (int i = first; i < first + candidates; i++) {
       below += (int) ((ends[i] - head) >>> 63);
     }
     return first + below;

@@ -52,7 +52,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Manifest implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
+
+  /** How many file numbers each edit reserves in advance. */
   private static final int RESERVED_NUMBERS = 100;
+
   private static final long MIN_ROLLOVER_BYTES = 1 << 20;
 
   /** A manifest may grow to this multiple of its initial size before a new one is started. */
@@ -246,11 +249,11 @@ public final class Manifest implements AutoCloseable {
   }
 
   private static void checkName(
-      StoreDirectory directory, String what, @Nullable String stored, @Nullable String given) {
+      StoreDirectory directory, String setting, @Nullable String stored, @Nullable String given) {
     if (stored == null || !stored.equals(given)) {
       String other = given == null ? "and was opened without one" : "not " + given;
       throw new StorageException(
-          "the store in %s has the %s %s, %s".formatted(directory, what, stored, other), null);
+          "the store in %s has the %s %s, %s".formatted(directory, setting, stored, other), null);
     }
   }
 

@@ -15,8 +15,8 @@ import java.util.List;
  * tree stores the loser of its game. When the winner has advanced, only the games on its path from
  * leaf to root are replayed, against the stored losers. This takes log2(n) comparisons per step. A
  * binary heap needs up to twice as many, because it compares both children of a node (Knuth, <i>The
- * Art of Computer Programming</i>, volume 3, section 5.4.1). Most comparisons are between two
- * 64-bit heads.
+ * Art of Computer Programming</i>, volume 3, section 5.4.1). Most comparisons need only the keys'
+ * {@linkplain KeyComparator#head heads}, which are 64-bit numbers.
  *
  * <p><b>Both directions.</b> All sources except the winner are positioned beyond the current entry
  * in the direction of iteration. To reverse the direction, each of them seeks to the other side of
@@ -30,6 +30,7 @@ import java.util.List;
  * Pebble does the same.
  */
 public final class MergingCursor extends Cursor {
+  /** Stands for a source index that has not been determined yet. */
   private static final int UNKNOWN = -1;
 
   private final KeyComparator order;
@@ -126,7 +127,7 @@ public final class MergingCursor extends Cursor {
     if (forward) {
       sources[winner].next();
       replay(winner);
-      settle();
+      positionAtWinner();
       return;
     }
     for (int i = 0; i < sources.length; i++) {
@@ -145,7 +146,7 @@ public final class MergingCursor extends Cursor {
     if (!forward) {
       sources[winner].previous();
       replay(winner);
-      settle();
+      positionAtWinner();
       return;
     }
     for (int i = 0; i < sources.length; i++) {
@@ -206,7 +207,7 @@ public final class MergingCursor extends Cursor {
     for (int i = 0; i < sources.length; i++) {
       play(i);
     }
-    settle();
+    positionAtWinner();
   }
 
   /** Plays a source's games up to the root, or up to a node whose other side has not played yet. */
@@ -259,7 +260,8 @@ public final class MergingCursor extends Cursor {
     return forward ? comparison < 0 : comparison > 0;
   }
 
-  private void settle() {
+  /** Moves this cursor to the winner's entry, after skipping any that range tombstones delete. */
+  private void positionAtWinner() {
     if (hasTombstones) {
       while (sources[tree[0]].isValid() && trySkipDeleted(tree[0])) {
         replay(tree[0]);

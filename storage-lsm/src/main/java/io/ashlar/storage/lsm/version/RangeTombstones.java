@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * set of those that it sees: {@link #asOf}.
  */
 public final class RangeTombstones {
+  /** The sequence number that stands for no tombstone. It is less than every real one. */
   private static final long NONE = -1;
 
   /**

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 final class VersionEditFormat {
   static final int VERSION = 2;
 
+  // The tags of the fields.
   private static final int COMPARATOR = 1;
   private static final int MERGE_OPERATOR = 2;
   private static final int LOG_NUMBER = 3;

@@ -31,35 +31,35 @@ final class LevelPicture {
     long largest = levels.stream().mapToLong(LsmStats.Level::bytes).max().orElse(0);
     int height = 2 * MARGIN + ROW_HEIGHT * (levels.size() + 1);
     StringBuilder svg = new StringBuilder();
-    add(
+    appendLine(
         svg,
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
             + " font-family=\"sans-serif\" font-size=\"13\">",
         WIDTH,
         height);
     svg.append(STYLE);
-    add(svg, "<rect class=\"paper\" width=\"%d\" height=\"%d\"/>", WIDTH, height);
+    appendLine(svg, "<rect class=\"paper\" width=\"%d\" height=\"%d\"/>", WIDTH, height);
     for (int i = 0; i < levels.size(); i++) {
       LsmStats.Level level = levels.get(i);
       double share = largest == 0 ? 0 : Math.sqrt((double) level.bytes() / largest);
       double width = share * (WIDTH - BAR_LEFT - LABEL_WIDTH);
       int top = MARGIN + i * ROW_HEIGHT;
-      add(svg, "<text x=\"%d\" y=\"%d\">level %d</text>", MARGIN, top + 18, i);
-      add(
+      appendLine(svg, "<text x=\"%d\" y=\"%d\">level %d</text>", MARGIN, top + 18, i);
+      appendLine(
           svg,
           "<rect class=\"bar\" x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>",
           BAR_LEFT,
           top,
           width,
           ROW_HEIGHT - 8);
-      add(
+      appendLine(
           svg,
           "<text x=\"%.1f\" y=\"%d\">%s</text>",
           BAR_LEFT + width + 6,
           top + 18,
           describe(level));
     }
-    add(
+    appendLine(
         svg,
         "<text class=\"note\" x=\"%d\" y=\"%d\">%s in all, about %.0f %% of it dead."
             + " A bar twice as long stands for four times as much.</text>",
@@ -71,7 +71,7 @@ final class LevelPicture {
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // not worth a dependency
-  private static void add(StringBuilder svg, String element, Object... values) {
+  private static void appendLine(StringBuilder svg, String element, Object... values) {
     svg.append(String.format(Locale.ROOT, element, values)).append('\n');
   }
 

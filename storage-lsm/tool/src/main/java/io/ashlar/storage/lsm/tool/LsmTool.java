@@ -68,7 +68,7 @@ import picocli.CommandLine.Spec;
       "2:wrong usage"
     })
 public final class LsmTool implements Runnable {
-  private static final String DIRECTORY = "The store's directory.";
+  private static final String DIRECTORY_HELP = "The store's directory.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -131,7 +131,7 @@ public final class LsmTool implements Runnable {
         });
   }
 
-  /** Executes a command, which succeeds only if its output is complete. */
+  /** Executes a command, and fails if its output could not be written. */
   private static int execute(CommandLine.ParseResult parsed) {
     int code = new CommandLine.RunLast().execute(parsed);
     CommandLine command = parsed.commandSpec().commandLine();
@@ -158,7 +158,7 @@ public final class LsmTool implements Runnable {
 
   @Command(name = "stats", description = "Shows the levels of the tree.")
   void stats(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
       @Option(names = "--svg", paramLabel = "FILE", description = "Draw the levels into this file.")
           Optional<Path> svg)
       throws IOException {
@@ -189,7 +189,7 @@ public final class LsmTool implements Runnable {
     }
   }
 
-  /** Shows how much is in the log, which the tables may not have yet. */
+  /** Prints the bytes and entries in the write-ahead log, which may not be in any table yet. */
   private void printLog(Path directory) {
     AtomicLong bytes = new AtomicLong();
     AtomicLong entries = new AtomicLong();
@@ -210,7 +210,7 @@ public final class LsmTool implements Runnable {
   }
 
   @Command(name = "verify", description = "Reads every table and checks all checksums.")
-  void verify(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
+  void verify(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
     try (LsmStore store = open(directory)) {
       store.verify();
       out().println("all tables are as they were written");
@@ -221,14 +221,15 @@ public final class LsmTool implements Runnable {
       name = "repair",
       description = "Saves what can be read of a corrupted store into a new one.")
   void repair(
-      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
       @Parameters(paramLabel = "NEW", description = "Where the new store is made.") Path target) {
     LsmStore.repair(directory, target, options(directory).build()).forEach(out()::println);
     out().println("what could be read is in " + target);
   }
 
   @Command(name = "dump-manifest", description = "Shows each change to the set of tables.")
-  void dumpManifest(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
+  void dumpManifest(
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       Manifest.read(files, this::print);
     }
@@ -264,7 +265,7 @@ public final class LsmTool implements Runnable {
   }
 
   @Command(name = "dump-wal", description = "Shows each change in the log that can be read.")
-  int dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory) {
+  int dumpLog(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
     RecoveryResult result = readLog(directory, this::print);
     if (result.corruption() != null) {
       out().println(result.corruption());
@@ -318,7 +319,7 @@ public final class LsmTool implements Runnable {
               defaultValue = "100",
               description = "Show at most this many entries; default: ${DEFAULT-VALUE}.")
           int entries) {
-    TableOptions options = TableOptions.of(order()).withCodec(codec());
+    TableOptions options = TableOptions.of(keyComparator()).withCodec(codec());
     try (TableReader table = TableReader.openUncached(ReadableFile.open(file), options)) {
       out()
           .println(
@@ -357,9 +358,10 @@ public final class LsmTool implements Runnable {
   }
 
   private LsmOptionsBuilder options(Path directory) {
-    LsmOptionsBuilder options = LsmOptions.builder().comparator(order()).compression(codec());
+    LsmOptionsBuilder options =
+        LsmOptions.builder().comparator(keyComparator()).compression(codec());
     if (mergeOperator.isPresent()) {
-      options.mergeOperator(instance(mergeOperator.get(), MergeOperator.class));
+      options.mergeOperator(instantiate(mergeOperator.get(), MergeOperator.class));
     } else {
       storedMergeOperator(directory).ifPresent(options::mergeOperator);
     }
@@ -367,8 +369,8 @@ public final class LsmTool implements Runnable {
   }
 
   /**
-   * Returns an operator with the name that the store remembers. It merges nothing, so operands stay
-   * as they are. No command of this tool needs their result.
+   * Returns a placeholder for the merge operator that the manifest names, so that the store can be
+   * opened. The placeholder cannot merge operands, but no command of this tool needs to.
    */
   private static Optional<MergeOperator> storedMergeOperator(Path directory) {
     AtomicReference<@Nullable String> name = new AtomicReference<>();
@@ -393,17 +395,17 @@ public final class LsmTool implements Runnable {
     }
   }
 
-  private KeyComparator order() {
+  private KeyComparator keyComparator() {
     return comparator
-        .map(name -> instance(name, KeyComparator.class))
+        .map(name -> instantiate(name, KeyComparator.class))
         .orElseGet(KeyComparator::bytewise);
   }
 
   private CompressionCodec codec() {
-    return codec.map(name -> instance(name, CompressionCodec.class)).orElseGet(Compression::lz4);
+    return codec.map(name -> instantiate(name, CompressionCodec.class)).orElseGet(Compression::lz4);
   }
 
-  private <T> T instance(String className, Class<T> type) {
+  private <T> T instantiate(String className, Class<T> type) {
     try {
       return type.cast(Class.forName(className).getDeclaredConstructor().newInstance());
     } catch (ReflectiveOperationException | ClassCastException e) {
