@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotent whether the method may be executed twice
  * @param hasSource whether an argument is a stream, which a retry could not send from its beginning
  * @param server where the attempt went, or null if there was no connection
- * @param number from 1
+ * @param number the number of the attempt, starting at 1
  * @param elapsedNanos the time since the beginning of the first attempt
  * @param messages how many messages of a stream were delivered, or -1 without a stream
  */

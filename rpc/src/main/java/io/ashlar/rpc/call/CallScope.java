@@ -52,7 +52,7 @@ public abstract class CallScope extends DeadlineWheel.Timer implements IncomingC
     CURRENT.set(outer); // not removed: the next call would create an entry again
   }
 
-  /** Adds the criticality of this call to metadata that have none. */
+  /** Returns the given metadata, with this call's criticality added unless it has its own. */
   public final Metadata inherit(Metadata own) {
     return metadata().get("criticality") != null && own.get("criticality") == null
         ? own.with(metadata().criticality())

@@ -12,11 +12,13 @@ import org.slf4j.LoggerFactory;
 /** Counts one method's completed calls by status code. Thread-safe. */
 public final class CallStats {
   private static final Logger LOG = LoggerFactory.getLogger(CallStats.class);
+
+  /** One counter for each status code, plus the counter at index 0 for successes. */
   private static final int CODES = StatusCode.values().length + 1;
 
   /** Is notified of each call, in the thread that ends it. */
   public interface Listener {
-    /** The code of a success is null. */
+    /** Reports a call's status code, which is null for a success, and its duration. */
     void onEnd(@Nullable StatusCode code, long nanos);
   }
 
@@ -33,16 +35,17 @@ public final class CallStats {
    * Adds a call.
    *
    * @param code null for a success
-   * @param span see {@link Traced}; null if the call has none
+   * @param spanExecutor runs the listeners within the call's tracing span (see {@link Traced}), or
+   *     null if the call has no span
    */
-  public void add(@Nullable StatusCode code, long nanos, @Nullable Executor span) {
+  public void add(@Nullable StatusCode code, long nanos, @Nullable Executor spanExecutor) {
     counts.getAndIncrement(code == null ? 0 : StatusCodes.numberOf(code));
     for (Listener listener : listeners) {
       try {
-        if (span == null) {
+        if (spanExecutor == null) {
           listener.onEnd(code, Math.max(nanos, 0));
         } else {
-          span.execute(() -> listener.onEnd(code, Math.max(nanos, 0)));
+          spanExecutor.execute(() -> listener.onEnd(code, Math.max(nanos, 0)));
         }
       } catch (Throwable e) { // The registry runs the application's code, and the call must end.
         LOG.warn("Cannot record a call in the meter registry", e);

@@ -59,7 +59,10 @@ public final class DeadlineWheel {
 
   /** An object that has a deadline, and is its own entry in the wheel. */
   public abstract static class Timer {
+    /** The value of {@code tick} while the timer is not in a wheel. */
     private static final long OUTSIDE = -1;
+
+    /** The value of {@code tick} while the timer is in the extra slot, about to fire. */
     private static final long DUE = -2;
 
     private @Nullable Timer previous;
@@ -69,7 +72,7 @@ public final class DeadlineWheel {
     /** Creates an object that is in no wheel. */
     protected Timer() {}
 
-    /** Called after the deadline, when the object is in the wheel no more. */
+    /** Called after the deadline, once the object has been removed from the wheel. */
     protected abstract void onDeadline();
   }
 
@@ -165,8 +168,8 @@ public final class DeadlineWheel {
     for (long tick = from; tick <= now; tick++) {
       fire(slotOf(tick), now);
     }
-    // A callback that has added an object has set the alarm for that one, which may not be the
-    // next.
+    // A callback that added a timer has set the alarm for that timer, but another timer may be due
+    // earlier.
     long next = size == 0 ? NEVER : nextUsed(now + 1);
     if (next < wakeUp) {
       wakeUpAt(next);

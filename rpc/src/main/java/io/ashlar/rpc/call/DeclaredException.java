@@ -65,11 +65,11 @@ final class DeclaredException {
       fields.addAll(
           0, Stream.of(owner.getDeclaredFields()).filter(DeclaredException::isState).toList());
     }
-    List<NamedType> parts =
+    List<NamedType> sentValues =
         new ArrayList<>(List.of(new NamedType("(message)", String.class, null)));
     fields.forEach(
-        field -> parts.add(new NamedType(field.getName(), field.getGenericType(), field)));
-    format = codec.parameters(parts);
+        field -> sentValues.add(new NamedType(field.getName(), field.getGenericType(), field)));
+    format = codec.parameters(sentValues);
     Stream.of(type.getDeclaredConstructors())
         .sorted(
             Comparator.comparingInt(Constructor<?>::getParameterCount)
@@ -89,7 +89,10 @@ final class DeclaredException {
     }
   }
 
-  /** Any string parameter may be the message, or none of them. */
+  /**
+   * Adds the possible ways to call a constructor. Any one of its string parameters may be the
+   * message, or none of them (position -1).
+   */
   private void addCreators(Constructor<?> constructor) {
     Class<?>[] parameters = constructor.getParameterTypes();
     for (int message = -1; message < parameters.length; message++) {
@@ -198,7 +201,10 @@ final class DeclaredException {
     return closest;
   }
 
-  /** A constructor such as {@code super("no user " + id)} would add its text a second time. */
+  /**
+   * Returns the message without the text that the constructor adds. A constructor such as {@code
+   * super("no user " + id)} would otherwise add its text a second time.
+   */
   private static @Nullable String withoutAddedText(
       @Nullable String sent, @Nullable String created) {
     if (sent == null || sent.isEmpty() || created == null || !created.contains(sent)) {

@@ -36,7 +36,7 @@ public final class DefaultMethods {
     }
   }
 
-  /** Proxies and mocks override every method. */
+  /** Returns whether a class is a proxy or a mock, which overrides every method. */
   private static boolean isGenerated(Class<?> type) {
     return Proxy.isProxyClass(type)
         || type.getName().contains("$$")

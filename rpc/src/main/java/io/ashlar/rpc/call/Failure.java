@@ -30,7 +30,10 @@ public record Failure(
     @Nullable Throwable cause) {
   private static final int MAX_MESSAGE = 4_096;
 
-  /** With its message and metadata, a failure fits into one frame. */
+  /**
+   * Limits the bytes of the detail, so that a failure with its message and metadata fits in a
+   * frame.
+   */
   private static final int MAX_DETAIL = 20_000;
 
   /** The deadline has passed after the request was sent, or perhaps sent. */
@@ -43,7 +46,7 @@ public record Failure(
           StatusCode.DEADLINE_EXCEEDED,
           "never sent, because the connection had no capacity for the call in time");
 
-  /** The deadline has passed while a connection that had been silent was checked. */
+  /** The deadline passed while the client was pinging an idle connection before using it. */
   public static final Failure UNCHECKED =
       rejected(
           StatusCode.DEADLINE_EXCEEDED,
@@ -68,7 +71,7 @@ public record Failure(
           "the buffered messages have reached maxBufferedBytes of the server",
           null);
 
-  /** Returns the end of a stream on which nothing has moved for its idle timeout. */
+  /** Returns the failure of a stream that has made no progress for its idle timeout. */
   public static Failure idle(long nanos) {
     return of(
         StatusCode.DEADLINE_EXCEEDED,
@@ -78,7 +81,7 @@ public record Failure(
         null);
   }
 
-  /** The handler has not run. */
+  /** Returns a failure for a call whose handler has not run. */
   public static Failure rejected(StatusCode code, String message) {
     return new Failure(code, message, false, null, null, null);
   }
@@ -87,7 +90,7 @@ public record Failure(
     return new Failure(StatusCode.UNAVAILABLE, message, maybeExecuted, null, null, cause);
   }
 
-  /** The handler may have run. */
+  /** Returns a failure for a call whose handler may have run. */
   public static Failure of(StatusCode code, String message, @Nullable Throwable cause) {
     return new Failure(code, message, true, null, null, cause);
   }

@@ -121,8 +121,9 @@ public final class MethodFormats {
   }
 
   /**
-   * Returns the declared exception that a failure stands for, or else the given exception. That one
-   * becomes the cause, so that guards know that the service works.
+   * Returns the declared exception that a failure stands for, or else {@code general}. A declared
+   * exception gets {@code general} as its cause, so that guards such as a circuit breaker can see
+   * from its status code that the service is working.
    */
   public Throwable exceptionOf(Failure failure, RpcException general) {
     byte[] detail = failure.detail();

@@ -78,7 +78,7 @@ public record MethodSignature(
     return sorted;
   }
 
-  /** An interface may repeat a method of its parent. */
+  /** Returns whether two methods differ, as opposed to one redeclaring the other. */
   private static boolean isAnotherMethod(Method one, Method other) {
     return !one.getName().equals(other.getName())
         || !Arrays.equals(one.getParameterTypes(), other.getParameterTypes());
@@ -158,7 +158,10 @@ public record MethodSignature(
     return nameOf(annotation, parameter.getName());
   }
 
-  /** Returns a bit for each stream, and 0 for a unary method. */
+  /**
+   * Returns which streams the method has, as a combination of {@link #RESULT_STREAM} and {@link
+   * #PARAMETER_STREAM}, or 0 for a unary method.
+   */
   public int shape() {
     return (resultStream == null ? 0 : RESULT_STREAM)
         | (parameterStream == null ? 0 : PARAMETER_STREAM);

@@ -3,8 +3,9 @@ package io.ashlar.rpc.call;
 import java.util.concurrent.Executor;
 
 /**
- * A call that may have a span. A histogram takes its exemplar from the current span, but a call
- * ends in any thread.
+ * A call that may have a tracing span. A latency histogram takes its exemplar (a link to a trace)
+ * from the current span. A call can end in any thread, so its span must be made current while the
+ * call is recorded.
  */
 public interface Traced {
   /**
@@ -12,5 +13,5 @@ public interface Traced {
    *
    * @param maybeSampled false if the span cannot be an exemplar
    */
-  void setSpan(Executor span, boolean maybeSampled);
+  void setSpan(Executor spanExecutor, boolean maybeSampled);
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls nearly always succeed immediately. So the first attempt is made without the guards,
  * which see a call only when it has failed, and a success costs no more than a deposit into the
- * retry budget. Only calls with a hedge begin here.
+ * retry budget. Only a hedged call makes its first attempt through this class.
  */
 final class Attempts {
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -70,10 +70,10 @@ final class Attempts {
    * @param failure the first attempt's failure, or null if no attempt has been made yet
    */
   CompletableFuture<@Nullable Object> run(ClientCall template, @Nullable Throwable failure) {
-    Hedge racing = isHedged(template.method()) ? hedge : null;
+    Hedge activeHedge = isHedged(template.method()) ? hedge : null;
     TriedEndpoints tried =
         failure == null
-            ? TriedEndpoints.before(template, racing != null)
+            ? TriedEndpoints.before(template, activeHedge != null)
             : TriedEndpoints.after(template);
     AtomicReference<@Nullable InterceptedCall> latest =
         new AtomicReference<>(template.intercepted());
@@ -86,8 +86,8 @@ final class Attempts {
             tried.endRace();
           } else if (failure != null) {
             return failedFuture(failure);
-          } else if (racing != null) {
-            return racing.callAsync(single);
+          } else if (activeHedge != null) {
+            return activeHedge.callAsync(single);
           }
           return single.call();
         };
@@ -120,7 +120,8 @@ final class Attempts {
   }
 
   /**
-   * Ends the calls that wait for their next attempt. The timers of a closed transport never fire.
+   * Fails the calls that are waiting for their next attempt. They would otherwise wait
+   * indefinitely, because the timers of a closed transport never fire.
    */
   void close() {
     guarded.endAll(call ->
@@ -132,7 +133,8 @@ final class Attempts {
     CompletableFuture<@Nullable Object> response = run(template, failure);
     Failure reason;
     try {
-      // The last attempt ends at the deadline, with a more specific failure than ours.
+      // Wait slightly beyond the deadline, so that the last attempt can report its own, more
+      // specific failure.
       Object result = response.get(template.nanosLeft() + GRACE_NANOS, TimeUnit.NANOSECONDS);
       return ((Supplier<?>) Objects.requireNonNull(result)).get();
     } catch (ExecutionException e) {

@@ -84,7 +84,8 @@ final class BlockingCall extends ClientCall implements ForkJoinPool.ManagedBlock
   }
 
   /**
-   * Lets a {@link ForkJoinPool} of the application replace the thread, unless it is at its limit.
+   * Blocks so that a {@link ForkJoinPool} can start a spare thread meanwhile. If the pool is at its
+   * thread limit, blocks without a spare.
    */
   private void awaitInAnyPool() throws InterruptedException {
     try {

@@ -15,7 +15,10 @@ final class CallFuture extends CompletableFuture<@Nullable Object> {
     this.call = call;
   }
 
-  /** Cancels the call, which has ended already if its response has completed the future. */
+  /**
+   * Cancels the call if the future was just completed. If the response completed the future, the
+   * call has already ended and this does nothing.
+   */
   private boolean abandon(boolean completed) {
     if (completed) {
       call.abandon(Failure.ABANDONED);
@@ -38,7 +41,7 @@ final class CallFuture extends CompletableFuture<@Nullable Object> {
     return abandon(super.cancel(mayInterruptIfRunning));
   }
 
-  /** Futures that depend on this one are ordinary. */
+  /** Returns a plain future, so that completing a dependent future does not cancel the call. */
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     return new CompletableFuture<>();

@@ -112,7 +112,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The latest load balancer lease. It is kept after closing, to name the endpoint in errors. */
   private @Nullable Lease lease;
 
-  /** The number of connections that did not send the call. */
+  /** How many times the call was taken back from a connection before the server read it. */
   int moves;
 
   /** The stream id on the connection, once the call is sent. */
@@ -162,10 +162,10 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** Runs the interceptors for a first attempt, in the caller's thread. */
   final void intercept(ClientInterceptor[] interceptors) {
     if (interceptors.length > 0) {
-      InterceptedCall seen = new InterceptedCall(this, attempt, metadata, null);
-      seen.pass(interceptors);
-      metadata = seen.metadata();
-      intercepted = seen;
+      InterceptedCall firstAttempt = new InterceptedCall(this, attempt, metadata, null);
+      firstAttempt.pass(interceptors);
+      metadata = firstAttempt.metadata();
+      intercepted = firstAttempt;
     }
   }
 
@@ -269,9 +269,10 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   }
 
   /**
-   * Returns whether the call ran out of its caller's time, which was shorter than the method's
-   * timeout. A call that has found no connection by then ends as unavailable. A server that reports
-   * a timeout long before the deadline has hit a timeout of its own.
+   * Returns whether the call failed at an inherited deadline that was shorter than the method's
+   * timeout. {@code UNAVAILABLE} counts too, because it is the code of a call that has found no
+   * connection by its deadline. A timeout reported long before the deadline does not count, because
+   * it is the server's own.
    */
   private boolean isDueToInheritedDeadline(Failure failure) {
     return (failure.code() == StatusCode.DEADLINE_EXCEEDED
@@ -354,7 +355,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     State previous = (State) STATE.getAndSet(this, State.ENDED);
     if (previous != State.ENDED) {
       closeLease(outcome);
-      method.stats().add(code, now - startNanos, intercepted == null ? null : intercepted.span());
+      method
+          .stats()
+          .add(code, now - startNanos, intercepted == null ? null : intercepted.spanExecutor());
     }
     return previous;
   }

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * The client's side of one connection.
  *
  * <p><b>What is certain when a connection ends.</b> A call that was not written has not been
- * executed, and goes to another connection. Neither has a call whose stream is above the one that
- * the server's GOAWAY names. All others may have been executed, and their callers are told so.
+ * executed, and goes to another connection. The same holds for a call whose stream id is above the
+ * last id in the server's GOAWAY. All other calls may have been executed, and their callers are
+ * told so.
  *
  * <p><b>Idle connections.</b> Firewalls and suspended machines forget connections silently. So idle
  * connections are pinged. If a connection has nevertheless been silent for a while, the client
@@ -194,7 +195,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       reset("no response to a ping");
       return;
     }
-    // Beats are half a keep-alive apart, so an idle connection gets a ping at each of them.
+    // A busy connection is pinged after a whole keep-alive interval of silence, and an idle one
+    // after a quarter. This method runs every half interval, so it pings an idle connection every
+    // time.
     if (pingNanos == NO_PING && now - lastReadNanos >= settings.keepAliveNanos() / (busy ? 1 : 4)) {
       ping();
       connection.flush();
@@ -206,6 +209,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   }
 
   private void ping() {
+    // The time must differ from NO_PING, which means that no ping is outstanding.
     pingNanos = now == NO_PING ? now + 1 : now;
     beginFrame().writeLong(now);
     endFrame(FrameLayout.PING, 0, 0);
@@ -302,7 +306,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     wheel.remove(call);
     call.unassign();
     if (call.nanosLeft() <= 0) {
-      // Otherwise every further wheel could delay the end of the call by another tick.
+      // Fail the call now. Each further connection's deadline wheel could delay its end by a tick.
       String reason = "the connection was closed before the call, and no time is left for another";
       call.onFailure(Failure.rejected(StatusCode.DEADLINE_EXCEEDED, reason), now);
     } else if (!call.hasEnded()) {
@@ -610,7 +614,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       link.onClosed(this, failure != null ? failure : failureOf(cause), hasServedCall);
     }
     String reason = "the connection was lost" + (goAwayReason == null ? "" : ", " + goAwayReason);
-    // A client that is closed by a callback may end its connections before it ends their calls.
+    // If a callback closes the client, a connection may end before its calls were failed. Report
+    // those calls as closed, not as lost.
     Failure lost = dispatcher.isClosed() ? Failure.CLOSED : Failure.lost(true, reason, cause);
     for (ClientCall call = streams.removeAny(); call != null; call = streams.removeAny()) {
       release(call);
@@ -635,11 +640,13 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   /** Returns what the operator should know about the end of the connection, or null. */
   private @Nullable String failureOf(@Nullable IOException cause) {
     String message = cause == null ? null : cause.getMessage();
-    String seen = cause == null || message != null ? message : cause.toString();
+    String causeText = cause == null || message != null ? message : cause.toString();
     boolean endedBeforePreface = heartbeat != null && peer == null;
     return endedBeforePreface
-        ? ENDED_WITHOUT_PREFACE + (seen == null ? "" : " (" + seen + ")") + "; does it expect TLS?"
-        : seen;
+        ? ENDED_WITHOUT_PREFACE
+            + (causeText == null ? "" : " (" + causeText + ")")
+            + "; does it expect TLS?"
+        : causeText;
   }
 
   @Override

@@ -67,9 +67,9 @@ public final class ClientEngine {
     String name = "rpc-" + settings.name();
     this.interceptors = settings.interceptors().toArray(ClientInterceptor[]::new);
     int threads = Math.min(MAX_IO_THREADS, (Runtime.getRuntime().availableProcessors() + 1) / 2);
-    TcpTransportBuilder own = TcpTransport.builder().name(name).threads(threads);
-    Optional.ofNullable(settings.tls()).ifPresent(own::tls);
-    this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
+    TcpTransportBuilder transportBuilder = TcpTransport.builder().name(name).threads(threads);
+    Optional.ofNullable(settings.tls()).ifPresent(transportBuilder::tls);
+    this.transport = Objects.requireNonNullElseGet(settings.transport(), transportBuilder::build);
     this.callbacks =
         settings.nonBlocking()
             ? null
@@ -132,7 +132,7 @@ public final class ClientEngine {
         new ServiceProxy(service, this, remote));
   }
 
-  /** Shows a listener the statistics of the methods of all proxies, also of later ones. */
+  /** Passes each method's statistics to a listener, including those of proxies created later. */
   public void follow(BiConsumer<String, CallStats> listener) {
     synchronized (methods) {
       listeners.add(listener);
@@ -140,7 +140,10 @@ public final class ClientEngine {
     }
   }
 
-  /** Makes a call. If it is asynchronous, every failure is one of its future. */
+  /**
+   * Makes a call. An asynchronous call reports exceptions through its future instead of throwing
+   * them.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns it to the caller
   @Nullable Object invoke(RemoteMethod method, @Nullable Object @Nullable [] arguments)
       throws Throwable {
@@ -159,6 +162,7 @@ public final class ClientEngine {
       throws Throwable {
     CallScope parent = CallScope.current();
     Metadata metadata = parent == null ? Metadata.current() : parent.inherit(Metadata.current());
+    // Only methods with streams have an idle timeout.
     if (method.idleNanos() > 0) {
       return stream(method, arguments == null ? new Object[0] : arguments, metadata, parent);
     }
@@ -172,8 +176,9 @@ public final class ClientEngine {
   }
 
   /**
-   * Returns the time that a call has. Call this before reading its start time, so that it never
-   * gives up before an inherited deadline, whose guard would not recognize that as its own expiry.
+   * Returns the time that a call has. Call this before reading the call's start time, so that the
+   * call never times out before an inherited deadline. The guard that set that deadline would not
+   * recognize an earlier timeout as its own.
    */
   private static long timeoutOf(RemoteMethod method) {
     Deadline outer = Deadline.current();

@@ -157,7 +157,8 @@ final class Dispatcher implements ClientCall.Router {
 
   private @Nullable ClientConnection tryAssign(ClientCall call, Lease lease) {
     ClientConnection ready = link(lease.endpoint()).ready();
-    // The balancer cannot recognize an extra attempt that another thread has parked or moved.
+    // A hedged attempt must not go to an ejected endpoint. We check that here, because the balancer
+    // cannot recognize such an attempt once another thread has parked or moved it.
     if (ready == null || (call.isExtraAttempt() && isLastResort(lease))) {
       // Do not report a failure: the endpoint must get calls as soon as it has reconnected.
       lease.close(Outcome.NONE);

@@ -36,7 +36,10 @@ final class EndpointLink {
   private final ScheduledExecutorService control;
   private final RandomGenerator random;
 
-  /** How far this link's maximum connection age deviates from the setting, from -100 to 100. */
+  /**
+   * How far this link's maximum connection age deviates from the setting, in thousandths, from -100
+   * to 100.
+   */
   private final int ageJitterPerMille;
 
   /** The connection for new calls. Set by the control thread, cleared by any thread. */
@@ -168,7 +171,7 @@ final class EndpointLink {
   /**
    * A connection has ended.
    *
-   * @param reason explains it to people; null if both sides wanted it
+   * @param reason a human-readable reason, or null after an orderly close
    * @param hasServedCall whether the server has responded to a call on this connection
    */
   void onClosed(ClientConnection connection, @Nullable String reason, boolean hasServedCall) {
@@ -219,7 +222,8 @@ final class EndpointLink {
   }
 
   /**
-   * The endpoint is listed no more: calls that were sent still end. Called by the control thread.
+   * Drains the connection after the endpoint was removed from the list. Calls that were already
+   * sent can complete. Called by the control thread.
    */
   void remove() {
     removed = true;
@@ -238,7 +242,7 @@ final class EndpointLink {
     }
   }
 
-  /** Returns one line for people. */
+  /** Returns a human-readable line with the state of the connection. */
   String describe() {
     ClientConnection current = ready.get();
     return (endpoint.id().equals(address()) ? "" : endpoint.id() + " at ")

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose caller gets a future. The future is completed by the client's executor, because code
- * that depends on it may block, and in the context of the caller.
+ * A call whose caller gets a future. The future is completed in the caller's thread context. The
+ * client's executor completes it, because code that depends on it may block.
  *
  * <p>For a blocking method, the future's value is a {@link Supplier}, so that the waiting thread
  * decodes the result.
@@ -118,7 +118,10 @@ final class FutureCall extends ClientCall implements Runnable {
     future.complete(value);
   }
 
-  /** Retries a first attempt. Later ones report to the retry that has made them. */
+  /**
+   * Retries a first attempt. A later attempt only fails its future, which the running retry
+   * observes.
+   */
   private void failOrRetry(Throwable exception) {
     notifyInterceptors(exception);
     if (tried() == null) {

@@ -25,14 +25,20 @@ final class InterceptedCall implements OutgoingCall, Traced {
   private final ClientCall call;
   private final int attempt;
 
-  /** The attempt before this one, whose attributes it shares, or null. */
+  /**
+   * The previous attempt, which shares its attributes with this one. Null for the first attempt.
+   */
   private final @Nullable InterceptedCall previous;
 
   private List<Consumer<? super @Nullable Throwable>> listeners = List.of();
   private Metadata metadata;
   private volatile Metadata responseMetadata = Metadata.empty();
 
-  private @Nullable Executor span;
+  /**
+   * Runs a task with this attempt's tracing span as the current span. Null if the attempt is not
+   * traced or not sampled.
+   */
+  private @Nullable Executor spanExecutor;
 
   @GuardedBy("this")
   private @Nullable Map<Object, Object> attributes;
@@ -58,12 +64,12 @@ final class InterceptedCall implements OutgoingCall, Traced {
   }
 
   @Override
-  public void setSpan(Executor span, boolean maybeSampled) {
-    this.span = maybeSampled ? span : null;
+  public void setSpan(Executor spanExecutor, boolean maybeSampled) {
+    this.spanExecutor = maybeSampled ? spanExecutor : null;
   }
 
-  @Nullable Executor span() {
-    return span;
+  @Nullable Executor spanExecutor() {
+    return spanExecutor;
   }
 
   @Override
@@ -117,7 +123,10 @@ final class InterceptedCall implements OutgoingCall, Traced {
     listeners.add(Objects.requireNonNull(listener, "listener"));
   }
 
-  /** Notifies the listeners. Their own failures must not become that of the call. */
+  /**
+   * Notifies the listeners. An exception from a listener is only logged, so that it cannot fail the
+   * call.
+   */
   void end(@Nullable Throwable failure, Metadata received) {
     if (listeners.isEmpty()) {
       return;

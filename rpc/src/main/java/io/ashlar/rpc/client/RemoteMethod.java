@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class RemoteMethod {
   private static final @Nullable Object[] NO_ARGUMENTS = {};
 
-  /** Encoders reserve a few bytes more than they write, which must not double the array. */
+  /**
+   * Extra capacity, because encoders reserve a few bytes more than they write, which would
+   * otherwise double the array.
+   */
   private static final int SLACK = 8;
 
   private final @Nullable Executor callbacks;

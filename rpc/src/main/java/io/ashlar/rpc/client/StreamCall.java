@@ -187,7 +187,10 @@ final class StreamCall extends ClientCall implements Inbound.Receiver {
     }
   }
 
-  /** An iterator cannot throw a checked exception, even if the method declares it. */
+  /**
+   * Returns the declared exception only if it is unchecked, because an iterator cannot throw a
+   * checked exception.
+   */
   @Override
   public Throwable exceptionOf(Failure failure, long messages) {
     RpcException general = exception(failure, true, messages);

@@ -48,12 +48,14 @@ final class TriedEndpoints {
     return startNanos;
   }
 
-  /** Whether an attempt without another endpoint fails, instead of going to one that was tried. */
+  /**
+   * Returns whether an attempt must fail if no untried endpoint is left, instead of reusing one.
+   */
   synchronized boolean allowsOnlyOthers() {
     return racing;
   }
 
-  /** All hedges have failed: the next attempt is alone. */
+  /** Records that all hedged attempts have failed, so the next attempt may reuse an endpoint. */
   synchronized void endRace() {
     racing = false;
   }

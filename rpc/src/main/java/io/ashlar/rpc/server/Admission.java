@@ -26,7 +26,9 @@ public final class Admission {
   /** The approximate size of a call's own objects, including a small response. */
   static final int CALL_BYTES = 1 << 10;
 
+  /** The approximate size of the objects of a call with streams. */
   private static final int STREAM_BYTES = 8 << 10;
+
   private static final int METADATA_ENTRY_BYTES = 128;
 
   private static final Failure CALLER_LEFT =
@@ -185,7 +187,7 @@ public final class Admission {
     call.finish(reason);
   }
 
-  /** Returns whether the call's body was still incomplete. */
+  /** Cancels the timeout for a call's body, and returns whether the body was still incomplete. */
   private boolean stopWaitingFor(ServedCall call) {
     ScheduledFuture<?> timeout = incomplete.remove(call);
     if (timeout != null) {

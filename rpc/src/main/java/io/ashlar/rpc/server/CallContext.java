@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public abstract class CallContext extends CallScope implements Traced {
   private static final Logger LOG = LoggerFactory.getLogger(CallContext.class);
   private static final int MAX_CAUSES = 16;
+
+  /** How many failures of a method with the same code are logged before logging is thinned out. */
   private static final int ALWAYS_LOGGED = 16;
 
   private final ServedMethod method;
@@ -44,7 +46,7 @@ public abstract class CallContext extends CallScope implements Traced {
   private volatile @Nullable CompletableFuture<@Nullable Failure> outcome;
 
   // Written before the call ends.
-  private @Nullable Executor span;
+  private @Nullable Executor spanExecutor;
   private boolean maybeSampled;
   private @Nullable Failure failure;
 
@@ -95,8 +97,8 @@ public abstract class CallContext extends CallScope implements Traced {
   }
 
   @Override
-  public final void setSpan(Executor span, boolean maybeSampled) {
-    this.span = span;
+  public final void setSpan(Executor spanExecutor, boolean maybeSampled) {
+    this.spanExecutor = spanExecutor;
     this.maybeSampled = maybeSampled;
   }
 
@@ -129,7 +131,8 @@ public abstract class CallContext extends CallScope implements Traced {
 
   /**
    * Runs code that depends on the response to one of the handler's calls. The calls that it makes
-   * belong to this one, too, unless the handler has ended and left the work to itself.
+   * belong to this one, too, unless the handler has already ended without being cancelled. The
+   * continuation then runs as independent background work.
    */
   @Override
   public void resume(Runnable continuation) {
@@ -195,12 +198,15 @@ public abstract class CallContext extends CallScope implements Traced {
   /** Adds the call to its method's statistics, and returns its duration in nanoseconds. */
   final long recordOutcome() {
     long nanos = now() - startNanos;
-    method.stats().add(failure == null ? null : failure.code(), nanos, maybeSampled ? span : null);
+    method
+        .stats()
+        .add(failure == null ? null : failure.code(), nanos, maybeSampled ? spanExecutor : null);
     return nanos;
   }
 
   final void notifyListeners() {
-    span = null; // It records the failure, and must not keep it while the response waits.
+    // The span references the failure, which must not stay in memory while the response waits.
+    spanExecutor = null;
     CompletableFuture<@Nullable Failure> listeners = outcome;
     if (listeners != null) {
       listeners.complete(failure);
@@ -210,7 +216,7 @@ public abstract class CallContext extends CallScope implements Traced {
 
   /** Logs an exception that the caller does not get to see, with the id of the call's trace. */
   final void log(Failure reason, Throwable thrown) {
-    Executor traced = span == null ? Runnable::run : span;
+    Executor traced = spanExecutor == null ? Runnable::run : spanExecutor;
     try {
       traced.execute(() -> writeLog(reason, thrown));
     } catch (Throwable brokenTracer) { // The call must end.
@@ -222,7 +228,7 @@ public abstract class CallContext extends CallScope implements Traced {
     if (reason.isUnexpected() && !(isAbandoned() && followsFromCancellation(thrown))) {
       LOG.error("{} failed", method(), thrown);
     } else if (HandlerExceptions.hidesItsCause(reason) && !isCancelled()) {
-      // Under overload, these come in large numbers.
+      // Overload causes many such failures, so log the first few, then only at powers of two.
       long count = method.stats().count(reason.code()) + 1;
       if (count <= ALWAYS_LOGGED || Long.bitCount(count) == 1) {
         LOG.warn("{} failed with {}, {} times so far", method(), reason.code(), count, thrown);
@@ -232,8 +238,8 @@ public abstract class CallContext extends CallScope implements Traced {
 
   /**
    * Logs an exception that comes too late for the caller, because it often explains why the caller
-   * gave up. This is static so that the future does not keep the call, which no limit counts any
-   * more.
+   * gave up. This method is static so that the future does not retain the call, which no longer
+   * counts against any limit.
    */
   static void logLateFailure(CompletableFuture<?> future, MethodFormats formats, String method) {
     CompletableFuture<?> unused =

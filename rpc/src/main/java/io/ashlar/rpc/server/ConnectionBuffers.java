@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ConnectionBuffers {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionBuffers.class);
 
-  /** Smaller buffers are bounded by the number of connections alone. */
+  /** Buffers up to this size are not counted, because the connection limit bounds their total. */
   private static final int SMALL_BYTES = 16 << 10;
 
   private final Connection connection;
@@ -61,7 +61,10 @@ final class ConnectionBuffers {
     }
   }
 
-  /** The time in which the server does not read is not the client's fault. */
+  /**
+   * Pauses or resumes the frame timeout, and restarts it. A client is not to blame for a delay
+   * while the server is not reading.
+   */
   void setPaused(boolean paused) {
     isPaused = paused;
     frameStartNanos = ticker.getAsLong();

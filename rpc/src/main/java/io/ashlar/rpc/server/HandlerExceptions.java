@@ -36,6 +36,7 @@ final class HandlerExceptions {
     Throwable cause = thrown;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
       if (cause instanceof RpcException exception) {
+        // An exception with attempts comes from an outgoing call. The handler created any other.
         return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
       }
       if (isPassedDeadline(cause)) {
@@ -53,7 +54,8 @@ final class HandlerExceptions {
     if (kind.outcome() == Outcome.TIMEOUT) {
       return Failure.of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
     }
-    // Other exceptions of Ashlar have the same kind if the request itself was wrong.
+    // Other Ashlar exceptions also have the kind REJECTED when the request itself was invalid.
+    // Those must not be reported as overload.
     boolean isLackOfCapacity = cause == null || cause instanceof CallRejectedException;
     if (kind.equals(FailureKind.REJECTED) && isLackOfCapacity) {
       return Failure.of(StatusCode.RESOURCE_EXHAUSTED, method + " rejected the call", thrown);
@@ -81,7 +83,9 @@ final class HandlerExceptions {
     return new Failure(exception.code(), exception.reason(), true, type, encoded, cause);
   }
 
-  /** The caller needs the code and the reason more than a detail that cannot be sent. */
+  /**
+   * Encodes a detail, or returns null if that fails, so that the caller still gets code and reason.
+   */
   private static byte @Nullable [] encoded(Object detail) {
     try {
       return Failure.describedValue(
@@ -93,8 +97,9 @@ final class HandlerExceptions {
   }
 
   /**
-   * The handler has called another service, which failed. Its own caller must not take the failure
-   * for one of this service, and must not retry what was retried here already.
+   * Returns the failure for a handler whose own call to another service failed. Most codes become
+   * {@code INTERNAL}, so that the caller neither attributes them to this service nor repeats the
+   * retries that were already made here.
    */
   private static Failure nested(RpcException exception, String method) {
     StatusCode code =

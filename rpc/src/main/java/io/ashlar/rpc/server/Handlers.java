@@ -129,9 +129,9 @@ public final class Handlers {
     return measuring ? meter.begin() : NOT_MEASURED;
   }
 
-  void endLoad(int before, long latencyNanos) {
-    if (before >= 0) {
-      meter.end(before, latencyNanos);
+  void endLoad(int inFlightAtStart, long latencyNanos) {
+    if (inFlightAtStart >= 0) {
+      meter.end(inFlightAtStart, latencyNanos);
     }
   }
 

@@ -14,7 +14,10 @@ final class HealthPage {
 
   private HealthPage() {}
 
-  /** Returns whether a connection begins with an HTTP method. The preface begins with an A. */
+  /**
+   * Returns whether the first byte is the initial of an HTTP method, such as G for GET. The RPC
+   * preface begins with an A, which no such method does.
+   */
   static boolean isHttp(ByteBuffer bytes) {
     return bytes.hasRemaining() && "CDGHOPT".indexOf(bytes.get(bytes.position())) >= 0;
   }

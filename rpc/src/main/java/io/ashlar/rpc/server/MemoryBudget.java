@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>A connection may hold half of it, so that one stalled client cannot stop the others. The last
  * eighth is kept for connections that hold little, so that large messages cannot stop small calls.
- * Nothing is taken back: a reservation that does not fit fails.
+ * Existing reservations are never revoked: a new reservation that does not fit fails.
  */
 public final class MemoryBudget {
   private final long limit;
@@ -70,8 +70,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Counts buffers that only closing a connection could avoid. They may exceed the budget by
-     * half.
+     * Reserves memory for buffers that can be freed only by closing their connection. They may
+     * exceed the budget by 50%.
      */
     synchronized boolean tryOverdraw(long more) {
       add(more);
@@ -101,7 +101,8 @@ public final class MemoryBudget {
     @GuardedBy("this")
     private void add(long delta) {
       if (!isClosed) {
-        // The cap lets an otherwise idle server handle a message that is larger than the budget.
+        // A reservation counts for at most a third of the budget, so that an otherwise idle server
+        // can handle a message that is larger than the budget.
         long counted = Math.min(bytes + delta, limit / 3) - Math.min(bytes, limit / 3);
         bytes += delta;
         account.held.addAndGet(counted);

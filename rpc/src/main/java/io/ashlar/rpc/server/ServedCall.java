@@ -65,10 +65,16 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** A larger result is not written into the connection's buffer, which it may not fit. */
   private static final int SMALL_RESULT_BYTES = 8 << 10;
 
-  /** Encoders reserve a few bytes more than they write, which must not double the array. */
+  /**
+   * Extra capacity, because encoders reserve a few bytes more than they write, which would
+   * otherwise double the array.
+   */
   private static final int SLACK_BYTES = 8;
 
-  /** A future with more dependents is shared, and one of the other calls logs its failure. */
+  /**
+   * A handler's future with this many dependents is shared among calls. We add no further dependent
+   * to log its late failure, because another call already does.
+   */
   private static final int MAX_DEPENDENTS = 8;
 
   private static final VarHandle STATE;
@@ -105,7 +111,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** The call's number on the connection. */
   final int stream;
 
-  /** The calls that were running when this one began, or {@link Handlers#NOT_MEASURED}. */
+  /** The number of calls in flight when this one began, or {@link Handlers#NOT_MEASURED}. */
   private int loadBefore = Handlers.NOT_MEASURED;
 
   /** The encoded arguments, or null once they have been decoded. */
@@ -330,8 +336,8 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     }
     CompletableFuture<?> callerLeft = new CompletableFuture<>();
     awaited = callerLeft;
-    // Many calls may share the future for a long time. Unlike other dependents, anyOf removes
-    // itself from it, so that calls cannot pile up there by being cancelled.
+    // Many calls may share one long-lived future. Unlike other dependents, anyOf unregisters from
+    // that future when the caller leaves, so cancelled calls do not accumulate there.
     CompletableFuture<?> unused =
         CompletableFuture.anyOf(future, callerLeft)
             .whenComplete((value, thrown) -> endWaitingFor(future));
@@ -521,10 +527,10 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
   /** Cancels the call and tells its caller why, whether or not the handler has ended. */
   final void abort(Failure reason) {
     if (state != State.CLOSED && !isAbandoned()) {
-      Failure own = hasEnded() ? failure() : null;
+      Failure ownFailure = hasEnded() ? failure() : null;
       cancel(reason);
       Failure aborted = state == State.PENDING ? reason.notExecuted() : reason;
-      origin.abort(this, own == null ? aborted : own);
+      origin.abort(this, ownFailure == null ? aborted : ownFailure);
     }
   }
 

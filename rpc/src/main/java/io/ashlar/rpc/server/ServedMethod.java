@@ -26,7 +26,7 @@ public final class ServedMethod {
   /** The calls with streams that are open. */
   final AtomicInteger openStreams = new AtomicInteger();
 
-  /** By the number of the codec. */
+  /** The method's formats, indexed by codec id. Null for a codec that is not accepted. */
   private final @Nullable MethodFormats[] formats;
 
   /** Why the method is not offered in some codecs of the server. */

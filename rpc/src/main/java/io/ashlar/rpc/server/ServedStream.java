@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call with a stream in one or both directions.
  *
- * <p>It counts against {@code maxStreams} until its stream has ended. It keeps the permit of a load
- * shedder only until the handler has returned, or has begun if the handler reads a stream, because
+ * <p>It counts against {@code maxStreams} until its stream has ended. It returns a load shedder's
+ * permit when the handler returns, or as soon as the handler starts if it reads a stream, because
  * waiting for a peer is not load.
  */
 public final class ServedStream extends ServedCall implements Inbound.Receiver {
@@ -35,7 +35,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   private final AtomicInteger openStreams;
   private final Handlers handlers;
   private final Executor executor;
-  private final Executor thread;
+  private final Executor connectionExecutor;
 
   private final @Nullable StreamType parameter;
   private final @Nullable Inbound requests;
@@ -68,8 +68,8 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     super(origin, handlers, target, stream, metadata, startNanos, deadlineNanos);
     this.handlers = handlers;
     this.openStreams = target.method().openStreams;
-    this.thread = origin.executor();
-    this.executor = handlers.executorOr(thread);
+    this.connectionExecutor = origin.executor();
+    this.executor = handlers.executorOr(connectionExecutor);
     this.duplex = new Duplex(memory());
     this.messages = messages;
     MethodSignature signature = target.method().signature();
@@ -192,7 +192,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
     }
   }
 
-  /** The call goes on. Without further credit, the client stops sending. */
+  /** Does nothing: the call continues, and the client stops sending once it runs out of credit. */
   @Override
   public void onCancelled() {}
 
@@ -200,7 +200,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   public void onMalformed(Failure reason) {
     malformedMessage = reason;
     try {
-      thread.execute(() -> abort(reason));
+      connectionExecutor.execute(() -> abort(reason));
     } catch (RejectedExecutionException e) {
       // The transport was closed, and the connection with it.
     }

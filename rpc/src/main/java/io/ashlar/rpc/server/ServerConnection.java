@@ -50,9 +50,10 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private static final long HANDSHAKE_SECONDS = 5;
   private static final int MAX_METHODS = 1 << 12;
 
-  /** Bounds the memory for the descriptions of other versions. */
+  /** Limits the total size of a client's type descriptions that differ from the server's. */
   private static final int MAX_FOREIGN_BYTES = 1 << 20;
 
+  /** The approximate memory that an announced method or a decoder needs. */
   private static final int METHOD_BYTES = 64;
 
   /** How many characters of an unknown method name are kept for error responses. */
@@ -96,7 +97,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       int shape,
       Decoder<Object> messages) {}
 
-  /** The names that were announced and that no service has. */
+  /** The announced method names that this server does not offer, by method number. */
   private final StreamTable<String> unknown = new StreamTable<>();
 
   private @Nullable ScheduledFuture<?> handshake;
@@ -228,6 +229,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
       methods = Arrays.copyOf(methods, Math.max(2 * methods.length, index + 1));
     }
     ServedMethod method = server.method(name);
+    // An unknown method's name is kept, at up to two bytes per character.
     buffers.addRetainedBytes(method == null ? 2 * MAX_NAME_LENGTH : METHOD_BYTES);
 
     methods[index] = method == null ? null : announce(index, method, codec, body);

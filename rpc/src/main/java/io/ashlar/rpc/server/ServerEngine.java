@@ -38,10 +38,14 @@ import org.slf4j.LoggerFactory;
 public final class ServerEngine {
   private static final Logger LOG = LoggerFactory.getLogger(ServerEngine.class);
 
-  /** Threads start with their first connection, but each has a selector from the beginning. */
+  /**
+   * Caps the I/O threads, because each has a selector even before its first connection starts it.
+   */
   private static final int MAX_IO_THREADS = 64;
 
-  /** How long the last bytes of a connection that is ended may take. */
+  /**
+   * How long {@link #close} waits beyond the drain time for connections to send their last bytes.
+   */
   private static final long LAST_BYTES_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Transport transport;
@@ -69,12 +73,12 @@ public final class ServerEngine {
     this.settings = settings;
     this.methods = settings.methods();
     this.ownsTransport = settings.transport() == null;
-    TcpTransportBuilder own =
+    TcpTransportBuilder transportBuilder =
         TcpTransport.builder()
             .name("rpc-server")
             .threads(Math.min(Runtime.getRuntime().availableProcessors(), MAX_IO_THREADS));
-    Optional.ofNullable(settings.tls()).ifPresent(own::tls);
-    this.transport = Objects.requireNonNullElseGet(settings.transport(), own::build);
+    Optional.ofNullable(settings.tls()).ifPresent(transportBuilder::tls);
+    this.transport = Objects.requireNonNullElseGet(settings.transport(), transportBuilder::build);
     this.handlers = new Handlers(settings, transport, this::endIfDrained);
     this.connectionLimit = new ConnectionLimit(settings.maxConnections());
     this.preface = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
@@ -155,12 +159,15 @@ public final class ServerEngine {
     return methods.get(name);
   }
 
-  /** Shows a listener the statistics of all methods. */
+  /** Passes each method's statistics to a listener. */
   public void follow(BiConsumer<String, CallStats> listener) {
     methods.forEach((name, method) -> listener.accept(name, method.stats()));
   }
 
-  /** Returns whether the server takes calls. An exception of the check must end no connection. */
+  /**
+   * Returns whether the server takes calls. An exception from the health check counts as unhealthy
+   * and is not propagated, because it would close the connection.
+   */
   public boolean isHealthy() {
     try {
       return !closed.get() && settings.health().getAsBoolean();
@@ -212,7 +219,10 @@ public final class ServerEngine {
     }
   }
 
-  /** Checks the connections first, because without them no further handler can begin. */
+  /**
+   * Completes the shutdown once no connections and handlers are left. It checks the connections
+   * first, because no further handler can begin once they are gone.
+   */
   private void endIfDrained() {
     if (closed.get()
         && connections().isEmpty()

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * returns credit only while the consumer is asking for it, so it may be larger than the window.
  */
 public final class Inbound {
-  /** Tiny frames are joined, or their arrays would take many times the window. */
+  /**
+   * Frames are joined up to this size, because many tiny arrays would use far more memory than the
+   * window allows.
+   */
   private static final int SMALL_CHUNK = 256;
 
   /** A message length is a varint of at most five bytes, with seven bits each. */
@@ -151,7 +154,8 @@ public final class Inbound {
   /**
    * Returns the credit to send, or 0. Called by the connection's thread.
    *
-   * @param isHeartbeat whether any progress counts, as opposed to a quarter of the window
+   * @param isHeartbeat whether to send credit for any consumed bytes, instead of waiting until a
+   *     quarter of the window is consumed
    */
   long takeCredit(ReceiveWindows windows, boolean isHeartbeat) {
     long done = consumed.get();
@@ -271,8 +275,9 @@ public final class Inbound {
 
   /** Returns whether the message is complete. */
   private boolean readBody() {
-    ByteOutput parts = assembly;
-    int taken = (int) Math.min(chunk.remaining(), length - (parts == null ? 0 : parts.size()));
+    ByteOutput assembled = assembly;
+    int taken =
+        (int) Math.min(chunk.remaining(), length - (assembled == null ? 0 : assembled.size()));
     int start = chunk.position();
     chunk.skip(taken);
     position += taken;
@@ -280,15 +285,15 @@ public final class Inbound {
       message.reset(chunk.array(), start, taken);
       return true;
     }
-    if (parts == null) {
+    if (assembled == null) {
       if (!tryReserve(length)) {
         return false;
       }
-      parts = new ByteOutput((int) length);
+      assembled = new ByteOutput((int) length);
     }
-    parts.writeBytes(chunk.array(), start, taken);
-    message.reset(parts.array(), 0, parts.size());
-    assembly = parts.size() == length ? null : parts;
+    assembled.writeBytes(chunk.array(), start, taken);
+    message.reset(assembled.array(), 0, assembled.size());
+    assembly = assembled.size() == length ? null : assembled;
     if (assembly == null) {
       quota.release(length);
     }
@@ -322,7 +327,8 @@ public final class Inbound {
   }
 
   private void reject(StatusCode code, String problem) {
-    // The text and a parser's exception may hold the whole message, which no budget would count.
+    // Truncate the text and drop the cause: either may hold the whole message, in memory that no
+    // budget counts.
     Failure reason = Failure.of(code, "message " + (count + 1) + " " + problem, null).asSent();
     abort(reason);
     receiver.onMalformed(reason);

@@ -177,7 +177,8 @@ public final class Outbound {
   }
 
   private ByteOutput encode(Object message) {
-    // Messages of one stream tend to have one size. Growing to it would copy them twice.
+    // Messages of one stream tend to have similar sizes, so allocate the previous size plus a small
+    // margin. Growing the buffer would copy the message again.
     ByteOutput out = scratch != null ? scratch : new ByteOutput(lastSize + lastSize / 64 + 64);
     scratch = null;
     out.clear();

@@ -38,9 +38,10 @@ public final class ReceiveWindows {
    * @param outstanding the bytes that are granted and not consumed, which cannot be taken back
    */
   int resize(int window, long outstanding) {
-    int share = Math.min(MAX, MIN + BUDGET / streams);
-    int wanted = Math.min(share, Math.min(GROWTH * window, window + free));
-    // One more byte, so that the consumer wakes up and notices a smaller window.
+    int fairShare = Math.min(MAX, MIN + BUDGET / streams);
+    int wanted = Math.min(fairShare, Math.min(GROWTH * window, window + free));
+    // The window cannot shrink below the outstanding bytes. One more byte ensures that some credit
+    // is still sent.
     int next = (int) Math.max(wanted, Math.min(outstanding + 1, window));
     free -= next - window;
     return next;

@@ -24,7 +24,7 @@ public final class FrameLayout {
   /** The longest body that a receiver accepts. */
   public static final int MAX_BODY = 1 << 17;
 
-  /** A sender divides longer messages. */
+  /** The largest body that a sender writes for a message. Longer messages span several frames. */
   public static final int FRAGMENT = 1 << 16;
 
   /** The size of a checksum. */

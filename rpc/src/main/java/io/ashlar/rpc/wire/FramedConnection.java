@@ -159,7 +159,10 @@ public abstract class FramedConnection<T>
   /** The other side has sent its preface, and both have a version in common. */
   protected abstract void onPreface();
 
-  /** The connection has ended. Called in its thread, again for messages that are added later. */
+  /**
+   * The connection has ended. Called in its thread, and called again if messages are queued
+   * afterwards.
+   */
   protected abstract void onEnd(@Nullable IOException cause);
 
   /** Adds a message to be sent. Called by any thread. */

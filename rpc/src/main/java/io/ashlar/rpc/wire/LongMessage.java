@@ -14,7 +14,7 @@ public final class LongMessage {
   private byte[] bytes;
   private int end;
 
-  /** Takes over the array of the first piece, whose remaining capacity is free. */
+  /** Takes over the first piece's array, and may overwrite the bytes that follow that piece. */
   LongMessage(ByteInput first, int maxBytes) throws ProtocolException {
     this.maxBytes = maxBytes;
     this.bytes = first.array();

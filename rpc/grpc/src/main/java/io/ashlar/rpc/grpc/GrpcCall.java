@@ -27,18 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCarrier {
   /**
-   * gRPC reports that it is ready while fewer bytes are unsent. The base cost of a stream covers
-   * them.
+   * gRPC reports a call as ready while fewer than this many bytes are unsent. The fixed memory
+   * charge of a stream covers these bytes.
    */
   private static final int READY_THRESHOLD_BYTES = 128;
 
-  /** The objects that gRPC and Netty keep for each unsent message, however small it is. */
+  /** The memory of the objects that gRPC and Netty keep for each unsent message of any size. */
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
   /** The longest encoding of a 32-bit length. */
   private static final int MAX_VARINT_BYTES = 5;
 
-  /** Stands for a message that could not be decompressed. Its byte is not valid in Protobuf. */
+  /**
+   * Stands for a message that is too large or could not be decompressed. It consists of one zero
+   * byte, which is not valid Protobuf.
+   */
   static final ByteInput UNREADABLE = new ByteInput(new byte[1], 0, 1);
 
   private final ServerCall<ByteInput, ByteInput> grpc;
@@ -49,14 +52,14 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   private final Runnable onRemoved;
   private final Http2Stream stream = Http2Stream.current();
 
-  /** The only request message, which is kept until the client has ended its side. */
+  /** The only request message, which is kept until the client half-closes the call. */
   private @Nullable ByteInput request;
 
   private boolean hasArguments;
   private boolean isMessageRequested;
   private long requestCredit = ReceiveWindows.MIN;
 
-  // The parts of the call's reservation that stand for gRPC's buffers.
+  // The parts of the call's memory reservation that account for gRPC's buffers.
   private long arrivingBytes;
   private long unsentBytes;
   private long unsentOverheadBytes;
@@ -88,9 +91,12 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
       return;
     }
     if (signature.parameterStream() == null) {
-      grpc.request(2); // A second message is an error, and must not wait in the window.
+      // Request two messages, so that an invalid second one is detected instead of staying
+      // buffered.
+      grpc.request(2);
     } else if (tryReserve(Http2Stream.WINDOW_BYTES)) {
-      // While no message is requested, the client can fill that window unnoticed.
+      // The whole flow-control window is reserved, because the client can fill it unnoticed while
+      // no message is requested.
       if (signature.parameters().isEmpty()) {
         start(new ByteInput(new byte[0], 0, 0));
       }
@@ -98,10 +104,10 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
     }
   }
 
-  private void onReceived(long total) {
-    long more = total - arrivingBytes;
-    if (more > 0 && tryReserve(more)) {
-      arrivingBytes = total;
+  private void onReceived(long totalBytes) {
+    long addedBytes = totalBytes - arrivingBytes;
+    if (addedBytes > 0 && tryReserve(addedBytes)) {
+      arrivingBytes = totalBytes;
     }
   }
 
@@ -192,13 +198,13 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
   }
 
   @Override
-  public void writeCredit(int number, long bytes) {
+  public void writeCredit(int streamNumber, long bytes) {
     requestCredit += bytes;
     requestMessage();
   }
 
   @Override
-  public void writeMessages(int number, ByteInput batch) {
+  public void writeMessages(int streamNumber, ByteInput batch) {
     long overheadBytes = countMessages(batch) * MESSAGE_OVERHEAD_BYTES;
     if (!tryReserve(batch.remaining() + overheadBytes)) {
       return;

@@ -36,8 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class GrpcConnection implements Origin {
   static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("ashlar-connection");
 
-  /** gRPC calls need no deadline, and their streams have no idle timeout. */
+  /**
+   * Stands for "no limit": gRPC calls may lack a deadline, and their streams have no idle timeout.
+   */
   private static final long UNLIMITED_NANOS = TimeUnit.DAYS.toNanos(3_650);
+
+  /** A stream number is unused here, because HTTP/2 identifies the streams itself. */
+  private static final int NO_STREAM_NUMBER = 0;
 
   private final ServerEngine engine;
   private final EventExecutor loop;
@@ -57,12 +62,12 @@ final class GrpcConnection implements Origin {
     return Objects.requireNonNull(call.getAttributes().get(KEY));
   }
 
-  /** Passes a call to the admission as soon as its headers have arrived. */
+  /** Passes a call to admission control as soon as its headers have arrived. */
   ServerCall.Listener<ByteInput> start(
       ServerCall<ByteInput, ByteInput> grpc,
       Metadata headers,
       ServedCall.Target target,
-      Decoder<Object> items) {
+      Decoder<Object> itemDecoder) {
     io.ashlar.rpc.Metadata metadata;
     try {
       metadata = GrpcHeaders.metadataOf(headers);
@@ -77,18 +82,29 @@ final class GrpcConnection implements Origin {
     }
     long now = engine.settings().ticker().getAsLong();
     Deadline deadline = Context.current().getDeadline();
-    long end =
+    long deadlineNanos =
         now + (deadline == null ? UNLIMITED_NANOS : deadline.timeRemaining(TimeUnit.NANOSECONDS));
     MethodSignature signature = target.method().signature();
+    boolean isUnary = signature.shape() == 0;
     ServedCall served =
-        signature.shape() == 0
-            ? new ServedCall(this, engine.handlers(), target, 0, metadata, now, end)
-            : new ServedStream(this, engine.handlers(), target, 0, items, metadata, now, end);
+        isUnary
+            ? new ServedCall(
+                this, engine.handlers(), target, NO_STREAM_NUMBER, metadata, now, deadlineNanos)
+            : new ServedStream(
+                this,
+                engine.handlers(),
+                target,
+                NO_STREAM_NUMBER,
+                itemDecoder,
+                metadata,
+                now,
+                deadlineNanos);
     GrpcCall call =
         new GrpcCall(grpc, served, signature, admission, loop, () -> calls.remove(served));
     calls.put(served, call);
     if (served instanceof ServedStream stream) {
-      stream.open(new Duplex.Route(call, 0, windows), ReceiveWindows.MIN, UNLIMITED_NANOS);
+      stream.open(
+          new Duplex.Route(call, NO_STREAM_NUMBER, windows), ReceiveWindows.MIN, UNLIMITED_NANOS);
     }
     call.open(metadataBytes);
     return call;

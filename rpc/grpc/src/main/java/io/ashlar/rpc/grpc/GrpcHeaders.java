@@ -29,13 +29,17 @@ final class GrpcHeaders {
           "transfer-encoding",
           "upgrade");
 
+  /** Clients limit all trailers to 8 KiB, and a percent-encoded character can take nine bytes. */
+  private static final int MAX_DESCRIPTION_CHARS = 768;
+
   private GrpcHeaders() {}
 
   /**
    * Returns the metadata of a request. The values of a repeated key are joined with commas, as in
    * HTTP.
    *
-   * @throws IllegalArgumentException if a header is invalid, or the call has two credentials
+   * @throws IllegalArgumentException if a header is invalid, or the call has several authorization
+   *     headers
    */
   static Metadata metadataOf(io.grpc.Metadata headers) {
     Map<String, String> entries = new TreeMap<>();
@@ -59,6 +63,10 @@ final class GrpcHeaders {
     return Metadata.of(entries);
   }
 
+  /**
+   * Returns about the size of metadata in the native protocol, where each key and each value is
+   * preceded by a length of at least one byte.
+   */
   static int sizeOf(Metadata metadata) {
     return metadata.asMap().entrySet().stream()
         .mapToInt(entry -> entry.getKey().length() + entry.getValue().length() + 2)
@@ -88,9 +96,8 @@ final class GrpcHeaders {
 
   static Status statusOf(Failure failure) {
     String message = failure.message();
-    // Clients limit the size of all trailers to 8 KiB, and a character can take nine bytes there.
     return Status.fromCodeValue(StatusCodes.numberOf(failure.code()))
-        .withDescription(message.substring(0, Math.min(message.length(), 768)));
+        .withDescription(message.substring(0, Math.min(message.length(), MAX_DESCRIPTION_CHARS)));
   }
 
   private static boolean isReserved(String key) {

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * meters. Closing the RPC server drains and closes this port too. Thread-safe.
  */
 public final class GrpcServer implements AutoCloseable {
-  /** HTTP/2 counts 32 bytes for each header, and the headers of gRPC itself. */
+  /**
+   * An allowance on top of the metadata limit, for gRPC's own headers and for the 32 bytes that
+   * HTTP/2 adds to the size of each header.
+   */
   private static final int HEADER_OVERHEAD_BYTES = 8 << 10;
 
   private final ServerEngine engine;
@@ -99,7 +102,7 @@ public final class GrpcServer implements AutoCloseable {
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
         .channelType(NioServerSocketChannel.class)
-        .directExecutor() // The RPC server has the threads for handlers.
+        .directExecutor() // Handlers run on the RPC server's threads.
         .flowControlWindow(Http2Stream.WINDOW_BYTES)
         .maxInboundMessageSize(settings.maxMessageBytes())
         .maxInboundMetadataSize(settings.maxMetadataBytes() + HEADER_OVERHEAD_BYTES)

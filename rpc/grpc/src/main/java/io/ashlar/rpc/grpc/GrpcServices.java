@@ -33,15 +33,16 @@ import java.util.stream.Collectors;
 /** The services of a gRPC port: the methods of the RPC server, health checks and reflection. */
 final class GrpcServices {
   /** Messages stay encoded in gRPC's threads, and are decoded in the thread of their handler. */
-  private static final MethodDescriptor.Marshaller<ByteInput> BYTES = new Bytes(Integer.MAX_VALUE);
+  private static final MethodDescriptor.Marshaller<ByteInput> MARSHALLER =
+      new BytesMarshaller(Integer.MAX_VALUE);
 
   /**
-   * Anyone may send these, and gRPC parses them in its event loop. The limit applies after
-   * decompression.
+   * Limits health and reflection requests to 2 KiB after decompression, because they need no
+   * authentication and gRPC parses them on its event loop.
    */
-  private static final Bytes STANDARD_REQUESTS = new Bytes(2 << 10);
+  private static final BytesMarshaller STANDARD_REQUEST_MARSHALLER = new BytesMarshaller(2 << 10);
 
-  private record Bytes(int maxBytes) implements MethodDescriptor.Marshaller<ByteInput> {
+  private record BytesMarshaller(int maxBytes) implements MethodDescriptor.Marshaller<ByteInput> {
     @Override
     public InputStream stream(ByteInput bytes) {
       return new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining());
@@ -53,7 +54,8 @@ final class GrpcServices {
         byte[] bytes = stream.readNBytes(maxBytes);
         return stream.read() < 0 ? new ByteInput(bytes, 0, bytes.length) : GrpcCall.UNREADABLE;
       } catch (IOException | StatusRuntimeException e) {
-        // After an exception, gRPC would still deliver the end of the stream to the handler.
+        // Do not throw, because gRPC would then still report a normal end of the stream to the
+        // handler.
         return GrpcCall.UNREADABLE;
       }
     }
@@ -69,7 +71,8 @@ final class GrpcServices {
       "deprecation") // Many tools know only the older version of the reflection service.
   GrpcServices(ServerEngine engine, boolean reflection, boolean ignoresUnknownFields) {
     this.engine = engine;
-    codec = (CompactCodec) engine.settings().codecs().get(0); // It has the converters.
+    // The first codec has the type converters.
+    codec = (CompactCodec) engine.settings().codecs().get(0);
     Collection<ServedMethod> methods = engine.settings().methods().values();
     schema =
         new ProtoSchema(
@@ -107,24 +110,25 @@ final class GrpcServices {
             method,
             MethodFormats.of(signature, codec).withResult(schema.results(signature)),
             schema.arguments(signature));
-    Decoder<Object> items =
+    Decoder<Object> itemDecoder =
         signature.parameterStream() == null ? in -> null : schema.streamItems(signature);
     // On a server, the type decides only whether each message is flushed on its own.
     MethodType type =
         proto.isServerStreaming() ? MethodType.BIDI_STREAMING : MethodType.CLIENT_STREAMING;
     return ServerMethodDefinition.create(
-        MethodDescriptor.newBuilder(BYTES, BYTES)
+        MethodDescriptor.newBuilder(MARSHALLER, MARSHALLER)
             .setType(type)
             .setFullMethodName(proto.getService().getFullName() + "/" + proto.getName())
             .build(),
-        (call, headers) -> GrpcConnection.of(call).start(call, headers, target, items));
+        (call, headers) -> GrpcConnection.of(call).start(call, headers, target, itemDecoder));
   }
 
+  /** Adds one of gRPC's standard services, health or reflection, with limits on its memory. */
   private void addStandard(BindableService service) {
     definitions.add(
         ServerInterceptors.intercept(
             ServerInterceptors.useMarshalledMessages(
-                service.bindService(), STANDARD_REQUESTS, BYTES),
+                service.bindService(), STANDARD_REQUEST_MARSHALLER, MARSHALLER),
             new StandardCallLimit()));
   }
 

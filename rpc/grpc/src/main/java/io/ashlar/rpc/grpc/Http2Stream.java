@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * and a way to drop unsent bytes. Confined to the connection's thread.
  */
 final class Http2Stream extends ServerStreamTracer {
-  /** How much a client may send on a stream before the server asks for it. */
+  /**
+   * The HTTP/2 flow-control window: the bytes that a client may send on a stream before the server
+   * requests them.
+   */
   static final int WINDOW_BYTES = 64 << 10;
 
   private static final Context.Key<Http2Stream> CURRENT = Context.key("ashlar-stream");
@@ -39,7 +42,10 @@ final class Http2Stream extends ServerStreamTracer {
     onClosed = action;
   }
 
-  /** Resets the stream. gRPC does that for a cancelled context only if the cause is a timeout. */
+  /**
+   * Resets the stream by cancelling its context. The cause must be a timeout, because gRPC sends no
+   * reset for any other cause.
+   */
   void reset() {
     Objects.requireNonNull(context)
         .cancel(new TimeoutException("the server needs the stream's memory"));
@@ -67,7 +73,7 @@ final class Http2Stream extends ServerStreamTracer {
     onReceived.accept(Math.max(wireBytes, uncompressedBytes));
   }
 
-  /** Starts the total again from zero. */
+  /** Resets the count of received bytes to zero. */
   void clearReceived() {
     wireBytes = 0;
     uncompressedBytes = 0;

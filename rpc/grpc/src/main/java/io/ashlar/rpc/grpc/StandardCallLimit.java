@@ -7,8 +7,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 
 /**
- * Counts health checks and reflection against the memory budget. Anyone may call them, and gRPC
- * would otherwise buffer a message of the maximum size for each such call.
+ * Counts health checks and reflection against the memory budget. These calls need no
+ * authentication, and gRPC would otherwise buffer a message of the maximum size for each such call.
  */
 final class StandardCallLimit implements io.grpc.ServerInterceptor {
   private static final int MAX_REQUEST_BYTES = 32 << 10;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Protobuf messages to Java values. A missing singular field takes its declared default or
- * fails the call. A missing repeated field is empty, because Protobuf cannot tell the difference.
+ * fails the call. A missing repeated field is empty, because Protobuf does not distinguish a
+ * missing repeated field from an empty one.
  */
 final class MessageReader {
   /** Returns the value of a streamed message: the record itself, or the content of a wrapper. */
@@ -43,6 +44,7 @@ final class MessageReader {
   }
 
   private static boolean isMissing(WireMessage message, FieldDescriptor field) {
+    // The enum number 0 is the UNSPECIFIED constant, which counts as missing.
     return !field.isRepeated()
         && (message.all(field).isEmpty()
             || (field.getJavaType() == FieldDescriptor.JavaType.ENUM
@@ -53,7 +55,7 @@ final class MessageReader {
     if (model instanceof TypeModel.Adapter adapter) {
       return adapter.fromSubstitute(read(adapter.substitute(), message, field));
     } else if (!field.isRepeated()) {
-      return isMissing(message, field) ? null : single(model, message, field);
+      return isMissing(message, field) ? null : readSingular(model, message, field);
     } else if (model instanceof TypeModel.Sequence sequence) {
       List<@Nullable Object> elements = new ArrayList<>();
       message
@@ -64,7 +66,7 @@ final class MessageReader {
     return map((TypeModel.Mapping) model, message, field);
   }
 
-  /** Within an entry of a map, Protobuf may omit zeros. */
+  /** Reads a map. A missing key or value is read as its zero value, which Protobuf may omit. */
   private Object map(TypeModel.Mapping mapping, WireMessage message, FieldDescriptor field) {
     FieldDescriptor key = field.getMessageType().findFieldByName(ProtoTypes.KEY);
     FieldDescriptor value = field.getMessageType().findFieldByName(ProtoTypes.VALUE);
@@ -72,13 +74,14 @@ final class MessageReader {
     List<@Nullable Object> values = new ArrayList<>();
     for (Object each : message.all(field)) {
       WireMessage entry = message.nested(field, each);
-      keys.add(single(mapping.key(), entry, key));
-      values.add(single(mapping.value(), entry, value));
+      keys.add(readSingular(mapping.key(), entry, key));
+      values.add(readSingular(mapping.value(), entry, value));
     }
     return mapping.fromEntries(keys, values);
   }
 
-  private @Nullable Object single(TypeModel model, WireMessage message, FieldDescriptor field) {
+  private @Nullable Object readSingular(
+      TypeModel model, WireMessage message, FieldDescriptor field) {
     return element(model, message, field, message.get(field));
   }
 
@@ -115,7 +118,7 @@ final class MessageReader {
               + " must have exactly one variant that the receiver's version knows");
     }
     FieldDescriptor variant = message.presentFields().iterator().next();
-    return single(union.variants().get(variant.getIndex()).model(), message, variant);
+    return readSingular(union.variants().get(variant.getIndex()).model(), message, variant);
   }
 
   private static String constantName(FieldDescriptor field, int number) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts Java values to Protobuf messages. A null field is left out.
  *
- * @param depth the number of records around the value
+ * @param depth the nesting depth: the number of records that enclose the value
  */
 record MessageWriter(int depth) {
   /** Returns the message of a result: the record itself, or a wrapper. */
@@ -107,7 +107,10 @@ record MessageWriter(int depth) {
     };
   }
 
-  /** Protobuf would replace an unpaired surrogate with a question mark. */
+  /**
+   * Rejects a string with an unpaired surrogate, which Protobuf would silently replace with a
+   * question mark.
+   */
   private static String requireEncodable(FieldDescriptor field, String text) {
     int index = 0;
     while (index < text.length()) {

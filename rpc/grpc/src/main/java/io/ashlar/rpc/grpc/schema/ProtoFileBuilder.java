@@ -70,7 +70,7 @@ final class ProtoFileBuilder {
   private final Set<FileDescriptor> imports = new LinkedHashSet<>();
   private final Set<String> names = new HashSet<>();
 
-  /** The full names of the messages so far, by the Java type that they stand for. */
+  /** The full names of the messages defined so far, by their preferred name and identity. */
   private final Map<List<Object>, String> messages = new HashMap<>();
 
   private ProtoFileBuilder(String protoPackage, CompactCodec codec) {
@@ -110,13 +110,13 @@ final class ProtoFileBuilder {
 
   private void addMethod(ServiceDescriptorProto.Builder service, MethodSignature method) {
     String name = ProtoName.of(method).method();
-    String stem = service.getName() + capitalize(name);
+    String namePrefix = service.getName() + capitalize(name);
     StreamType stream = method.parameterStream();
     String input =
         stream != null && method.parameters().isEmpty()
-            ? topLevel(stem + "Request", codec.model(stream.element()))
+            ? topLevel(namePrefix + "Request", codec.model(stream.element()))
             : message(
-                stem + "Request",
+                namePrefix + "Request",
                 method.name(),
                 request -> {
                   addFields(request, codec.model(method.parameters()));
@@ -126,8 +126,8 @@ final class ProtoFileBuilder {
                 });
     String output =
         method.hasResult()
-            ? topLevel(stem + "Response", codec.model(method.result()))
-            : message(stem + "Response", method.name(), empty -> {});
+            ? topLevel(namePrefix + "Response", codec.model(method.result()))
+            : message(namePrefix + "Response", method.name(), empty -> {});
     service
         .addMethodBuilder()
         .setName(name)
@@ -160,7 +160,8 @@ final class ProtoFileBuilder {
     for (int suffix = 2; !names.add(unique); suffix++) {
       unique = name + suffix;
     }
-    messages.put(List.of(name, identity), prefix + unique); // first, because it may contain itself
+    // Register the name before adding the fields, because a message may contain itself.
+    messages.put(List.of(name, identity), prefix + unique);
     DescriptorProto.Builder message = file.addMessageTypeBuilder().setName(unique);
     content.accept(message);
     requireDistinctNumbers(
@@ -175,6 +176,10 @@ final class ProtoFileBuilder {
     return outline;
   }
 
+  /**
+   * Appends a flat description of a type to {@code outline}. A type that was already visited is
+   * described by its index in {@code seen}, so that recursive types terminate.
+   */
   private static void outline(TypeModel model, List<TypeModel> seen, List<Object> outline) {
     outline.add(seen.indexOf(model));
     if (seen.contains(model)) {
@@ -226,7 +231,10 @@ final class ProtoFileBuilder {
     }
   }
 
-  /** A repeated field cannot be absent, so a collection is wrapped here like an element. */
+  /**
+   * Adds a field that may be absent. A collection is wrapped in a message, because a repeated field
+   * cannot be absent.
+   */
   private void addSingularField(DescriptorProto.Builder message, String name, TypeModel declared) {
     // Protobuf represents explicit presence as a oneof with a single member.
     addNumbered(
@@ -244,7 +252,9 @@ final class ProtoFileBuilder {
   }
 
   /**
-   * A map whose keys Protobuf does not allow becomes a list of entries, which has the same bytes.
+   * Defines the entry message of a map, and returns an unnamed field of that type. If Protobuf does
+   * not allow the key type in a map, the field is a plain list of entries, which has the same wire
+   * format.
    */
   private FieldDescriptorProto.Builder entry(
       DescriptorProto.Builder owner, String field, TypeModel.Mapping mapping) {
@@ -299,8 +309,8 @@ final class ProtoFileBuilder {
   }
 
   /**
-   * Each enum is nested in a message, because its constants would otherwise share the package's
-   * scope.
+   * Defines an enum and returns its full name. The enum is nested in a message, because its
+   * constants would otherwise share the package's scope.
    */
   private String enumeration(TypeModel.Enumeration enumeration) {
     String name = enumeration.type().getSimpleName();

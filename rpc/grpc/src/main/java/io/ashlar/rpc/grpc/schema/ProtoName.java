@@ -3,7 +3,7 @@ package io.ashlar.rpc.grpc.schema;
 import io.ashlar.rpc.call.MethodSignature;
 
 /**
- * The name of a method in Protobuf. The classes around a nested interface become part of the
+ * The name of a method in Protobuf. The enclosing classes of a nested interface become part of the
  * package.
  */
 record ProtoName(String protoPackage, String service, String method) {

@@ -70,7 +70,7 @@ public final class ProtoSchema {
       WireMessage message = parse(type, in);
       if (method.parameterStream() != null
           && message.presentFields().stream().anyMatch(ProtoSchema::isStreamItem)) {
-        throw misplaced();
+        throw misplacedFieldException();
       }
       return (@Nullable Object[]) reader.struct(parameters, message);
     };
@@ -86,7 +86,7 @@ public final class ProtoSchema {
     return in -> {
       WireMessage message = parse(type, in);
       if (!message.presentFields().stream().allMatch(ProtoSchema::isStreamItem)) {
-        throw misplaced();
+        throw misplacedFieldException();
       }
       return reader.field(item, message, ProtoTypes.STREAM_ITEM);
     };
@@ -119,7 +119,7 @@ public final class ProtoSchema {
     return field.getName().equals(ProtoTypes.STREAM_ITEM);
   }
 
-  private static CodecException misplaced() {
+  private static CodecException misplacedFieldException() {
     return new CodecException(
         "the first message must have only the arguments, and each further one only "
             + ProtoTypes.STREAM_ITEM);

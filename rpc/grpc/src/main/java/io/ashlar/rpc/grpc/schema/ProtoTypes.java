@@ -15,10 +15,13 @@ final class ProtoTypes {
   /** The field for the streamed parameter of a method that also has other parameters. */
   static final String STREAM_ITEM = "stream_item";
 
-  /** Protobuf reserves the numbers from 19,000 to 19,999. */
+  /**
+   * The smallest field number used. It lies above the range 19,000 to 19,999, which Protobuf
+   * reserves.
+   */
   private static final int MIN_NUMBER = 20_000;
 
-  /** The tags of smaller numbers take at most four bytes. */
+  /** Field numbers stay below this limit, so that a tag takes at most four bytes. */
   private static final int NUMBER_LIMIT = 1 << 25;
 
   private ProtoTypes() {}
@@ -40,12 +43,14 @@ final class ProtoTypes {
   }
 
   /**
-   * An element can be neither repeated nor absent, so collections and optionals are wrapped there.
+   * Returns whether a type needs a wrapper message when it is an element of a list or map.
+   * Collections and optionals do, because an element can be neither repeated nor absent.
    */
   static boolean isWrappedAsElement(TypeModel model) {
     return isRepeated(model) || isOptional(model);
   }
 
+  /** Returns whether a type is an {@code Optional}, which decodes null as a non-null value. */
   static boolean isOptional(TypeModel model) {
     return model instanceof TypeModel.Adapter adapter && adapter.fromSubstitute(null) != null;
   }

@@ -21,7 +21,7 @@ import java.util.Set;
  * numbers that exceed an int32. Here, all integers and enum numbers are longs.
  */
 final class WireMessage {
-  /** The limit of Protobuf's own parser. */
+  /** The same nesting limit as in Protobuf's own parser. */
   private static final int MAX_DEPTH = 100;
 
   private final Descriptor type;
@@ -30,7 +30,7 @@ final class WireMessage {
   private final int depth;
   private final Map<FieldDescriptor, List<Object>> values = new HashMap<>();
 
-  /** Parses a message within the given number of others. */
+  /** Parses a message. Its {@code depth} is the number of messages that enclose it. */
   WireMessage(Descriptor type, ByteString bytes, boolean ignoresUnknownFields, int depth) {
     if (depth > MAX_DEPTH) {
       throw new CodecException("messages are nested more than " + MAX_DEPTH + " times");
