@@ -44,9 +44,10 @@ public final class Caller {
 
   private static final long RETRY_DELAY_MILLIS = 20;
 
-  /** Longer than a member holds a long poll. */
+  /** An upper bound for the time that a member holds a long poll before it responds. */
   static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** The minimum timeout of an administrative operation that has no {@link Deadline}. */
   private static final long ADMIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** Keeps the difference between two deadlines from overflowing. */
@@ -58,8 +59,8 @@ public final class Caller {
   /**
    * The settings of a caller.
    *
-   * @param name for messages
-   * @param maxBytes the longest request
+   * @param name the client's name in exception messages
+   * @param maxBytes the maximum size of a request
    */
   public record Settings(
       String name,
@@ -221,7 +222,10 @@ public final class Caller {
     }
   }
 
-  /** Sends whatever is due. Called in the event loop. */
+  /**
+   * Takes the new calls, and sends the waiting ones unless a retry delay is running. Called in the
+   * event loop.
+   */
   public void pump() {
     admit();
     if (!isPaused) {

@@ -24,7 +24,7 @@ final class ClientCall implements Timeouts.Call {
   private final long timeoutNanos;
   private final LongSupplier ticker;
 
-  /** The number in the session, 0 before the first attempt. */
+  /** The command's sequence number in its session, or 0 before the first attempt. */
   long sequence;
 
   /** The number of attempts that may have had an effect. */
@@ -33,7 +33,10 @@ final class ClientCall implements Timeouts.Call {
   /** For a membership change, the index of the membership on which it is based. */
   long basis;
 
-  /** Whether the session has consumed the number. */
+  /**
+   * Whether a final reply has shown that the group has used up the sequence number, so that the
+   * command need not be sent again.
+   */
   boolean isConsumed;
 
   /** Why the last attempt has failed. */
@@ -94,8 +97,8 @@ final class ClientCall implements Timeouts.Call {
         lastReason = reply.reason();
         if (kind == Request.Kind.CHANGE && reply.index() != Reply.NO_INDEX) {
           basis = reply.index();
-          inDoubtAttempts =
-              0; // The leader names a basis only if no attempt can have had an effect.
+          // The leader names a basis only if no attempt can have had an effect.
+          inDoubtAttempts = 0;
         }
         return false;
       }
@@ -110,7 +113,8 @@ final class ClientCall implements Timeouts.Call {
   /** Completes the result in the event loop, because the application has no stages on it. */
   @Override
   public Runnable expire(String situation) {
-    // A member that works responds to each poll, so a longer silence means that none does.
+    // A healthy member responds to each poll within POLL_NANOS. After a longer silence, we report
+    // that the group is unavailable rather than that the query has no result.
     boolean isHeld = isPolling && ticker.getAsLong() - polledAt < Caller.POLL_NANOS;
     result.completeExceptionally(isHeld ? endOfLongPoll() : unavailability(situation));
     return () -> {};

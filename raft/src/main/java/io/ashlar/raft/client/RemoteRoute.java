@@ -157,7 +157,8 @@ public final class RemoteRoute implements Route {
   }
 
   /**
-   * Prefers the oldest connection, so that a backup stays with the member that has its snapshot.
+   * Returns the member that receives administrative requests, if any. It prefers the oldest
+   * connection, so that a backup stays with the member that has its snapshot.
    */
   private Optional<String> adminTarget() {
     return adminConnections.stream()
@@ -233,7 +234,7 @@ public final class RemoteRoute implements Route {
 
   private void chooseTarget() {
     String best = "";
-    long bestRank = -1;
+    long bestRank = -1; // below every real rank
     for (Map.Entry<String, Announcement> view : views.entrySet()) {
       String leader = view.getValue().leader();
       // Prefers the newest term, and within a term the leader itself.

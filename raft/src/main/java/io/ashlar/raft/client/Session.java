@@ -11,26 +11,32 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Sends commands until they are acknowledged, in their order (thesis, section 6.3).
+ * Sends commands in order, and retries each one until it is acknowledged (thesis, section 6.3).
  *
  * <p>Commands are numbered, and the group applies a number only after the one before it. After a
  * failed attempt, all unacknowledged commands are sent again in order (go-back-N). A command whose
  * caller has given up is replaced by a no-op, which only consumes its sequence number.
  *
- * <p>A session is opened on demand and never renewed. If it has expired, the commands that
- * certainly had no effect move to a new one, and the others fail with an unknown outcome.
+ * <p>A session is opened when the first command needs it, and the client sends no keep-alives for
+ * it. If the session has expired, the commands that certainly had no effect move to a new session,
+ * and the other commands fail with an unknown outcome.
  *
  * <p>Confined to the event loop.
  */
 final class Session {
   private final Route route;
+
+  /** The maximum total size of the {@link #open} commands. A single command may exceed it. */
   private final long windowBytes;
 
-  /** Makes the owner wait a moment before the next {@link #pump}. */
+  /** Makes the {@link Caller} wait for its retry delay before it calls {@link #pump} again. */
   private final Runnable pause;
 
   private final Deque<ClientCall> unsent = new ArrayDeque<>();
+
+  /** The commands that were sent in this session, from the oldest unfinished one on. */
   private final Deque<ClientCall> open = new ArrayDeque<>();
+
   private long openBytes;
 
   private long id = SessionCommand.NO_SESSION;
@@ -38,7 +44,10 @@ final class Session {
   private boolean isOpening;
   private long lastSequence;
 
-  /** Counts the retransmissions. Only a failure of the newest one causes another. */
+  /**
+   * Counts how often a resend of the open commands was triggered. One lost command can fail all
+   * commands after it, so only a failure from the current round triggers another resend.
+   */
   private int resendRound;
 
   private boolean mustResend;
@@ -53,7 +62,10 @@ final class Session {
     unsent.add(call);
   }
 
-  /** Sends whatever is due. */
+  /**
+   * Opens the session if necessary, resends the open commands after a failure, and sends new
+   * commands as far as the window allows.
+   */
   void pump() {
     while (!unsent.isEmpty() && unsent.element().isDone()) {
       unsent.remove();
@@ -109,7 +121,7 @@ final class Session {
   }
 
   private void send(ClientCall call) {
-    long session = id;
+    long sentInSession = id;
     int sentInRound = resendRound;
     SessionCommand command =
         new SessionCommand(
@@ -119,7 +131,7 @@ final class Session {
         Request.Kind.SESSION,
         (call.isDone() ? command.voided("its caller has given up") : command).encode(),
         reply -> {
-          if (session == id) {
+          if (sentInSession == id) {
             received(call, sentInRound, reply);
           }
         });
@@ -160,7 +172,10 @@ final class Session {
     mustResend = false;
   }
 
-  /** Ends the session and all its commands, which may refer to the state of the former group. */
+  /**
+   * Ends the session after the group was replaced. It also fails the unsent commands, because they
+   * may refer to the state of the former group.
+   */
   void reset() {
     expire();
     List<ClientCall> stale = List.copyOf(unsent);

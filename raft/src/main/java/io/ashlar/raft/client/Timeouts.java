@@ -36,7 +36,7 @@ public final class Timeouts {
      * Stops retrying. Called in the event loop.
      *
      * @param situation describes the group, for the caller's exception
-     * @return completes the call, in another thread
+     * @return a task that completes the call, which runs in the callback executor
      */
     Runnable expire(String situation);
   }
@@ -46,7 +46,10 @@ public final class Timeouts {
   private final ScheduledExecutorService loop;
   private final LongSupplier ticker;
 
-  /** Not the state machine thread, which may be the reason for the timeout. */
+  /**
+   * Completes the expired calls. It must not be the state machine thread, which may be stuck and so
+   * be the reason for the timeout.
+   */
   private final Executor callbacks;
 
   private final Supplier<String> situation;
@@ -55,7 +58,7 @@ public final class Timeouts {
   private @Nullable Future<?> timer;
   private long timerDeadline;
 
-  /** The time of the current iteration, if it was read. */
+  /** The time of the current iteration of the event loop. Valid only if {@link #hasTime} is set. */
   private long now;
 
   private boolean hasTime;

@@ -9,9 +9,10 @@ import java.util.random.RandomGenerator;
  * (paper, section 5.2). Each member adds an offset derived from its id, which spreads the timeouts
  * even if the random generators have the same seed.
  *
- * <p>A member that has a leader draws from the first quarter of the range, because clients wait for
- * that timeout when the leader falls silent. Members that begin together take turns in the
- * pre-vote, and if they fail nevertheless, their next attempts use the whole range.
+ * <p>While a member has a leader, it picks its timeout from the first quarter of the range, because
+ * clients have to wait that long when the leader falls silent. If several members time out
+ * together, one of them gives way in the pre-vote. If the election fails nevertheless, their next
+ * attempts use the whole range.
  *
  * <p>Only three events restart the timer: a message from the current leader, a vote given to
  * another member, and a candidacy of this member (paper, Figure 2). A rejected candidate must not

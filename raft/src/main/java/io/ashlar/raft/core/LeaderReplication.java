@@ -40,7 +40,7 @@ final class LeaderReplication {
   private int ticksSinceHeartbeat;
   private boolean heartbeatDue;
 
-  /** Whether the commit index is sent although there is nothing else to send. */
+  /** Whether followers that lack the newest commit index are due a heartbeat that carries it. */
   private boolean isCommitNoticeDue;
 
   private boolean hasOutput;

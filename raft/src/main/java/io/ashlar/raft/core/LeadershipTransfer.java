@@ -45,7 +45,7 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Sends the signal if everything is applied here and durable at the successor.
+   * Sends {@link TimeoutNow} once the whole log is applied here and durable at the successor.
    *
    * @param isRepeated whether to send it again, because it may have been lost
    */

@@ -28,17 +28,25 @@ final class MemberState {
   final Outbox outbox = new Outbox();
   final CommittedEntries committed;
 
+  /** The tick at which the last message from each member arrived, by member id. */
   private final Map<Integer, Long> heardAt = new HashMap<>();
+
   private int self;
 
-  /** The members of a group that this member is bootstrapping. They count until the log has any. */
+  /**
+   * The members of a group that this member is bootstrapping. They serve as the membership until
+   * the log contains one.
+   */
   private Membership founders = Membership.NONE;
 
   /** The membership for which {@link #quorum} was computed. */
   private Membership quorumMembership = Membership.NONE;
 
   private Quorum quorum = new Quorum(Membership.NONE);
+
+  /** The logical time, in ticks since this core was created. */
   private long now;
+
   private long term;
   private int vote;
   private Role role = Role.FOLLOWER;
@@ -128,7 +136,7 @@ final class MemberState {
     }
   }
 
-  /** Returns how many ticks ago a member was heard, -1 if never. */
+  /** Returns the ticks since the last message from a member, or -1 if none has arrived. */
   long silentTicks(int member) {
     return now - heardAt.getOrDefault(member, now + 1);
   }

@@ -35,12 +35,12 @@ final class Memberships {
     latest = byIndex.lastEntry().getValue();
   }
 
-  /** Removes those that are no longer in effect at an index. */
+  /** Removes the memberships that were superseded at or before an index. */
   void forget(long index) {
     byIndex.headMap(byIndex.floorKey(index), false).clear();
   }
 
-  /** Replaces all with the membership of a snapshot. */
+  /** Replaces all memberships with the membership of a snapshot. */
   void restart(long index, Membership membership) {
     byIndex.clear();
     append(index, membership);

@@ -40,12 +40,17 @@ final class PeerProgress {
   final LogCursor cursor;
   private final PendingBytes inflight = new PendingBytes();
   private Phase phase = Phase.PROBE;
+
+  /** The last entry that the follower is known to hold (the paper's {@code matchIndex}). */
   private long match;
+
+  /** The next entry to send (the paper's {@code nextIndex}). */
   private long next;
 
+  /** How many entries may be in flight. */
   private int window;
 
-  /** Rejections of requests before this round are handled already. */
+  /** The round in which the latest probing began. Rejections from earlier rounds are ignored. */
   private long firstRound;
 
   /** Whether a probe is on its way. */
@@ -59,6 +64,8 @@ final class PeerProgress {
   private long respondedAt;
   private long sentCommit;
   private long sentRound;
+
+  /** The tick of the last snapshot offer, or {@link Long#MIN_VALUE} before the first one. */
   private long sentSnapshotAt = Long.MIN_VALUE;
 
   PeerProgress(int member, MemberState state) {
@@ -159,7 +166,7 @@ final class PeerProgress {
     nextReadAt = state.now() + options.heartbeatTicks();
   }
 
-  /** Notes what every request carries, whether it has entries or not. */
+  /** Records the commit index and the round that a request or heartbeat has carried. */
   void onSent(long commitIndex, long round) {
     sentCommit = commitIndex;
     sentRound = round;

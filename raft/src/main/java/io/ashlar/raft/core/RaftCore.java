@@ -425,7 +425,10 @@ public final class RaftCore {
     }
   }
 
-  /** Accepts members outside the membership: this member's log may be behind. */
+  /**
+   * Checks that an id can belong to another member. It need not be in the membership, because this
+   * member's log may be behind.
+   */
   private void requirePeer(int member) {
     if (member < 1 || member == state.self()) {
       throw new IllegalArgumentException("member " + member + " is not another member");

@@ -33,7 +33,10 @@ final class RaftLog {
   private long lastIndex;
   private long heapBytes;
 
-  /** The last result of {@link #slice}: both followers and the disk usually want the same one. */
+  /**
+   * The last result of {@link #slice}, which is cached because the followers and the disk usually
+   * need the same range.
+   */
   private Slice recent = NO_SLICE;
 
   RaftLog(long startIndex, long startTerm, Membership membership) {

@@ -48,11 +48,16 @@ final class Reads {
 
   /** Reads that share one ReadIndex round. */
   private static final class Batch {
+    /** The member that requested the reads, which is this one or a follower. */
     final int member;
+
     final long number;
     final long[] tickets;
     final long term;
+
+    /** The tick at which the batch was created. */
     final long since;
+
     long round;
     long index;
 

@@ -26,7 +26,9 @@ public record StoredState(
     List<Entry> entries,
     long lastIndex) {
 
-  private static final StoredState EMPTY = new StoredState(0, NO_MEMBER, 0, 0, List.of());
+  private static final StoredState EMPTY =
+      new StoredState(
+          /* term= */ 0, NO_MEMBER, /* snapshotIndex= */ 0, /* snapshotTerm= */ 0, List.of());
 
   /**
    * Creates a state that omits no entry.

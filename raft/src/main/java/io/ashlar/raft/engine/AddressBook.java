@@ -13,12 +13,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the connections in line with the membership. A member that was away may not know its new
- * leader, so it also connects to the members in the newer memberships of its peers. Configured
- * addresses take precedence. Confined to the event loop.
+ * Connects to new members and disconnects from removed ones. A member that was away may not know
+ * its new leader, so it also connects to the members that its peers list in newer memberships. A
+ * configured address takes precedence over the address in a membership. Confined to the event loop.
  */
 final class AddressBook {
-  /** A removed member stays connected for this many checks, to learn of its removal. */
+  /**
+   * A removed member stays connected for this many checks (five seconds), so that it learns of its
+   * removal.
+   */
   private static final int GRACE_CHECKS = 10;
 
   private final Peers peers;

@@ -42,14 +42,15 @@ final class Admission {
   /** When the unapplied entries were appended: at most one mark for each tick, the oldest first. */
   private final Queue<Mark> marks = new ArrayDeque<>();
 
-  /** The entries up to this one are marked or applied. */
+  /** The last entry that is covered by a mark or has been applied. */
   private long markedIndex;
 
-  private long now;
+  private long currentTick;
 
   /** The last tick at which this member did not lead. */
   private long leadsSince;
 
+  /** Records that the entries up to {@code lastIndex} had been appended by the given tick. */
   private record Mark(long lastIndex, long tick) {}
 
   Admission(
@@ -69,14 +70,14 @@ final class Admission {
   }
 
   void tick() {
-    now++;
+    currentTick++;
     if (core.role() != Role.LEADER) {
       marks.clear();
       markedIndex = 0;
-      leadsSince = now;
+      leadsSince = currentTick;
     } else if (core.lastIndex() > markedIndex) {
       markedIndex = core.lastIndex();
-      marks.add(new Mark(markedIndex, now));
+      marks.add(new Mark(markedIndex, currentTick));
     }
   }
 
@@ -98,14 +99,14 @@ final class Admission {
       return Reply.of(Reply.Status.BUSY, "the leader's log is full until it has made a snapshot");
     } else if (core.lastIndex() - core.commitIndex() >= maxUncommitted) {
       // After a restart, a new leader only needs a round trip to learn that its log is committed.
-      boolean mayWait = uncommitted < maxUncommitted && now - leadsSince < electionTicks;
+      boolean mayWait = uncommitted < maxUncommitted && currentTick - leadsSince < electionTicks;
       return Reply.of(
           mayWait ? Reply.Status.RETRY : Reply.Status.BUSY,
           "too many commands are waiting for a majority");
     } else if (core.unappliedBytes() > limits.maxUnappliedBytes()) {
       return Reply.of(Reply.Status.BUSY, "too many commands are waiting for the state machine");
     }
-    return !marks.isEmpty() && now - marks.element().tick > maxWaitingTicks
+    return !marks.isEmpty() && currentTick - marks.element().tick > maxWaitingTicks
         ? Reply.of(
             Reply.Status.BUSY,
             "the leader is overloaded: earlier commands have waited for half the timeout")

@@ -65,7 +65,7 @@ final class Applier {
   private volatile long finishedTasks;
 
   /** The last entry that was applied. Confined to the state machine thread. */
-  private SnapshotMark applied = new SnapshotMark(0, 0);
+  private SnapshotMark applied = new SnapshotMark(/* index= */ 0, /* term= */ 0);
 
   /** Work for the state machine thread. */
   @FunctionalInterface
@@ -208,7 +208,7 @@ final class Applier {
             .collect(Collectors.joining());
   }
 
-  /** Starts a query of a client. Called in the state machine thread. */
+  /** Starts a client's query. Called in the state machine thread. */
   void poll(Request.Kind kind, byte[] query, Consumer<Reply> onReply) {
     polls.start(state.machine(), kind, query, onReply);
   }

@@ -28,6 +28,7 @@ final class ClientServer {
   /** The maximum size of all clients' in-flight requests, including their overhead. */
   private static final long MAX_OPEN_BYTES = RaftSettings.bufferBytes();
 
+  /** The estimated heap size of an in-flight request, excluding its bytes. */
   private static final int OVERHEAD_BYTES = 256;
 
   /**
@@ -45,7 +46,8 @@ final class ClientServer {
   private final List<Handler> handlers =
       List.of(new Handler(/* isAdmin= */ false), new Handler(/* isAdmin= */ true));
   private final Set<String> clients = new TreeSet<>();
-  private Announcement announced = new Announcement(0, "", "", 0);
+  private Announcement announced =
+      new Announcement(/* term= */ 0, /* leader= */ "", /* summary= */ "", /* clusterId= */ 0);
   private long openBytes;
 
   ClientServer(Peers peers, Requests requests, Runnable onRead) {

@@ -35,7 +35,7 @@ final class DiskWriter {
   /** The changes that the disk thread has not taken yet. */
   private final Queue<Change> waiting = new ConcurrentLinkedQueue<>();
 
-  /** How many changes are not durable. The disk thread has work while there are some. */
+  /** The number of changes that are not durable yet. The disk thread runs until it reaches 0. */
   private final AtomicInteger pendingCount = new AtomicInteger();
 
   /** The number of changes whose callbacks have not run yet. */
@@ -65,7 +65,7 @@ final class DiskWriter {
   /**
    * Adds a change.
    *
-   * @param write writes it
+   * @param write writes the change to the storage, in the disk thread
    * @param durable is called in the event loop when this and all earlier changes are durable
    */
   void add(Consumer<MemberStorage> write, Runnable durable) {

@@ -29,7 +29,7 @@ final class Forwarding {
   private final Network network;
   private final PendingRequests outstanding;
 
-  /** The former leaders with open requests, and the time left for each. */
+  /** The former leaders by name, and how much longer we wait for each one's replies. */
   private final Map<String, Long> graceNanosByFormerLeader = new TreeMap<>();
 
   private @Nullable String lastLeader;
@@ -74,6 +74,7 @@ final class Forwarding {
    * has probably failed, and its requests should soon be retried elsewhere.
    */
   private long graceNanos(int formerLeader) {
+    // silentTicks returns -1 for a member that has never sent a message.
     long silentNanos = Math.max(0, core.silentTicks(formerLeader)) * settings.tickNanos();
     return Math.max(MIN_GRACE_NANOS, settings.electionTimeout().toNanos() - silentNanos);
   }

@@ -10,9 +10,10 @@ import java.util.List;
 /**
  * Decides whether this member bootstraps a new group.
  *
- * <p>An empty directory does not show whether it is new or was lost. So a group is bootstrapped
- * only while <i>all</i> founders are connected and new, and only by the first of them. Two emptied
- * members of three therefore never start a second group. A member with a restored backup takes the
+ * <p>A member with an empty directory cannot tell whether it is new or has lost its data. A group
+ * is therefore bootstrapped only while <i>all</i> founders (the configured initial members) are
+ * connected and new, and only by the first founder. Even if two of three members lose their
+ * directories, they never start a second group. A member that was restored from a backup takes the
  * place of the first founder.
  *
  * <p>Confined to the event loop.

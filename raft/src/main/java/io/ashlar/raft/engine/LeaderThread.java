@@ -25,12 +25,16 @@ final class LeaderThread {
   private volatile @Nullable Thread worker;
   private @Nullable Future<?> run;
 
-  /** The token of the current leadership, if there is one. Read by the thread of the task. */
+  /**
+   * The token of the current leadership, or {@link LeaderListeners#NO_TOKEN} if this member does
+   * not lead. Read by the task's thread.
+   */
   private volatile long currentToken;
 
   LeaderThread(String name, LeaderTask task) {
     this.name = name;
     this.task = task;
+    // The pool has a single thread, which ends after one idle second.
     executor =
         new ThreadPoolExecutor(
             1,

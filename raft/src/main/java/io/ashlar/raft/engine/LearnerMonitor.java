@@ -29,7 +29,10 @@ final class LearnerMonitor {
   private final LongSupplier ticker;
   private final SnapshotCounters counters;
 
-  /** By name, so that a member that loses its disk repeatedly is reported too. */
+  /**
+   * The learners by name rather than by id, so that a member that repeatedly loses its disk, and
+   * gets a new id each time, is reported too.
+   */
   private final Map<String, Learner> learners = new HashMap<>();
 
   private static final class Learner {

@@ -13,7 +13,10 @@ import io.ashlar.raft.protocol.Entry;
  * <p>Confined to the event loop.
  */
 final class LogLimits {
-  /** A larger cache saves no reads, because the leader admits only half as many bytes. */
+  /**
+   * Limits the log entries that are cached on the heap. A larger cache would save no disk reads,
+   * because a leader admits only half as many bytes of unapplied commands.
+   */
   private static final long MAX_CACHE_BYTES = 128L << 20;
 
   /** This many bytes of entries may wait for the state machine of a follower. */

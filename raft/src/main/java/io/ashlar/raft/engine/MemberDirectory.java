@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param snapshot the snapshot that the log refers to, or null
  * @param mayBootstrap false if there is evidence of an earlier group
- * @param temporary a folder to delete at the end, or null
+ * @param temporary the snapshot folder of an in-memory member, which is deleted when the member is
+ *     closed, or null for a member with a durable log
  */
 record MemberDirectory(
     MemberStorage storage,
@@ -34,7 +35,10 @@ record MemberDirectory(
     boolean mayBootstrap,
     @Nullable Path temporary) {
   static final String FOLDER = "raft";
+
+  /** The folder in which {@link Restoration} builds a directory before renaming it. */
   static final String DRAFT = "raft.new";
+
   static final String SNAPSHOTS = "snapshots";
   private static final String CORRUPT = "raft.corrupt";
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);

@@ -137,7 +137,7 @@ public final class NodeRuntime {
     return leadership;
   }
 
-  /** Returns the caller behind this member's client. */
+  /** Returns the {@link Caller} that sends and retries the requests of this member's client. */
   public Caller caller() {
     return engine.caller();
   }
@@ -168,7 +168,7 @@ public final class NodeRuntime {
           engine.roles().onMembers(listener);
           return true;
         },
-        false);
+        /* fallback= */ false);
   }
 
   /** Adds a listener for the failure of this member. */
@@ -278,10 +278,14 @@ public final class NodeRuntime {
         .join();
   }
 
-  /** Returns whether this is the event loop thread. Other transports have threads, too. */
+  /**
+   * Returns whether the calling thread is this member's event loop, as opposed to any other
+   * transport thread.
+   */
   private boolean isInLoop() {
-    Thread own = loopThread;
-    return peers.transport().isTransportThread() && (own == null || own == Thread.currentThread());
+    Thread loop = loopThread;
+    return peers.transport().isTransportThread()
+        && (loop == null || loop == Thread.currentThread());
   }
 
   /** Runs an action at the end of {@link #close}, or now if that has passed. */
@@ -305,10 +309,10 @@ public final class NodeRuntime {
     }
     inLoop(
         () -> {
-          engine.stop("is closed", null);
+          engine.stop("is closed", /* cause= */ null);
           return true;
         },
-        false);
+        /* fallback= */ false);
     CompletableFuture<?> files = engine.closeFiles();
     threads.close();
     files

@@ -37,7 +37,9 @@ final class NodeThreads {
     return callbacks;
   }
 
-  /** Returns the thread for a purpose: the given one, or a new daemon. */
+  /**
+   * Returns the executor that the application supplied for a purpose, or else a new daemon thread.
+   */
   Executor executor(String purpose) {
     if (suppliedExecutors != null) {
       return suppliedExecutors.apply(purpose);
@@ -57,7 +59,7 @@ final class NodeThreads {
   private static final class OwnThread extends ThreadPoolExecutor {
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-    /** An interrupt would close the files in which the disk thread writes. */
+    /** False for the disk thread, because an interrupt would close the files that it writes. */
     private final boolean isInterruptible;
 
     private volatile @Nullable Thread thread;

@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class Polls {
   private static final int MAX_POLLS = 100_000;
 
-  /** A poll ends after this many checks, so that its client notices a lost leader. */
+  /**
+   * A poll ends without a result after this many checks, which take up to two seconds, so that its
+   * client notices a lost leader.
+   */
   private static final int MAX_CHECKS = 4;
 
   /**
-   * One change can wake thousands of watches. Encoding all their results would stall the commands.
+   * Limits the results that one task of the state machine thread produces. One change can complete
+   * thousands of polls, and encoding all their results would stall the commands.
    */
   private static final long MAX_RESULT_BYTES_PER_TASK = 4 << 20;
 
@@ -34,7 +38,7 @@ final class Polls {
   /** Read by any thread. */
   private volatile boolean isEmpty = true;
 
-  /** Renews the budget for results. */
+  /** Resets the count of result bytes, which is limited for each task of the {@link Applier}. */
   void beginTask() {
     resultBytes = 0;
   }
@@ -93,7 +97,7 @@ final class Polls {
     }
   }
 
-  /** Called at regular intervals. */
+  /** Counts a check, and completes the polls that have a result or have waited long enough. */
   void check() {
     checks++;
     evaluate();

@@ -39,10 +39,16 @@ final class Queries {
   /** The queries that wait for a leader. */
   private final List<Query<?>> waiting = new ArrayList<>();
 
-  /** The queries that wait for their index, by ticket. */
+  /**
+   * The queries that wait for their read index, by the ticket (a request number) that was passed to
+   * {@link RaftCore#readIndex}.
+   */
   private final Map<Long, List<Query<?>>> awaitingIndex = new HashMap<>();
 
-  /** The queries that wait until an entry is on its way to the state machine. */
+  /**
+   * The queries that have their read index, and wait until that entry is handed to the state
+   * machine.
+   */
   private final Queue<Confirmed> confirmed = new ArrayDeque<>();
 
   private long lastTicket;

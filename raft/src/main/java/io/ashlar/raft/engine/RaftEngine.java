@@ -68,7 +68,7 @@ import org.slf4j.LoggerFactory;
 final class RaftEngine implements Network.Inputs {
   private static final Logger LOG = LoggerFactory.getLogger(RaftEngine.class);
 
-  /** The interval of housekeeping. */
+  /** The interval between two runs of {@link #runHousekeeping}, which other classes call checks. */
   private static final long HOUSEKEEPING_MILLIS = 500;
 
   private static final String NO_LOOP = "has lost its transport, which was closed";
@@ -125,7 +125,7 @@ final class RaftEngine implements Network.Inputs {
   /** The committed members that were last reported to the listeners. */
   private List<Member> reportedMembers = List.of();
 
-  /** Completed when a member that is closing has handed over. Null until it closes. */
+  /** The future that was passed to {@link #drain}, or null until this member begins to close. */
   private @Nullable CompletableFuture<Boolean> drained;
 
   /** Why this member has stopped, or null while it runs. Accessed by any thread. */
@@ -288,7 +288,10 @@ final class RaftEngine implements Network.Inputs {
     runIteration();
   }
 
-  /** Delivers the ticks that have passed. An input that restarts a timeout must come after them. */
+  /**
+   * Delivers the ticks that have passed. Call this before any input that restarts a timeout, or
+   * these earlier ticks would count against the restarted timeout.
+   */
   private void deliverTicks() {
     long ticks = timer.takeTicks();
     if (ticks == 0) {
@@ -353,7 +356,8 @@ final class RaftEngine implements Network.Inputs {
   }
 
   /**
-   * A member whose state machine or snapshot hangs must not lead: every command would wait for it.
+   * Steps down if the state machine or a snapshot hangs, because every command would otherwise wait
+   * for this member.
    */
   private void stepDownIfStalled() {
     stalls.check();
@@ -393,7 +397,7 @@ final class RaftEngine implements Network.Inputs {
   CompletableFuture<Long> snapshot() {
     try {
       CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
-      CompletableFuture<Long> snapshotIndex = inLoop.thenCompose(now -> snapshots.make());
+      CompletableFuture<Long> snapshotIndex = inLoop.thenCompose(unused -> snapshots.make());
       loop.execute(() -> inLoop.complete(true));
       return snapshotIndex;
     } catch (RejectedExecutionException e) {

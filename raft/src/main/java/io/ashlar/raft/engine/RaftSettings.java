@@ -54,17 +54,20 @@ public record RaftSettings(
   private static final int ELECTION_TIMEOUTS_PER_DISK_TIMEOUT = 3;
 
   private static final long MAX_BUFFER_BYTES = 64L << 20;
-  private static final int HEAP_PER_BUFFER = 16;
+  private static final int BUFFER_HEAP_DIVISOR = 16;
   private static final long MIN_SEGMENT_BYTES = 4L << 20;
 
   /**
    * Returns the limit of a buffer that clients can fill: 64 MiB, or a sixteenth of a small heap.
    */
   public static long bufferBytes() {
-    return Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_BUFFER);
+    return Math.min(MAX_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / BUFFER_HEAP_DIVISOR);
   }
 
-  /** Returns the name in threads and log lines, which keeps two groups of a process apart. */
+  /**
+   * Returns this member's name for threads and log lines. It includes the names of the cluster and
+   * the group, if they are set, to distinguish members in the same process.
+   */
   String label() {
     String member = group.isEmpty() ? cluster.self() : group + "/" + cluster.self();
     return cluster.name().equals("default") ? member : cluster.name() + "/" + member;

@@ -129,7 +129,8 @@ final class Reconfiguration {
                     member.status(),
                     member.replaces()));
       } else if (!member.isVoter() && current.isVoter(peer.id())) {
-        next = without(next, member::equals); // The voter is back, and its successor was a twin.
+        // The voter is back, so the learner that was to replace it is a twin (see isSilent).
+        next = without(next, member::equals);
       } else if (current.find(peer.id()) == null
           && isSilent(member.id())
           && isNewest(current, member)) {
@@ -163,7 +164,10 @@ final class Reconfiguration {
         .orElse(null);
   }
 
-  /** Returns a membership in which a member takes the place of another one, or is added. */
+  /**
+   * Returns a membership in which {@code member} replaces {@code old}, or is added if {@code old}
+   * is null.
+   */
   private static Membership with(Membership membership, @Nullable Member old, Member member) {
     List<Member> members = new ArrayList<>(membership.members());
     if (old == null) {

@@ -9,10 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures the time that a leader replicates. Each interval lies within one leadership, so two
- * leaders never count the same time. Confined to the event loop.
+ * Advances the replicated time, by which sessions and the timers of a {@link TimedStateMachine}
+ * expire. The leader measures the elapsed time and regularly appends it to the log, as an entry
+ * that we call a <i>step</i>. Every member therefore sees the same time at the same log index.
+ *
+ * <p>A leader starts measuring afresh in each term, so a step never includes time from before its
+ * election. Confined to the event loop.
  */
 final class ReplicatedClock {
+  /** The interval between two steps. A step can be late by this much before it is capped. */
   private static final long STEP_MILLIS = TimedStateMachine.MAX_STEP_MILLIS / 2;
 
   private static final long NOT_MEASURING = 0;
@@ -30,8 +35,13 @@ final class ReplicatedClock {
     this.ticker = ticker;
   }
 
-  void tick(boolean isNeeded) {
-    if (!isNeeded || core.role() != Role.LEADER) {
+  /**
+   * Appends a step if this member leads and a step is due.
+   *
+   * @param needsTime false to stop measuring, for example because no session or timer is running
+   */
+  void tick(boolean needsTime) {
+    if (!needsTime || core.role() != Role.LEADER) {
       term = NOT_MEASURING;
       return;
     }
@@ -42,7 +52,8 @@ final class ReplicatedClock {
       lastStepNanos = now;
     } else if (millis >= STEP_MILLIS) {
       lastStepNanos = now;
-      // The step is capped, because clients cannot renew leases while the leader is suspended.
+      // Clients cannot renew their leases while the leader is suspended, for example by a long
+      // garbage collection. We cap the step, so that such a pause does not expire the leases.
       advance((int) Math.min(millis, TimedStateMachine.MAX_STEP_MILLIS));
     }
   }
@@ -54,7 +65,7 @@ final class ReplicatedClock {
         : lastStepNanos + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS) - ticker.getAsLong();
   }
 
-  /** Appends a step, which may be empty. */
+  /** Proposes a step of this many milliseconds. A step of 0 only adds an entry to the log. */
   void advance(int millis) {
     core.propose(Entry.Type.TIME, ByteBuffer.allocate(Integer.BYTES).putInt(millis).array());
   }

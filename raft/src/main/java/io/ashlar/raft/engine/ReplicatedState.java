@@ -42,8 +42,9 @@ public final class ReplicatedState {
   private volatile long storedIndex;
 
   /**
-   * Whether a durable state machine contained entries at the start that the log did not have. It is
-   * restored or cleared then, because it may belong to another group.
+   * Whether a durable state machine was ahead of the log when this member started. Such a state may
+   * belong to another group, so it is cleared or replaced with a snapshot before any entry is
+   * applied.
    */
   private boolean isOrphaned;
 
@@ -162,7 +163,10 @@ public final class ReplicatedState {
     };
   }
 
-  /** Completes the first snapshot of an epoch, which has no sessions. */
+  /**
+   * Writes the group file for the first snapshot of a restored group (see {@link Restoration}).
+   * That snapshot has no sessions.
+   */
   public static void writeEpoch(Path folder, Membership membership, long index) throws IOException {
     Files.write(
         SnapshotStore.groupBeside(folder),

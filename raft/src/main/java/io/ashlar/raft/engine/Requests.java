@@ -22,7 +22,10 @@ import java.util.function.Supplier;
  * event loop, except for the queue of replies.
  */
 final class Requests {
-  /** The client retries a query that no leader has confirmed by then. */
+  /**
+   * How long a query waits for its read index to be confirmed and applied. The client retries it
+   * afterwards.
+   */
   private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -64,21 +67,26 @@ final class Requests {
    * @param onReply is called in a later iteration of the event loop
    */
   void serve(Request.Kind kind, byte[] bytes, boolean mayForward, Consumer<Reply> onReply) {
-    Consumer<Reply> later = reply -> enqueue(reply, onReply);
+    Consumer<Reply> queueReply = reply -> enqueue(reply, onReply);
     try {
       switch (kind) {
         case COMMAND, SESSION ->
-            parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, later));
-        case QUERY, IMMEDIATE_QUERY -> afterReadIndex(() -> query(kind, bytes, later), later);
-        case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), later);
-        default -> onLeader(kind, bytes, mayForward, later);
+            parts.proposals.submit(new Proposal.Attempt(kind, bytes, mayForward, queueReply));
+        case QUERY, IMMEDIATE_QUERY ->
+            afterReadIndex(() -> query(kind, bytes, queueReply), queueReply);
+        case BACKUP -> backup(SnapshotFetch.decode(ByteBuffer.wrap(bytes)), queueReply);
+        default -> onLeader(kind, bytes, mayForward, queueReply);
       }
     } catch (CodecException e) {
-      later.accept(Reply.of(Reply.Status.REJECTED, "the request is malformed: " + e.getMessage()));
+      queueReply.accept(
+          Reply.of(Reply.Status.REJECTED, "the request is malformed: " + e.getMessage()));
     }
   }
 
-  /** Called by any thread. The client repeats a request whose result was withheld. */
+  /**
+   * Queues a reply for the event loop. A large result is withheld if the queue is full, and the
+   * client then retries its request. Called by any thread.
+   */
   private void enqueue(Reply reply, Consumer<Reply> onReply) {
     if (!reply.isLarge()) {
       replies.add(() -> onReply.accept(reply));
@@ -120,7 +128,10 @@ final class Requests {
     }
   }
 
-  /** Runs an action in the state machine thread, once that is up to date. */
+  /**
+   * Runs an action in the state machine thread once the state is recent enough for a linearizable
+   * read. If that fails, replies that no leader is reachable instead.
+   */
   private void afterReadIndex(Runnable action, Consumer<Reply> onReply) {
     AtomicBoolean isDecided = new AtomicBoolean();
     Supplier<Boolean> query =

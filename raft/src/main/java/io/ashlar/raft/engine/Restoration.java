@@ -43,6 +43,7 @@ public final class Restoration {
 
   private static final int PIECE_BYTES = 1 << 20;
 
+  /** The moment from which epochs are counted, in Unix time. */
   private static final long FIRST_SECOND = Instant.parse("2025-01-01T00:00:00Z").getEpochSecond();
 
   private final Cluster cluster;
@@ -95,7 +96,8 @@ public final class Restoration {
     Path state = store.begin();
     Files.delete(state);
     Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
-    // A durable state machine can be ahead of its snapshot, so the next epoch is left out.
+    // A durable state machine can contain entries beyond its snapshot's index, so we skip one
+    // epoch as a margin.
     long maxIndexOrTerm = Math.max(old.mark().index(), old.mark().term()) + (1L << EPOCH_SHIFT);
     finish(store, state, old.membership(), maxIndexOrTerm);
     install();

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class RoleReporter {
   private static final Logger LOG = LoggerFactory.getLogger(RoleReporter.class);
 
-  /** A missing leader is logged after this many consecutive checks. */
+  /** A missing leader is logged after this many consecutive checks, which take five seconds. */
   private static final int FIRST_WARNING_CHECKS = 10;
 
   /** Matches a member id in the core's messages, so that the log can show the name instead. */
@@ -50,12 +50,20 @@ final class RoleReporter {
   /** Counts the elections in which this member was a candidate. Accessed by any thread. */
   private final LongAdder candidacies = new LongAdder();
 
-  private RoleChange latest = new RoleChange(Role.FOLLOWER, 0, NO_MEMBER, "");
+  private RoleChange latest = new RoleChange(Role.FOLLOWER, /* term= */ 0, NO_MEMBER, "");
   private int checksWithoutLeader;
 
   /** Read by any thread. */
   private volatile NodeStatus status =
-      new NodeStatus(0, false, Optional.empty(), 0, 0, 0, false, 0);
+      new NodeStatus(
+          /* term= */ 0,
+          /* isLeader= */ false,
+          /* leader= */ Optional.empty(),
+          /* lastIndex= */ 0,
+          /* commitIndex= */ 0,
+          /* appliedIndex= */ 0,
+          /* isVoter= */ false,
+          Membership.NO_CLUSTER_ID);
 
   RoleReporter(String label, IntFunction<String> names, LeaderListeners leadership) {
     this.label = label;

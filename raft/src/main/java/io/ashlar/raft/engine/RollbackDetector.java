@@ -46,7 +46,10 @@ final class RollbackDetector {
     return seen.getOrDefault(name, ObservedProgress.NONE);
   }
 
-  /** Records the start of another member, and calls back when that is durable. */
+  /**
+   * Records the start count and the nonce from another member's handshake, and calls back once they
+   * are durable.
+   */
   void admit(String name, Progress other, Runnable durable) {
     ObservedProgress known =
         observedProgress(name).id() == other.id() ? observedProgress(name) : ObservedProgress.NONE;

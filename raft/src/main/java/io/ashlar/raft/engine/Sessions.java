@@ -16,17 +16,22 @@ import java.util.function.Function;
 /**
  * The replicated sessions, which apply a retried command at most once (thesis, section 6.3).
  *
- * <p>A session applies its commands in the order of their numbers, and keeps the results that its
- * client still needs. All members must agree on which sessions exist, so a session expires by
- * replicated time, or as the least recently used one. They need not agree on the kept results,
- * which are dropped beyond a limit in bytes.
+ * <p>A session applies its commands in the order of their sequence numbers, and stores the results
+ * that its client still needs. All members must agree on which sessions exist. A session is
+ * therefore removed only when it has been idle for too long in replicated time, or when there are
+ * too many sessions and it is the least recently used. Members need not agree on the stored
+ * results, so each member drops results that exceed its own memory limit.
  *
  * <p>Confined to the state machine thread.
  */
 final class Sessions {
+  /** A session expires after it has been unused for this much replicated time. */
   static final long IDLE_MILLIS = 60_000;
+
   static final int MAX_SESSIONS = 10_000;
   private static final long MAX_RESULT_BYTES = RaftSettings.bufferBytes();
+
+  /** The estimated heap size of a stored result, excluding its bytes. */
   private static final int RESULT_OVERHEAD = 64;
 
   static final Reply LOST = Reply.of(Reply.Status.LOST, "its result is no longer stored");
@@ -35,7 +40,9 @@ final class Sessions {
   private final Map<Long, Session> sessions =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
+  /** The replicated time since this object was created or restored. */
   private long nowMillis;
+
   private long resultBytes;
 
   private static final class Session {
@@ -135,18 +142,18 @@ final class Sessions {
   }
 
   static Sessions read(DataInputStream in) throws IOException {
-    Sessions all = new Sessions();
+    Sessions restored = new Sessions();
     for (int left = in.readInt(); left > 0; left--) {
       Session session = new Session();
-      all.sessions.put(in.readLong(), session);
+      restored.sessions.put(in.readLong(), session);
       // The snapshot stores the idle time, and the restored clock starts at 0.
       session.usedMillis = -in.readLong();
       session.lastSequence = in.readLong();
       for (int results = in.readInt(); results > 0; results--) {
         Reply.Status status = Fields.constant(Reply.Status.values(), in.readByte());
-        all.keep(session, new Reply(status, in.readLong(), in.readNBytes(in.readInt())));
+        restored.keep(session, new Reply(status, in.readLong(), in.readNBytes(in.readInt())));
       }
     }
-    return all;
+    return restored;
   }
 }

@@ -37,7 +37,11 @@ final class SnapshotMaker {
   private final Consumer<Snapshot> onMade;
   private final Consumer<Throwable> onFailure;
   private @Nullable CompletableFuture<Long> running;
+
+  /** Whether the log was already full when the latest snapshot began. */
   private boolean isLastAttempt;
+
+  /** Whether {@link #replaceSoon} has requested a snapshot that has not begun yet. */
   private boolean isUrgent;
 
   /** The failure for new requests once this member has stopped, otherwise null. */
@@ -94,7 +98,10 @@ final class SnapshotMaker {
     }
   }
 
-  /** Makes a snapshot after the next entry, because a follower cannot use the last one. */
+  /**
+   * Makes a snapshot after the next entry is committed, because a follower cannot catch up from the
+   * current snapshot.
+   */
   void replaceSoon() {
     isUrgent = true;
   }

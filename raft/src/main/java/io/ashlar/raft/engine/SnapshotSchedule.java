@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 /**
  * Decides when a snapshot is due, and when the log is full for lack of one.
  *
- * <p>A snapshot that writes more than the log does would cost more than it saves. The
- * <i>interval</i> between snapshots is therefore the configured log size, or the cost of the last
- * snapshot if that is larger. All members apply the same entries, so with equal intervals they
- * would all pause together. Each snapshot therefore begins at a random point in the second half of
- * its interval.
+ * <p>The <i>interval</i> between two snapshots is measured in bytes of log, and is normally the
+ * configured log size. If the last snapshot wrote more bytes than that (its <i>cost</i>), the
+ * interval grows to that cost, so that snapshots do not write much more than the log itself. All
+ * members apply the same entries, so with equal intervals they would all pause together. Each
+ * snapshot therefore begins at a random point in the second half of its interval.
  *
  * <p>If snapshots hang or fail, the log eventually becomes <i>full</i>, and the member must accept
  * no further commands. {@link LogLimits} has both sizes.
@@ -33,7 +33,7 @@ final class SnapshotSchedule {
   /** The heap size of the log at the start. */
   private final long storedBytes;
 
-  /** The last entry of that log that no leader has replaced. */
+  /** The last entry that was in the log at the start and has not been replaced since. */
   private long storedIndex;
 
   /** The last entry that the state machine was given. */
@@ -114,7 +114,10 @@ final class SnapshotSchedule {
     return exceedsLimit(position) && hasCaughtUp();
   }
 
-  /** A snapshot during the replay of the stored log would only delay the start. */
+  /**
+   * Returns whether the stored log has been replayed and the state machine is not ahead of it. A
+   * snapshot during the replay would only delay the start.
+   */
   private boolean hasCaughtUp() {
     return handedOut >= storedIndex && !isStateAhead.getAsBoolean();
   }

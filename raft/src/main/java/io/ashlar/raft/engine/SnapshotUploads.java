@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotUploads {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotUploads.class);
 
-  /** A piece of a backup fits into a message to an outside client. */
+  /** The size of a backup piece, which must fit in a message to a client outside the group. */
   private static final int BACKUP_PIECE_BYTES = 1 << 19;
 
   private final String name;
@@ -63,7 +63,7 @@ final class SnapshotUploads {
 
   private boolean isVerifying;
 
-  /** The last snapshot that was verified, if it was corrupt. */
+  /** The last snapshot that was verified if it was corrupt, and otherwise null. */
   private @Nullable Snapshot corrupt;
 
   /**

@@ -51,11 +51,11 @@ final class TickTimer {
     if (alarm == null || dueNanos - alarmNanos < 0) {
       cancel();
       alarmNanos = dueNanos;
-      alarm = loop.schedule(this::ring, dueNanos - ticker.getAsLong(), TimeUnit.NANOSECONDS);
+      alarm = loop.schedule(this::onAlarm, dueNanos - ticker.getAsLong(), TimeUnit.NANOSECONDS);
     }
   }
 
-  private void ring() {
+  private void onAlarm() {
     alarm = null;
     onDue.run();
   }

@@ -10,6 +10,22 @@
  * runs the state machine, and the <i>snapshots</i> thread writes, verifies and deletes snapshots.
  * The application's callbacks run on the <i>listeners</i> and <i>callbacks</i> threads.
  *
+ * <h2>Terms</h2>
+ *
+ * <ul>
+ *   <li>An <i>iteration</i> is one run of the event loop in which the engine submits new calls to
+ *       the core and carries out the core's output.
+ *   <li>A <i>check</i> is one run of the engine's housekeeping, which takes place every 500
+ *       milliseconds. Several classes count checks instead of reading a clock.
+ *   <li>An <i>incarnation</i> is a member under one id. A member whose directory was lost or rolled
+ *       back keeps its name, but continues as a new incarnation with a new id.
+ *   <li>The <i>founders</i> are the configured members with which a new group is bootstrapped.
+ *   <li>An entry is <i>handed out</i> once it has been passed to the state machine thread, which
+ *       may not have applied it yet.
+ *   <li>A new <i>epoch</i> begins when a group is restored from a backup or recovered from a
+ *       surviving member. Its log indexes are higher than those of all earlier epochs.
+ * </ul>
+ *
  * <h2>The classes by job</h2>
  *
  * <table>

@@ -23,7 +23,10 @@ public final class SnapshotReceiver {
 
   private final SnapshotStore store;
   private final Path state;
+
+  /** The bytes received so far, while the manifest is still incomplete. */
   private byte[] head = new byte[0];
+
   private @Nullable Manifest manifest;
 
   /** The file that is being written, by its place in the manifest. */
@@ -41,7 +44,7 @@ public final class SnapshotReceiver {
   /**
    * Writes the next bytes.
    *
-   * @param bytes follow the ones before
+   * @param bytes the next part of the snapshot's byte stream
    * @throws IOException if the disk fails
    * @throws CorruptionException if a file is corrupt
    */
@@ -66,9 +69,9 @@ public final class SnapshotReceiver {
 
   /** Collects the manifest, which can take several pieces, and returns it once it is complete. */
   private @Nullable Manifest readManifest(ByteBuffer bytes) {
-    int known = head.length;
-    head = Arrays.copyOf(head, known + bytes.remaining());
-    bytes.get(head, known, bytes.remaining());
+    int collected = head.length;
+    head = Arrays.copyOf(head, collected + bytes.remaining());
+    bytes.get(head, collected, bytes.remaining());
     if (head.length < Integer.BYTES) {
       return null;
     }

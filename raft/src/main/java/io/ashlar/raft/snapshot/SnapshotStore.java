@@ -46,9 +46,10 @@ public final class SnapshotStore {
   private long lastUnfinished;
 
   /**
-   * Creates a store, and its directory if that is missing. Only this constructor fsyncs the parent,
-   * which holds the log: a failed fsync there can lose the name of a segment, so it must stop the
-   * member, and a failed snapshot does not.
+   * Creates a store, and its directory if that is missing. Only this constructor fsyncs the parent
+   * directory, which also holds the log. A failed fsync there can lose the name of a log segment,
+   * so it must stop the member. It therefore cannot be part of taking a snapshot, whose failure the
+   * member survives.
    *
    * @throws StorageException if the directory cannot be created
    */
@@ -383,7 +384,7 @@ public final class SnapshotStore {
   /**
    * Begins to receive a snapshot.
    *
-   * @return takes its bytes
+   * @return the receiver to which the snapshot's bytes are written
    * @throws IOException if no folder can be created
    */
   public SnapshotReceiver receive() throws IOException {

@@ -36,10 +36,10 @@ public record MemberRecord(
 
   /** Returns the record of a new directory, before its first start. */
   public static MemberRecord create(String cluster, String name, int id) {
-    return new MemberRecord(cluster, name, id, 0, List.of(), new TreeMap<>());
+    return new MemberRecord(cluster, name, id, /* run= */ 0, List.of(), new TreeMap<>());
   }
 
-  /** Returns a random id. */
+  /** Returns a random positive member id. */
   public static int newId(RandomGenerator random) {
     return 1 + (int) ((random.nextLong() >>> 1) % Integer.MAX_VALUE);
   }

@@ -232,7 +232,10 @@ public final class MemberStorage implements AutoCloseable {
     }
   }
 
-  /** One system call writes a whole record, so entries share one up to a moderate size. */
+  /**
+   * Returns the position after the last entry that goes into the next record. Each record takes one
+   * system call, so entries share a record up to {@link #RECORD_BYTES}.
+   */
   private static int endOfRecord(List<Entry> entries, int begin) {
     int end = begin;
     long bytes = 0;
@@ -274,7 +277,7 @@ public final class MemberStorage implements AutoCloseable {
     if (log == null) {
       return 0;
     } else if (writePosition == 0) {
-      begin(log, log.segment()); // the log has begun it when it was opened
+      begin(log, log.segment()); // Opening the log has already started this segment.
     } else if (LogPosition.offset(writePosition) > segmentBytes) {
       begin(log, log.roll());
     }

@@ -111,8 +111,8 @@ public final class MessageFormat {
    *
    * @param kind the kind of the message
    * @param body the body of the message; the message keeps copies
-   * @param from the number of the member that has opened the connection
-   * @param to the number of this member
+   * @param from the id of the member at the other end of the connection
+   * @param to the id of this member
    * @return the message
    * @throws CodecException if the kind is unknown or the body does not belong to it
    */

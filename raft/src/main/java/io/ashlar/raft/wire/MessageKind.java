@@ -1,6 +1,9 @@
 package io.ashlar.raft.wire;
 
-/** The first byte of a message. Those of the algorithm are in {@link MessageFormat}. */
+/**
+ * The values of a message's first byte. The kinds of the core's messages are in {@link
+ * MessageFormat}.
+ */
 public final class MessageKind {
 
   /** Asks for a piece of a snapshot: {@link SnapshotFetch}. */

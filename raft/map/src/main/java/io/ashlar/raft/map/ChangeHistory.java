@@ -28,7 +28,9 @@ final class ChangeHistory {
    */
   private static final int BATCH_BYTES = 1 << 18;
 
-  // The first byte of a response.
+  // The first byte of a response. LAGGED: the requested changes are no longer known. CHANGES: the
+  // changes follow. TOO_LARGE: one revision exceeds the response size. FUTURE: the map has not
+  // reached the requested revision.
   static final byte LAGGED = 0;
   static final byte CHANGES = 1;
   static final byte TOO_LARGE = 2;
@@ -45,14 +47,14 @@ final class ChangeHistory {
     }
   }
 
-  /** Sorted by revision. Those before {@link #start} are null. */
+  /** Sorted by revision. The elements before {@link #start} have been evicted and are null. */
   private final List<@Nullable Change> changes = new ArrayList<>();
 
   private int start;
   private long bytes;
 
   /** All changes after this revision are known. */
-  private long floor;
+  private long compactedRevision;
 
   /** The changes up to this revision come from a snapshot, so they lack their values. */
   private long restoredRevision;
@@ -68,7 +70,7 @@ final class ChangeHistory {
       Change oldest = changeAt(start);
       changes.set(start++, null);
       bytes -= oldest.size();
-      floor = oldest.entry().revision();
+      compactedRevision = oldest.entry().revision();
     }
     if (start > changes.size() / 2) {
       changes.subList(0, start).clear();
@@ -78,7 +80,7 @@ final class ChangeHistory {
 
   /** Returns the oldest revision at which the map can still be listed. */
   long oldestListable() {
-    return Math.max(floor, restoredRevision);
+    return Math.max(compactedRevision, restoredRevision);
   }
 
   /** Appends the last revision of each key, oldest first. */
@@ -89,7 +91,7 @@ final class ChangeHistory {
       revisions.remove(entry.key());
       revisions.put(entry.key(), entry.revision());
     }
-    out.writeVarint(floor);
+    out.writeVarint(compactedRevision);
     Fields.writeAll(
         out,
         revisions.entrySet(),
@@ -127,28 +129,28 @@ final class ChangeHistory {
     changes.clear();
     start = 0;
     bytes = 0;
-    floor = revision;
+    compactedRevision = revision;
   }
 
   /** Returns a long poll for the changes of a prefix, which never splits a revision. */
   Supplier<byte @Nullable []> poll(String prefix, long afterRevision, long maxBytes) {
     return new Supplier<>() {
       private long cursor = afterRevision;
-      private long scanned;
+      private long scannedBytes;
 
       @Override
       public byte @Nullable [] get() {
-        if (cursor < floor) {
+        if (cursor < compactedRevision) {
           return new byte[] {LAGGED};
         }
         List<Change> found = new ArrayList<>();
         long foundBytes = 0;
-        for (int i = firstAfter(cursor); i < changes.size() && scanned <= BATCH_BYTES; ) {
+        for (int i = firstAfter(cursor); i < changes.size() && scannedBytes <= BATCH_BYTES; ) {
           long revision = changeAt(i).entry().revision();
-          int earlier = found.size();
+          int countBeforeRevision = found.size();
           for (; i < changes.size() && changeAt(i).entry().revision() == revision; i++) {
             Change change = changeAt(i);
-            scanned += change.size();
+            scannedBytes += change.size();
             if (change.entry().key().startsWith(prefix)) {
               found.add(change);
               foundBytes += change.entry().size();
@@ -157,13 +159,13 @@ final class ChangeHistory {
           if (!found.isEmpty() && revision <= restoredRevision) {
             return new byte[] {LAGGED};
           } else if (foundBytes > maxBytes) {
-            return earlier == 0
+            return countBeforeRevision == 0
                 ? new byte[] {TOO_LARGE}
-                : encode(cursor, found.subList(0, earlier));
+                : encode(cursor, found.subList(0, countBeforeRevision));
           }
           cursor = revision;
         }
-        return found.isEmpty() && scanned <= BATCH_BYTES ? null : encode(cursor, found);
+        return found.isEmpty() && scannedBytes <= BATCH_BYTES ? null : encode(cursor, found);
       }
     };
   }

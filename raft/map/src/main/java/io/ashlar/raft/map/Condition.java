@@ -17,6 +17,8 @@ public final class Condition {
   final Kind kind;
   final String key;
   final byte @Nullable [] value;
+
+  /** The expected revision or fencing token, depending on the kind. */
   final long number;
 
   private Condition(Kind kind, String key, byte @Nullable [] value, long number) {

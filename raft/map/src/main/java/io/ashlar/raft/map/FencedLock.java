@@ -137,7 +137,10 @@ public final class FencedLock {
       return result;
     }
 
-    /** Runs an action after an event. The event's future does not retain a finished attempt. */
+    /**
+     * Runs an action when an event occurs, unless this attempt has finished by then. The event's
+     * future does not keep a finished attempt reachable.
+     */
     private void unlessDone(CompletableFuture<Boolean> event, Runnable action) {
       Object unused =
           event.acceptEither(
@@ -153,42 +156,44 @@ public final class FencedLock {
       if (lease == null) {
         result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(leaseFailure)));
       } else if (!result.isDone()) {
-        long number = leases.nextRequest();
+        long requestNumber = leases.nextRequest();
         MapFormat.Command kind =
             waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
         Object unused =
             caller
                 .call(
                     Request.Kind.SESSION,
-                    MapFormat.encode(kind, name, lease.id(), number),
+                    MapFormat.encode(kind, name, lease.id(), requestNumber),
                     timeoutNanos)
                 .thenApply(MapFormat::number)
                 .whenComplete((token, failure) -> {
                   if (failure != null) {
                     result.completeExceptionally(Caller.causeOf(failure));
                   } else {
-                    onRequestApplied(lease, number, token);
+                    onRequestApplied(lease, requestNumber, token);
                   }
                 });
-        // The session applies the release after the request.
+        // Withdraw the request if the attempt ends without a hold. The session orders commands, so
+        // the release cannot overtake the request.
         Object unusedToo =
             result.whenComplete((hold, failure) -> {
               if (failure != null || hold.isEmpty()) {
-                release(lease, number);
+                release(lease, requestNumber);
               }
             });
       }
     }
 
-    private void onRequestApplied(Lease lease, long number, long token) {
+    private void onRequestApplied(Lease lease, long requestNumber, long token) {
       long leftNanos = waitNanos - (caller.settings().ticker().getAsLong() - startNanos);
       if (token == MapFormat.NOT_GRANTED && leftNanos <= 0) {
         result.complete(Optional.empty());
       } else if (token == MapFormat.NOT_GRANTED && waitNanos < Long.MAX_VALUE / 2) {
+        // A wait near Long.MAX_VALUE is unlimited, so only shorter waits need a timer.
         caller.completeOnTimeout(result, Optional.empty(), leftNanos);
       }
       unlessDone(lease.end(), this::failAsExpired);
-      onToken(lease, number, token);
+      onToken(lease, requestNumber, token);
     }
 
     private void failAsExpired() {
@@ -196,47 +201,48 @@ public final class FencedLock {
           new LeaseExpiredException("the lease ended while waiting for " + name));
     }
 
-    private void onToken(Lease lease, long number, long token) {
+    private void onToken(Lease lease, long requestNumber, long token) {
       if (token == MapFormat.NO_REQUEST || !lease.isAlive()) {
         failAsExpired();
       } else if (token != MapFormat.NOT_GRANTED) {
-        grant(lease, number, token);
+        grant(lease, requestNumber, token);
       } else if (!result.isDone()) {
-        awaitGrant(lease, number);
+        awaitGrant(lease, requestNumber);
       }
     }
 
-    private void awaitGrant(Lease lease, long number) {
+    private void awaitGrant(Lease lease, long requestNumber) {
       Object unused =
           caller
-              .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), number))
+              .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), requestNumber))
               .whenComplete((reply, failure) -> {
                 long token = reply == null ? MapFormat.NOT_GRANTED : MapFormat.number(reply);
                 caller.schedule(
-                    () -> onToken(lease, number, token), failure == null ? 0 : RETRY_NANOS);
+                    () -> onToken(lease, requestNumber, token), failure == null ? 0 : RETRY_NANOS);
               });
     }
 
-    private void grant(Lease lease, long number, long token) {
-      result.complete(Optional.of(new Hold(caller, lease, token, () -> unlock(lease, number))));
+    private void grant(Lease lease, long requestNumber, long token) {
+      result.complete(
+          Optional.of(new Hold(caller, lease, token, () -> unlock(lease, requestNumber))));
     }
 
-    /** Retries for as long as the lease would keep the request. */
-    private void release(Lease lease, long number) {
-      Object unused = unlock(lease, number);
+    /** Withdraws a request or releases its lock, retrying for as long as the lease is alive. */
+    private void release(Lease lease, long requestNumber) {
+      Object unused = unlock(lease, requestNumber);
     }
 
-    /** Releases, and returns the outcome of the first attempt. */
-    private CompletableFuture<byte[]> unlock(Lease lease, long number) {
+    /** Does the same as {@link #release}, and returns the outcome of the first attempt. */
+    private CompletableFuture<byte[]> unlock(Lease lease, long requestNumber) {
       if (!lease.isAlive()) {
         return CompletableFuture.completedFuture(new byte[0]);
       }
-      byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), number);
+      byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), requestNumber);
       return caller
           .maintain(command, caller.settings().timeoutNanos())
           .whenComplete((done, failure) -> {
             if (failure != null) {
-              caller.schedule(() -> release(lease, number), RETRY_NANOS);
+              caller.schedule(() -> release(lease, requestNumber), RETRY_NANOS);
             }
           });
     }
@@ -258,7 +264,8 @@ public final class FencedLock {
       this.lease = lease;
       this.token = token;
       this.unlock = unlock;
-      // Unlike a stage of the lease alone, this one is collected with the hold.
+      // Mark the hold as lost when the lease ends. With acceptEither, a long-lived lease does not
+      // keep released holds reachable.
       Object unused = lease.end().acceptEither(end, done -> end.complete(true));
     }
 
@@ -295,7 +302,8 @@ public final class FencedLock {
      */
     public void release() {
       if (end.complete(false)) {
-        // An interrupt cancels the future that is awaited, which must not be the one that retries.
+        // Wait on a copy: an interrupt cancels the awaited future, and cancelling the original
+        // would stop the retries.
         CompletableFuture<byte[]> acknowledged = unlock.get().copy();
         caller.await(() -> acknowledged);
       }

@@ -23,6 +23,7 @@ public record KeyValue(String key, byte[] value, long createRevision, long revis
 
   /** Returns an upper bound on the encoded size of an entry. */
   static int sizeOf(String key, int valueBytes) {
+    // A char takes at most 3 bytes in UTF-8, and 64 bytes cover the lengths and the three numbers.
     return 3 * key.length() + valueBytes + 64;
   }
 

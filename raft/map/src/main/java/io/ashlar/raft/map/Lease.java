@@ -46,19 +46,22 @@ public final class Lease implements AutoCloseable {
     return time;
   }
 
-  /** Requests a lease. One that was granted too late to be of use is left to expire. */
+  /**
+   * Requests a lease. If the grant takes more than half of the time to live, that lease is left to
+   * expire and a new one is requested.
+   */
   static CompletableFuture<Lease> grant(Caller caller, Duration timeToLive, long timeoutNanos) {
     LongSupplier ticker = caller.settings().ticker();
-    long begin = ticker.getAsLong();
+    long sentAt = ticker.getAsLong();
     byte[] command = MapFormat.encode(MapFormat.Command.GRANT, "", timeToLive.toMillis(), 0);
     return caller
         .call(Request.Kind.SESSION, command, timeoutNanos)
         .thenCompose(result -> {
-          long elapsed = ticker.getAsLong() - begin;
+          long elapsed = ticker.getAsLong() - sentAt;
           if (elapsed > timeToLive.toNanos() / 2) {
             return grant(caller, timeToLive, timeoutNanos - elapsed);
           }
-          Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, begin);
+          Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, sentAt);
           lease.scheduleRenewal();
           Object unused = caller.closed().acceptEither(lease.end, lost -> lease.finish(true));
           return CompletableFuture.completedFuture(lease);
@@ -70,11 +73,12 @@ public final class Lease implements AutoCloseable {
   }
 
   private void scheduleRenewal() {
+    // Renew when a third of the time to live has passed.
     caller.schedule(this::renew, Math.max(1, leftNanos() - 2 * timeToLive.toNanos() / 3));
   }
 
   private void renew() {
-    long begin = caller.settings().ticker().getAsLong();
+    long sentAt = caller.settings().ticker().getAsLong();
     if (!isAlive()) {
       finish(true);
       return;
@@ -88,7 +92,7 @@ public final class Lease implements AutoCloseable {
               } else if (MapFormat.number(result) == MapFormat.NO_REQUEST || !isAlive()) {
                 finish(true);
               } else {
-                renewedAt = begin;
+                renewedAt = sentAt;
                 scheduleRenewal();
               }
             });
@@ -103,7 +107,10 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Returns the id for a command. A group that has replaced this lease's group reuses its ids. */
+  /**
+   * Returns the id to send in a command, or an invalid id if the group has been replaced since the
+   * grant. The new group may have given the same id to another lease.
+   */
   long idInCurrentGroup() {
     return generation == caller.generation() ? id : MapFormat.NO_REQUEST;
   }

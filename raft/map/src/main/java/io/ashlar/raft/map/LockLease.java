@@ -9,14 +9,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease that all locks of a client with one time to live share. It is granted on demand, and
- * again after it was lost. Confined to the event loop.
+ * The lease shared by all of a client's locks that have the same time to live. It is granted on
+ * demand, and again after it was lost. Confined to the event loop.
  */
 final class LockLease {
   private final Caller caller;
   private final Supplier<CompletableFuture<Lease>> grants;
 
-  /** A list, because the stages of a future would run in reverse order. */
+  /**
+   * The callbacks that wait for the lease. They are kept in a list, because the dependent stages of
+   * a future would run in reverse order.
+   */
   private final List<BiConsumer<@Nullable Lease, @Nullable Throwable>> waiting = new ArrayList<>();
 
   private volatile @Nullable Lease lease;
@@ -36,31 +39,31 @@ final class LockLease {
   }
 
   /** Calls back with the lease or a failure, in the order of the calls. */
-  void use(BiConsumer<@Nullable Lease, @Nullable Throwable> user) {
-    Lease present = lease;
-    if (present != null && present.isAlive()) {
-      user.accept(present, null);
+  void use(BiConsumer<@Nullable Lease, @Nullable Throwable> callback) {
+    Lease current = lease;
+    if (current != null && current.isAlive()) {
+      callback.accept(current, null);
       return;
     }
-    waiting.add(user);
+    waiting.add(callback);
     if (waiting.size() == 1) {
       Object unused =
           grants
               .get()
               .whenComplete((granted, failure) -> {
                 lease = granted;
-                var users = List.copyOf(waiting);
+                var callbacks = List.copyOf(waiting);
                 waiting.clear();
-                users.forEach(next -> next.accept(granted, failure));
+                callbacks.forEach(next -> next.accept(granted, failure));
               });
     }
   }
 
   /** Ends the lease if it has this id. Any thread may call this. */
   void onRevoked(long id) {
-    Lease present = lease;
-    if (present != null && present.id() == id) {
-      present.finish(true);
+    Lease current = lease;
+    if (current != null && current.id() == id) {
+      current.finish(true);
     }
   }
 }

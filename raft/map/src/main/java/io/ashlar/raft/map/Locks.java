@@ -20,8 +20,8 @@ final class Locks {
   private static final int REQUEST_OVERHEAD_BYTES = 512;
 
   /**
-   * A request for a lock, which ends with its lease. Clients choose its number and therefore its
-   * hash code, so it is comparable: hash tables then stay fast despite collisions.
+   * A request for a lock, which ends with its lease. Clients choose its number, so they could cause
+   * hash collisions. Implementing {@code Comparable} keeps hash tables fast in that case.
    */
   record Request(long lease, long number) implements Comparable<Request> {
     @Override
@@ -32,6 +32,7 @@ final class Locks {
     }
   }
 
+  /** A request together with the name of its lock. */
   private record Claim(String name, Request request) implements Comparable<Claim> {
     @Override
     public int compareTo(Claim other) {
@@ -40,8 +41,8 @@ final class Locks {
     }
   }
 
-  private static final class Line {
-    /** The holder first. */
+  private static final class LockQueue {
+    /** The requests in order of arrival. The first one holds the lock. */
     final Set<Request> requests = new LinkedHashSet<>();
 
     long token;
@@ -51,15 +52,15 @@ final class Locks {
     }
   }
 
-  /** Only locks that are held. */
-  private final SortedMap<String, Line> lines = new TreeMap<>();
+  /** The queue of each lock that is held. A free lock has no entry. */
+  private final SortedMap<String, LockQueue> queues = new TreeMap<>();
 
-  /** The requests of each lease, so that ending a lease costs only as much as it holds. */
+  /** The requests of each lease, so that ending a lease does not have to scan all locks. */
   private final Map<Long, Set<Claim>> claimsByLease = new HashMap<>();
 
   private long bytes;
 
-  /** Returns about the memory of one request, as the quota counts it. */
+  /** Returns the approximate memory of one request, which is charged to the quota. */
   static long requestBytes(String name) {
     return REQUEST_OVERHEAD_BYTES + 3L * name.length();
   }
@@ -69,11 +70,11 @@ final class Locks {
   }
 
   void lock(String name, Request request, long index) {
-    Line line = lines.computeIfAbsent(name, key -> new Line());
-    if (line.requests.isEmpty()) {
-      line.token = index;
+    LockQueue queue = queues.computeIfAbsent(name, key -> new LockQueue());
+    if (queue.requests.isEmpty()) {
+      queue.token = index;
     }
-    if (line.requests.add(request)) {
+    if (queue.requests.add(request)) {
       bytes += requestBytes(name);
       claimsByLease
           .computeIfAbsent(request.lease, lease -> new LinkedHashSet<>())
@@ -82,13 +83,13 @@ final class Locks {
   }
 
   boolean isHeld(String name) {
-    return lines.containsKey(name);
+    return queues.containsKey(name);
   }
 
   /** Returns the token of the holder, 0 if the lock is free. */
   long token(String name) {
-    Line line = lines.get(name);
-    return line == null ? 0 : line.token;
+    LockQueue queue = queues.get(name);
+    return queue == null ? 0 : queue.token;
   }
 
   /**
@@ -96,24 +97,24 @@ final class Locks {
    * MapFormat#NO_REQUEST}.
    */
   long token(String name, Request request) {
-    Line line = lines.get(name);
-    if (line == null || !line.requests.contains(request)) {
+    LockQueue queue = queues.get(name);
+    if (queue == null || !queue.requests.contains(request)) {
       return MapFormat.NO_REQUEST;
     }
-    return line.holder().equals(request) ? line.token : MapFormat.NOT_GRANTED;
+    return queue.holder().equals(request) ? queue.token : MapFormat.NOT_GRANTED;
   }
 
   void unlock(String name, Request request, long index) {
-    Line line = lines.get(name);
-    if (line == null || !line.requests.contains(request)) {
+    LockQueue queue = queues.get(name);
+    if (queue == null || !queue.requests.contains(request)) {
       return;
     }
-    if (line.holder().equals(request)) {
-      line.token = index;
+    if (queue.holder().equals(request)) {
+      queue.token = index;
     }
-    line.requests.remove(request);
-    if (line.requests.isEmpty()) {
-      lines.remove(name);
+    queue.requests.remove(request);
+    if (queue.requests.isEmpty()) {
+      queues.remove(name);
     }
     bytes -= requestBytes(name);
     Set<Claim> claims = Objects.requireNonNull(claimsByLease.get(request.lease));
@@ -136,13 +137,13 @@ final class Locks {
   void write(ByteOutput out) {
     Fields.writeAll(
         out,
-        lines.entrySet(),
-        line -> {
-          out.writeText(line.getKey());
-          out.writeVarint(line.getValue().token);
+        queues.entrySet(),
+        queue -> {
+          out.writeText(queue.getKey());
+          out.writeVarint(queue.getValue().token);
           Fields.writeAll(
               out,
-              line.getValue().requests,
+              queue.getValue().requests,
               request -> {
                 out.writeVarint(request.lease);
                 out.writeVarint(request.number);
@@ -151,7 +152,7 @@ final class Locks {
   }
 
   void restore(ByteInput in) {
-    lines.clear();
+    queues.clear();
     claimsByLease.clear();
     bytes = 0;
     for (long left = in.readVarint(); left > 0; left--) {

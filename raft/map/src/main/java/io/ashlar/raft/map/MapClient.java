@@ -31,11 +31,12 @@ final class MapClient implements ReplicatedMap {
     return new IllegalStateException("the map of " + caller.settings().name() + " is closed");
   }
 
-  private CompletableFuture<byte[]> call(Request.Kind kind, Supplier<byte[]> request, long nanos) {
+  private CompletableFuture<byte[]> call(
+      Request.Kind kind, Supplier<byte[]> request, long timeoutNanos) {
     try {
       return closed.isDone()
           ? CompletableFuture.failedFuture(closedException())
-          : caller.call(kind, request.get(), nanos);
+          : caller.call(kind, request.get(), timeoutNanos);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -49,6 +50,7 @@ final class MapClient implements ReplicatedMap {
         .thenApply(reply -> entries(reply, 1).entries().stream().findFirst().orElse(null));
   }
 
+  /** Decodes the revision and the entries that follow a reply's header of {@code offset} bytes. */
   private static Listing entries(byte[] reply, int offset) {
     ByteInput in = new ByteInput(reply, offset, reply.length - offset);
     return new Listing(in.readVarint(), List.copyOf(Fields.readAll(in, () -> KeyValue.read(in))));
@@ -84,7 +86,7 @@ final class MapClient implements ReplicatedMap {
   }
 
   private CompletableFuture<Listing> list(
-      String prefix, long revision, List<KeyValue> all, long nanos) {
+      String prefix, long revision, List<KeyValue> all, long timeoutNanos) {
     String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
     int generation = caller.generation();
     long begin = caller.settings().ticker().getAsLong();
@@ -94,7 +96,7 @@ final class MapClient implements ReplicatedMap {
                 new MapFormat.Arguments(
                         MapFormat.requireUnicode(prefix, "prefix"), after, revision, 0)
                     .encode(MapFormat.Query.LIST),
-            nanos)
+            timeoutNanos)
         .thenCompose(reply -> {
           Listing page = entries(reply, 1);
           if (reply[0] == Fields.number(MapFormat.Page.EXPIRED)
@@ -113,7 +115,7 @@ final class MapClient implements ReplicatedMap {
                   prefix,
                   page.revision(),
                   all,
-                  nanos - (caller.settings().ticker().getAsLong() - begin));
+                  timeoutNanos - (caller.settings().ticker().getAsLong() - begin));
         });
   }
 
@@ -125,10 +127,11 @@ final class MapClient implements ReplicatedMap {
 
   /** Applies one operation, and returns whether its key existed. */
   private CompletableFuture<Boolean> change(Supplier<Operation> operation) {
+    // The second byte of a transaction's result is 1 if the key of its last operation existed.
     return apply(() -> Transaction.when().then(operation.get())).thenApply(reply -> reply[1] != 0);
   }
 
-  private CompletableFuture<Boolean> swap(
+  private CompletableFuture<Boolean> applyCompareAndSet(
       String key, byte @Nullable [] expected, byte @Nullable [] value) {
     return apply(() ->
             Transaction.when(Condition.valueIs(key, expected))
@@ -184,20 +187,20 @@ final class MapClient implements ReplicatedMap {
 
   @Override
   public boolean compareAndSet(String key, byte @Nullable [] expected, byte @Nullable [] value) {
-    return caller.await(() -> swap(key, expected, value));
+    return caller.await(() -> applyCompareAndSet(key, expected, value));
   }
 
   @Override
   public CompletableFuture<Boolean> compareAndSetAsync(
       String key, byte @Nullable [] expected, byte @Nullable [] value) {
-    return caller.deliver(swap(key, expected, value));
+    return caller.deliver(applyCompareAndSet(key, expected, value));
   }
 
-  private CompletableFuture<Lease> grant(Duration timeToLive, long nanos) {
+  private CompletableFuture<Lease> grant(Duration timeToLive, long timeoutNanos) {
     if (closed.isDone()) {
       return CompletableFuture.failedFuture(closedException());
     }
-    return Lease.grant(caller, timeToLive, nanos)
+    return Lease.grant(caller, timeToLive, timeoutNanos)
         .thenApply(lease -> {
           Object unused = closed.acceptEither(lease.end(), done -> lease.close());
           return lease;

@@ -54,7 +54,15 @@ final class MapFormat {
     EXPIRED
   }
 
-  /** The arguments of everything but a transaction. Unused ones are empty or 0. */
+  /**
+   * The arguments of every command and query except a transaction. Unused ones are empty or 0.
+   *
+   * @param name a key, a prefix or the name of a lock
+   * @param after for a listing, the last key of the previous page
+   * @param first the time to live in milliseconds for a grant, the bytes for a quota, the revision
+   *     for a listing or a watch, and otherwise the lease id
+   * @param second the request number for a lock, or the maximum response size for a watch
+   */
   record Arguments(String name, String after, long first, long second) {
     static Arguments read(ByteInput in) {
       return new Arguments(Fields.text(in), Fields.text(in), in.readVarint(), in.readVarint());
@@ -107,7 +115,10 @@ final class MapFormat {
     return ByteBuffer.wrap(requireAccepted(result)).getLong(1);
   }
 
-  /** UTF-8 would turn an unpaired surrogate into a question mark, and two keys into one. */
+  /**
+   * Rejects a string with an unpaired surrogate. UTF-8 would encode the surrogate as a question
+   * mark, so two different keys could become the same key.
+   */
   static String requireUnicode(String text, String name) {
     for (int i = 0; i < Objects.requireNonNull(text, name).length(); ) {
       int point = text.codePointAt(i);

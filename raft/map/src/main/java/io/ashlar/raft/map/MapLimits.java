@@ -14,14 +14,14 @@ final class MapLimits {
   /** Applies to the conditions and to each branch of a transaction. */
   static final int MAX_OPERATIONS = 1_024;
 
-  /** The size of the entries in one result, which leaves space for its header. */
+  /** The maximum size of the entries in one result, which leaves space for its header. */
   static final int MAX_RESULT_BYTES = Request.MAX_CLIENT_BYTES - 64;
 
   static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(366);
   static final int MAX_LISTED_LEASES = 10_000;
   static final long DEFAULT_QUOTA_BYTES = 32 << 20;
 
-  /** A command is rejected before it has changed anything. */
+  /** Thrown to reject a command before it has changed anything. */
   static final class Violation extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

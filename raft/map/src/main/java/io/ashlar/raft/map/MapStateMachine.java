@@ -53,12 +53,18 @@ public final class MapStateMachine implements TimedStateMachine {
   private static final String FILE = "map";
   private static final int FORMAT = 3;
 
-  /** What the quota charges for the objects around an entry, and for a lease. */
+  /**
+   * The estimated heap overhead of an entry, which counts toward the quota in addition to its data.
+   */
   private static final int ENTRY_OVERHEAD_BYTES = 128;
 
+  /** The estimated heap size of a lease, which also counts toward the quota. */
   private static final int LEASE_BYTES = 192;
 
-  /** The log, the history and requests in progress need the rest of the heap. */
+  /**
+   * A quota above the default may be at most a quarter of the heap, because the log, the history
+   * and requests in progress need the rest.
+   */
   private static final int HEAP_PER_QUOTA = 4;
 
   private final NavigableMap<String, KeyValue> values = new TreeMap<>();
@@ -81,7 +87,8 @@ public final class MapStateMachine implements TimedStateMachine {
     }
 
     /**
-     * Adds one step of the replicated time, because the next step includes time before the renewal.
+     * Restarts the time to live. One step of the replicated time is added, because the next step
+     * also subtracts time that passed before the renewal.
      */
     void renew() {
       leftMillis = timeToLiveMillis + MAX_STEP_MILLIS;
@@ -119,8 +126,9 @@ public final class MapStateMachine implements TimedStateMachine {
   }
 
   /**
-   * Applies a command. The leader appends none that it cannot decode, so an unknown one comes from
-   * a newer release. It stops this member, because skipping it would make the replicas differ.
+   * Applies a command. The leader never appends a command that it cannot decode, so an unknown
+   * command must come from a newer release. Such a command stops this member, because skipping it
+   * would make the replicas diverge.
    */
   @Override
   public byte[] apply(long index, byte[] command) {
@@ -393,23 +401,23 @@ public final class MapStateMachine implements TimedStateMachine {
    */
   private byte[] list(String prefix, String after, long pinnedRevision) {
     boolean isFirst = pinnedRevision == 0;
-    long listed = isFirst ? revision : pinnedRevision;
-    if (listed < history.oldestListable() || listed > revision) {
-      return page(MapFormat.Page.EXPIRED, listed, List.of());
+    long listedRevision = isFirst ? revision : pinnedRevision;
+    if (listedRevision < history.oldestListable() || listedRevision > revision) {
+      return page(MapFormat.Page.EXPIRED, listedRevision, List.of());
     }
     String start = isFirst ? prefix : after;
     NavigableMap<String, KeyValue> candidates =
-        history.replacedSince(listed, prefix).tailMap(start, isFirst);
+        history.replacedSince(listedRevision, prefix).tailMap(start, isFirst);
     long bytes = 0;
     for (KeyValue entry : values.tailMap(start, isFirst).values()) {
       if (bytes > MapLimits.MAX_RESULT_BYTES || !entry.key().startsWith(prefix)) {
         break;
-      } else if (entry.revision() <= listed) {
+      } else if (entry.revision() <= listedRevision) {
         candidates.put(entry.key(), entry);
         bytes += entry.size();
       }
     }
-    return firstPageOf(candidates.values(), listed);
+    return firstPageOf(candidates.values(), listedRevision);
   }
 
   private byte[] listLeases() {
@@ -450,7 +458,7 @@ public final class MapStateMachine implements TimedStateMachine {
     return out.toByteArray();
   }
 
-  /** Copies references only, because entries are replaced and never changed. */
+  /** Captures a snapshot. Copying references is enough, because entries are never modified. */
   @Override
   public SnapshotTask snapshot(Path folder) {
     ByteOutput block = new ByteOutput(256);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A step of a {@link Transaction}. Immutable. */
 public final class Operation {
-  private static final byte[] NONE = new byte[0];
+  private static final byte[] NO_VALUE = new byte[0];
 
   /** The order of the constants is part of the format. */
   enum Kind {
@@ -24,14 +24,15 @@ public final class Operation {
   final long lease;
 
   /** Provides the lease id at each use, because the group may have been replaced since. */
-  private final @Nullable Lease holder;
+  private final @Nullable Lease attachedLease;
 
   Operation(Kind kind, String key, byte[] value, long lease) {
     this(kind, key, value, lease, null);
   }
 
-  private Operation(Kind kind, String key, byte[] value, long lease, @Nullable Lease holder) {
-    this.holder = holder;
+  private Operation(
+      Kind kind, String key, byte[] value, long lease, @Nullable Lease attachedLease) {
+    this.attachedLease = attachedLease;
     this.kind = kind;
     this.key = MapFormat.requireUnicode(key, "key");
     this.value = Objects.requireNonNull(value, "value");
@@ -45,7 +46,7 @@ public final class Operation {
    * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation get(String key) {
-    return new Operation(Kind.GET, key, NONE, 0);
+    return new Operation(Kind.GET, key, NO_VALUE, 0);
   }
 
   /**
@@ -78,14 +79,14 @@ public final class Operation {
    * @throws IllegalArgumentException if the key has half of a surrogate pair
    */
   public static Operation delete(String key) {
-    return new Operation(Kind.DELETE, key, NONE, 0);
+    return new Operation(Kind.DELETE, key, NO_VALUE, 0);
   }
 
   void write(ByteOutput out) {
     out.writeByte(Fields.number(kind));
     out.writeText(key);
     out.writeArray(value);
-    out.writeVarint(holder == null ? lease : holder.idInCurrentGroup());
+    out.writeVarint(attachedLease == null ? lease : attachedLease.idInCurrentGroup());
   }
 
   static Operation read(ByteInput in) {

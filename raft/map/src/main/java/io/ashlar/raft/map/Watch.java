@@ -46,9 +46,9 @@ public final class Watch implements AutoCloseable {
   private boolean isPolling;
 
   @GuardedBy("this")
-  private @Nullable RuntimeException end;
+  private @Nullable RuntimeException terminalFailure;
 
-  /** Completed when there is something to take. */
+  /** Completed when changes are queued or the watch has ended. */
   @GuardedBy("this")
   private CompletableFuture<Boolean> signal = new CompletableFuture<>();
 
@@ -67,31 +67,31 @@ public final class Watch implements AutoCloseable {
   void poll() {
     byte[] query;
     synchronized (this) {
-      if (isPolling || end != null || queuedBytes >= MAX_QUEUED_BYTES) {
+      if (isPolling || terminalFailure != null || queuedBytes >= MAX_QUEUED_BYTES) {
         return;
       }
       isPolling = true;
       query = MapFormat.encode(MapFormat.Query.WATCH, prefix, cursor, caller.settings().maxBytes());
     }
-    Object unused = caller.poll(query).whenComplete(this::received);
+    Object unused = caller.poll(query).whenComplete(this::onReply);
   }
 
-  private void received(byte @Nullable [] reply, @Nullable Throwable failure) {
+  private void onReply(byte @Nullable [] reply, @Nullable Throwable failure) {
     CompletableFuture<Boolean> ready;
     synchronized (this) {
       isPolling = false;
-      if (generation != caller.generation() && end == null) {
-        end =
+      if (generation != caller.generation() && terminalFailure == null) {
+        terminalFailure =
             new WatchLaggedException(
                 "the group was bootstrapped again: list \"" + prefix + "\" again");
-      } else if (reply != null && end == null) {
+      } else if (reply != null && terminalFailure == null) {
         decode(Fields.input(reply));
       } else if (failure instanceof IllegalArgumentException
           || failure instanceof IllegalStateException
           || (failure instanceof RaftException && caller.conflict().isPresent())) {
-        end = (RuntimeException) failure;
+        terminalFailure = (RuntimeException) failure;
       }
-      ready = queue.isEmpty() && end == null ? null : signal;
+      ready = queue.isEmpty() && terminalFailure == null ? null : signal;
     }
     if (ready != null) {
       ready.complete(true);
@@ -103,7 +103,7 @@ public final class Watch implements AutoCloseable {
   private void decode(ByteInput in) {
     int status = in.readByte();
     if (status != ChangeHistory.CHANGES) {
-      end =
+      terminalFailure =
           new WatchLaggedException(
               "the changes of \""
                   + prefix
@@ -133,8 +133,8 @@ public final class Watch implements AutoCloseable {
   private List<WatchEvent> take(BooleanSupplier tryClaim) {
     List<WatchEvent> events;
     synchronized (this) {
-      if (queue.isEmpty() && end != null) {
-        throw end;
+      if (queue.isEmpty() && terminalFailure != null) {
+        throw terminalFailure;
       }
       if (!queue.isEmpty() && !tryClaim.getAsBoolean()) {
         return List.of(); // A caller that has given up leaves the changes to the next call.
@@ -142,7 +142,7 @@ public final class Watch implements AutoCloseable {
       events = List.copyOf(queue);
       queue.clear();
       queuedBytes = 0;
-      if (end == null && signal.isDone()) {
+      if (terminalFailure == null && signal.isDone()) {
         signal = new CompletableFuture<>();
       }
     }
@@ -185,7 +185,8 @@ public final class Watch implements AutoCloseable {
   }
 
   private void deliverTo(Delivery result) {
-    // Unlike a stage of the signal alone, this one is detached from it when the caller gives up.
+    // With applyToEither, the signal does not keep this stage reachable after the caller has
+    // cancelled the future or timed out.
     CompletableFuture<Boolean> readyOrAbandoned =
         signal().applyToEither(result.handle((events, failure) -> true), done -> done);
     Object unused =
@@ -206,7 +207,8 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * A future that can no longer time out or be cancelled once changes have left the queue for it.
+   * A future that can no longer time out or be cancelled once it has been claimed, so that changes
+   * taken from the queue are never lost.
    */
   private static final class Delivery extends CompletableFuture<List<WatchEvent>> {
     private final AtomicBoolean isClaimed = new AtomicBoolean();
@@ -239,7 +241,7 @@ public final class Watch implements AutoCloseable {
   @Override
   public void close() {
     synchronized (this) {
-      end = new IllegalStateException(this + " is closed");
+      terminalFailure = new IllegalStateException(this + " is closed");
       queue.clear();
     }
     signal().complete(true);

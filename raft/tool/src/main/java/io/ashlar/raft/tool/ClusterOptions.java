@@ -33,15 +33,15 @@ final class ClusterOptions {
   @Nullable String tls;
 
   Cluster ofClient() {
-    Cluster seeds = complete(Cluster.ofClient(members));
+    Cluster seeds = withNameAndTls(Cluster.ofClient(members));
     return id.map(HexFormat::fromHexDigitsToLong).map(seeds::withExpectedId).orElse(seeds);
   }
 
   Cluster ofMember(String self, Path directory) {
-    return complete(Cluster.of(self, members).withDirectory(directory));
+    return withNameAndTls(Cluster.of(self, members).withDirectory(directory));
   }
 
-  private Cluster complete(Cluster cluster) {
+  private Cluster withNameAndTls(Cluster cluster) {
     if (tls == null) {
       return cluster.withName(name);
     }

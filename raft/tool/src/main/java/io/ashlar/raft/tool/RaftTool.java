@@ -41,11 +41,11 @@ import picocli.CommandLine.ParseResult;
     scope = CommandLine.ScopeType.INHERIT,
     description = "Runs and uses a replicated map.")
 public final class RaftTool {
-  private static final String SELF = "The name of this member.";
-  private static final String DIRECTORY = "The directory of this member.";
+  private static final String SELF_HELP = "The name of this member.";
+  private static final String DIRECTORY_HELP = "The directory of this member.";
 
-  /** What the JVM puts in place of bytes that it cannot decode. */
-  private static final int UNDECODABLE = 0xFFFD;
+  /** The character that the JVM substitutes for bytes that it cannot decode. */
+  private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
   private final PrintWriter out;
 
@@ -69,13 +69,13 @@ public final class RaftTool {
             arguments));
   }
 
-  /** Only a server logs its progress. The other commands print their results. */
+  /** Returns the log level. Only a server logs its progress; other commands just print results. */
   static String logLevelOf(String... arguments) {
     return Stream.of(arguments).limit(1).anyMatch("server"::equals) ? "info" : "error";
   }
 
   static int run(PrintWriter out, PrintWriter err, String... arguments) {
-    if (String.join(" ", arguments).indexOf(UNDECODABLE) >= 0) {
+    if (String.join(" ", arguments).indexOf(REPLACEMENT_CHARACTER) >= 0) {
       err.println("an argument is not valid in the encoding of this locale: set LC_ALL=C.UTF-8");
       return CommandLine.ExitCode.USAGE;
     }
@@ -92,7 +92,10 @@ public final class RaftTool {
         .execute(arguments);
   }
 
-  /** Executes a command, which succeeds only if it has run and its output is complete. */
+  /**
+   * Executes a command. Fails if its output could not be written, or if {@code --help} or {@code
+   * --version} is mixed with other arguments, which would skip the command and still exit with 0.
+   */
   private static int execute(ParseResult parsed) {
     List<CommandLine> commands = parsed.asCommandLineList();
     CommandLine command = commands.get(commands.size() - 1);
@@ -113,8 +116,8 @@ public final class RaftTool {
   @Command(description = "Runs a member until it is stopped or fails.")
   int server(
       @Mixin ClusterOptions group,
-      @Option(names = "--self", required = true, description = SELF) String self,
-      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory,
+      @Option(names = "--self", required = true, description = SELF_HELP) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY_HELP) Path directory,
       @Option(names = "--listen", description = "The local host:port, if it differs.")
           Optional<String> listen,
       @Option(
@@ -293,8 +296,8 @@ public final class RaftTool {
   @Command(description = "Creates the directory of one member of a new group from a backup.")
   void restore(
       @Mixin ClusterOptions group,
-      @Option(names = "--self", required = true, description = SELF) String self,
-      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory,
+      @Option(names = "--self", required = true, description = SELF_HELP) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY_HELP) Path directory,
       @Parameters(paramLabel = "FILE") Path file) {
     RaftRecovery.restore(file, group.ofMember(self, directory));
     printNextStep();
@@ -303,8 +306,9 @@ public final class RaftTool {
   @Command(description = "Makes a stopped survivor the founder of a new group.")
   void recover(
       @Mixin ClusterOptions group,
-      @Option(names = "--self", required = true, description = SELF) String self,
-      @Option(names = "--directory", required = true, description = DIRECTORY) Path directory) {
+      @Option(names = "--self", required = true, description = SELF_HELP) String self,
+      @Option(names = "--directory", required = true, description = DIRECTORY_HELP)
+          Path directory) {
     RaftRecovery.recover(group.ofMember(self, directory), new MapStateMachine());
     printNextStep();
   }
