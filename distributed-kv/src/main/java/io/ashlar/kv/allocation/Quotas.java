@@ -76,7 +76,7 @@ public final class Quotas {
       heldByZone[zones[host]] += held[host];
     }
     int total = partitions * replicas;
-    int[] zoneQuotas = round(zoneShares(caps, total), total, caps, heldByZone);
+    int[] zoneQuotas = roundShares(zoneShares(caps, total), total, caps, heldByZone);
     int[] quotas = new int[zones.length];
     for (int zone = 0; zone < zoneCount; zone++) {
       int chosen = zone;
@@ -85,7 +85,7 @@ public final class Quotas {
       double[] shares = IntStream.of(hosts).mapToDouble(i -> share(i, level)).toArray();
       int[] hostCaps = IntStream.of(hosts).map(i -> weights[i] > 0 ? partitions : 0).toArray();
       int[] heldHere = IntStream.of(hosts).map(i -> held[i]).toArray();
-      int[] rounded = round(shares, zoneQuotas[zone], hostCaps, heldHere);
+      int[] rounded = roundShares(shares, zoneQuotas[zone], hostCaps, heldHere);
       for (int i = 0; i < hosts.length; i++) {
         quotas[hosts[i]] = rounded[i];
       }
@@ -136,7 +136,7 @@ public final class Quotas {
   }
 
   /** Rounds shares to whole numbers with a given sum. */
-  private static int[] round(double[] shares, int total, int[] caps, int[] held) {
+  private static int[] roundShares(double[] shares, int total, int[] caps, int[] held) {
     int[] rounded =
         Arrays.stream(shares).mapToInt(share -> (int) (share + ROUNDING_TOLERANCE)).toArray();
     int left = total - IntStream.of(rounded).sum();

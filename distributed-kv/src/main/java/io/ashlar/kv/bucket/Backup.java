@@ -70,13 +70,20 @@ public final class Backup {
     this.runtime = runtime;
   }
 
+  /**
+   * Returns a binding for a bucket and one version of its value type.
+   *
+   * @param keepsOptions whether to request the given bucket's storage mode and replication factor.
+   *     If false, the binding accepts whichever options the bucket has in the cluster
+   */
   private static Binding binding(BucketDefinition bucket, StoredType value, boolean keepsOptions) {
     return new Binding(
         new Request.Define(
             bucket.name(),
             bucket.model(),
             keepsOptions ? bucket.storage() : null,
-            // The default also suits a smaller cluster, which adds replicas as it grows.
+            // 0 requests the default replication factor. Unlike an explicit factor, the default is
+            // also allowed in a smaller cluster, which adds replicas as it grows.
             keepsOptions && bucket.replicas() != TopologyBuilder.DEFAULT_REPLICAS
                 ? bucket.replicas()
                 : 0,
@@ -123,7 +130,7 @@ public final class Backup {
     Binding binding = binding(bucket, bucket.values().get(0), /* keepsOptions= */ false);
     // An unresolved binding would create the bucket again if it has been dropped meanwhile.
     binding.resolve(topology);
-    if (binding.isOfEarlierBucket(runtime.topology())) {
+    if (binding.wasDroppedIn(runtime.topology())) {
       return 0;
     }
     Scanner scanner = new Scanner(runtime, binding);
@@ -247,7 +254,10 @@ public final class Backup {
     }
   }
 
-  /** Keeps the storage and the replication factor, unless the bucket exists already. */
+  /**
+   * Defines a bucket of the backup in the cluster, and returns its binding. A new bucket gets the
+   * storage mode and the replication factor from the backup, and an existing one keeps its own.
+   */
   private Binding bindingFor(Topology topology, BucketDefinition bucket, StoredType type) {
     Binding binding = binding(bucket, type, topology.bucket(bucket.name()) == null);
     runtime.request(binding.request);
@@ -257,8 +267,9 @@ public final class Backup {
   private Operation<@Nullable Void> writing(
       Binding binding, byte[] key, byte[] value, long expiresAt) {
     if (binding.request.model() == Model.SIBLINGS) {
-      KeyContext nothing = KeyContext.of(binding.request.name(), key, null, SiblingSet.EMPTY);
-      return new SiblingWrite(runtime.coordinator(), binding, key, nothing, value, MAJORITY);
+      KeyContext empty =
+          KeyContext.of(binding.request.name(), key, /* bound= */ null, SiblingSet.EMPTY);
+      return new SiblingWrite(runtime.coordinator(), binding, key, empty, value, MAJORITY);
     } else if (binding.request.model() == Model.CONDITIONAL) {
       return new ConditionalWrite(
           runtime.coordinator(),

@@ -52,8 +52,9 @@ public final class BucketAccess<K, V> {
   final Encoding<V> values;
 
   /**
-   * Opens a bucket. If the cluster has formed, this waits for a new bucket's definition, so that a
-   * conflict shows immediately. Otherwise the first call does that.
+   * Opens a bucket. If the cluster has formed, this waits until a new bucket is defined, so that a
+   * conflicting definition is reported immediately. Otherwise the first call on the bucket waits
+   * for the definition.
    */
   public BucketAccess(
       KvRuntime runtime,
@@ -138,7 +139,7 @@ public final class BucketAccess<K, V> {
     return decodeValue(version, Fields.rest(payload));
   }
 
-  /** Decodes bytes that the result may keep. */
+  /** Decodes a value. The caller must not reuse the array, because the result may refer to it. */
   V decodeValue(int version, byte[] bytes) {
     try {
       return values.decode(bytes, typeOf(version));
@@ -208,7 +209,7 @@ public final class BucketAccess<K, V> {
   void drop() {
     Topology topology = runtime.latestTopology();
     BucketDefinition bucket = topology.bucket(name());
-    if (binding.isOfEarlierBucket(topology)) {
+    if (binding.wasDroppedIn(topology)) {
       return;
     }
     binding.pin(topology); // It may have been opened before the cluster was known.

@@ -51,7 +51,7 @@ final class CallWindow implements AutoCloseable {
     try {
       finish(calls.remove());
     } catch (RuntimeException e) {
-      calls.clear(); // They end by themselves.
+      calls.clear(); // The remaining calls still run to their end, but are not awaited.
       throw e;
     }
   }

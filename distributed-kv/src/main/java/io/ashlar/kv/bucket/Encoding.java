@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type
  */
 public final class Encoding<T> {
-  private static final StoredType BYTES = new StoredType("byte[]", 0, "");
+  private static final StoredType BYTES =
+      new StoredType("byte[]", /* codec= */ 0, /* description= */ "");
 
   /** Null for arrays of bytes, which are stored as they are. */
   private final @Nullable Format<Object> format;
@@ -141,12 +142,15 @@ public final class Encoding<T> {
     return stored;
   }
 
-  /** Returns bytes that may be the caller's own array. */
+  /** Encodes a value. If the value is a byte array, the result is that same array. */
   byte[] encode(T value) {
     return format == null ? (byte[]) value : format.encode(value);
   }
 
-  /** Reads a value that was written as any version of the type. It may keep the bytes. */
+  /**
+   * Decodes a value that was written with the given version of the type. The result may refer to
+   * the array, so the caller must not reuse it.
+   */
   @SuppressWarnings("unchecked") // the format is that of T
   T decode(byte[] bytes, StoredType written) {
     if (format == null) {

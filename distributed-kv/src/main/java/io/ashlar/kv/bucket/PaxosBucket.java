@@ -143,7 +143,10 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   private final class UpdateFunction implements UnaryOperator<Cell> {
     private final Function<? super @Nullable V, ? extends @Nullable V> function;
 
-    /** The result of the last run. The event loop orders the runs and the end of the update. */
+    /**
+     * The result of the last run. It needs no lock, because the runs and the end of the update are
+     * handed from thread to thread through the event loop.
+     */
     private @Nullable V result;
 
     UpdateFunction(Function<? super @Nullable V, ? extends @Nullable V> function) {
@@ -180,8 +183,10 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
 
   private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
     Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), NO_TIME_TO_LIVE);
-    // Matching values can differ in their stored bytes, so a conflict is compared again. A value of
-    // an older type matches after it is encoded again, even if its class has no equals by content.
+    // The proposer compares bytes, but equal values can have different bytes. After a conflict, we
+    // therefore decode the stored value and compare it here. We also encode it again, so that a
+    // value written with an older version of the type matches even if its class does not override
+    // equals.
     Predicate<@Nullable V> matches =
         found ->
             Objects.deepEquals(found, expected)
@@ -190,8 +195,9 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   }
 
   /**
-   * Writes a key until a write succeeds, or a value fails the condition. A write is repeated only
-   * after a conflict, which proves that it had no effect. Used by one thread at a time.
+   * A conditional write, which is repeated until it succeeds or the key's value fails the
+   * condition. It is repeated only after a conflict, which proves that the previous attempt had no
+   * effect. Used by one thread at a time.
    */
   private final class Change {
     private final byte[] key;

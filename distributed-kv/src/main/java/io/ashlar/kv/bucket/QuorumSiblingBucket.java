@@ -75,7 +75,7 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   @Override
   public Context emptyContext(K key) {
     return Context.parse(
-        KeyContext.of(access.name(), access.key(key), null, SiblingSet.EMPTY).token());
+        KeyContext.of(access.name(), access.key(key), /* bound= */ null, SiblingSet.EMPTY).token());
   }
 
   @Override
@@ -90,12 +90,12 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
 
   @Override
   public void delete(K key, Context context) {
-    access.runtime.call(writing(key, null, context));
+    access.runtime.call(writing(key, /* value= */ null, context));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key, Context context) {
-    return access.<@Nullable Void>begin(() -> writing(key, null, context));
+    return access.<@Nullable Void>begin(() -> writing(key, /* value= */ null, context));
   }
 
   @Override
@@ -130,7 +130,12 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
           KeyContext seen =
               KeyContext.of(access.name(), key, access.scanner.bound(), SiblingSet.of(cell));
           return new SiblingWrite(
-              access.runtime.coordinator(), access.binding, key, seen, null, writeQuorum);
+              access.runtime.coordinator(),
+              access.binding,
+              key,
+              seen,
+              /* value= */ null,
+              writeQuorum);
         });
   }
 

@@ -11,7 +11,7 @@ public final class Quorums {
   /**
    * Returns a quorum if it is valid.
    *
-   * @param replicas 0 for the default
+   * @param replicas the bucket's replication factor, or 0 for the default factor
    */
   public static int require(String name, int quorum, int replicas, Model model) {
     int actual = replicas == 0 ? TopologyBuilder.DEFAULT_REPLICAS : replicas;

@@ -28,7 +28,7 @@ final class Scanner {
   /**
    * A page.
    *
-   * @param next the cursor of the next page; nothing after the last one
+   * @param next the cursor of the next page, or an empty result on the last page
    */
   record Cells(SortedMap<byte[], Cell> cells, Optional<String> next) {}
 
@@ -40,7 +40,7 @@ final class Scanner {
     this.binding = binding;
   }
 
-  /** Returns the definition, after a call has succeeded. */
+  /** Returns the bucket's definition. Call this only after a call on the bucket has succeeded. */
   Binding.Bound bound() {
     Binding.Bound bound = binding.resolve(runtime.topology());
     if (bound == null) {
@@ -117,6 +117,8 @@ final class Scanner {
     long[] size = {0};
     try (CompoundCall call = runtime.beginCompound();
         CallWindow window = new CallWindow(runtime, call)) {
+      // Partition 0 is counted first, because the bucket's definition, and with it the number of
+      // partitions, may be unknown until a call has succeeded.
       size[0] = sizeOf(call, 0, runtime.call(call.step(count(0))));
       int partitions = bound().topology().partitions();
       for (int next = 1; next < partitions; next++) {
@@ -135,7 +137,7 @@ final class Scanner {
     if (counted.isPresent()) {
       return counted.getAsLong();
     }
-    ScanOperation.Result page = read(call, partition, null, MAJORITY);
+    ScanOperation.Result page = read(call, partition, /* after= */ null, MAJORITY);
     long size = page.cells().size();
     while (!page.isLast()) {
       page = read(call, partition, KeyLayout.encoded(page.last()), MAJORITY);

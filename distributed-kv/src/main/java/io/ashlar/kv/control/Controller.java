@@ -67,7 +67,10 @@ public final class Controller {
   private final Map<Caller, Request> requests = new LinkedHashMap<>();
 
   private boolean isProposing;
-  private long lastIntactNanos;
+
+  /** The time since which the conditions for an automatic recovery have held without a break. */
+  private long recoveryWaitStartNanos;
+
   private long leaderTimeoutNanos = LEADER_TIMEOUT_NANOS;
 
   public Controller(
@@ -77,7 +80,7 @@ public final class Controller {
     this.group = group;
     this.environment = environment;
     this.voters = new VoterSelector(links);
-    this.lastIntactNanos = now;
+    this.recoveryWaitStartNanos = now;
   }
 
   /** Queues a request. Its sender repeats it if this node does not lead. */
@@ -157,10 +160,10 @@ public final class Controller {
       voters.adjust(member, topology, now);
     }
     if (!mayRecoverAutomatically(topology)) {
-      lastIntactNanos = now;
-    } else if (now - lastIntactNanos > leaderTimeoutNanos) {
+      recoveryWaitStartNanos = now;
+    } else if (now - recoveryWaitStartNanos > leaderTimeoutNanos) {
 
-      lastIntactNanos = now;
+      recoveryWaitStartNanos = now;
       leaderTimeoutNanos *= 2; // A very slow network needs time to elect a leader, too.
       replaceGroup(topology);
     }
@@ -187,9 +190,9 @@ public final class Controller {
   }
 
   /**
-   * Starts the next generation of the group. That takes the consent of all members instead of a
-   * vote: the new group commits nothing before all have left the old one with the same topology,
-   * and until then any commit of the old one prevails.
+   * Starts the next generation of the metadata group. This needs the consent of all members instead
+   * of a vote: the new group commits nothing until all members have left the old group with the
+   * same topology. Until then, any commit of the old group prevails.
    */
   private void replaceGroup(Topology topology) {
     LOG.warn(
@@ -268,7 +271,7 @@ public final class Controller {
       } else if (!member.isServing()
           && isProgressCurrent(heartbeat, member, topology)
           && heartbeat.progress().toCatchUp() == 0
-          // Otherwise a rolling restart would stop the next voter before this one has healed.
+          // Otherwise a rolling restart would stop the next voter before this one votes again.
           && VoterSelector.hasHealed(leader, member.name(), heartbeat)) {
         draft.serve(member);
       }

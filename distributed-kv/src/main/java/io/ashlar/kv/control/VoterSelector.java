@@ -29,7 +29,10 @@ final class VoterSelector {
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
 
-  /** A request that lingered could remove a voter long after the reason for that has passed. */
+  /**
+   * The timeout of a membership change. It is short, because a delayed request could remove a voter
+   * long after the reason for the removal has passed.
+   */
   private static final Duration CHANGE_TIMEOUT = Duration.ofMillis(500);
 
   private static final int MIN_FAULT_TOLERANT_VOTERS = 3;

@@ -16,22 +16,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Binding {
   /**
-   * A definition in one topology.
+   * The bucket's definition, as resolved in one topology.
    *
-   * @param type the version of the value's type that this binding writes
+   * @param table the replicas of each partition of the bucket
+   * @param typeVersion the version of the value type that this binding writes, which is its index
+   *     in {@link BucketDefinition#values}
    */
   public record Bound(
-      Topology topology, BucketDefinition bucket, List<ReplicaSet> table, int type) {}
+      Topology topology, BucketDefinition bucket, List<ReplicaSet> table, int typeVersion) {}
 
   public final Request.Define request;
 
   private volatile @Nullable Bound bound;
 
-  /** The topology that has decided which bucket the name means, or null if none has yet. */
+  /**
+   * The topology in which this binding last looked up its bucket, or null before the first lookup.
+   * It tells this bucket apart from a later bucket with the same name.
+   */
   private volatile @Nullable Topology pinned;
 
-  /** The request to define the bucket, while it is in progress. Confined to the event loop. */
-  @Nullable CompletableFuture<?> definition;
+  /**
+   * The future of the latest request that asks the cluster to define the bucket, or null if none
+   * was sent. Confined to the event loop.
+   */
+  @Nullable CompletableFuture<?> defineRequest;
 
   /** The size of the last cell that was read or written. Confined to the event loop. */
   int cellBytes;
@@ -52,25 +60,28 @@ public final class Binding {
       return last;
     }
     BucketDefinition bucket = topology.bucket(request.name());
-    if (isOfEarlierBucket(topology)) {
+    if (wasDroppedIn(topology)) {
       throw new KvException(
           "the bucket " + request.name() + " was dropped: open it again to create a new one");
     } else if (bucket == null) {
       return null;
     }
     request.requireCompatible(bucket);
-    int type = bucket.values().indexOf(request.value());
-    if (type < 0) {
+    int typeVersion = bucket.values().indexOf(request.value());
+    if (typeVersion < 0) {
       return null;
     }
-    Bound next = new Bound(topology, bucket, topology.tableOf(bucket), type);
+    Bound next = new Bound(topology, bucket, topology.tableOf(bucket), typeVersion);
     pinned = topology;
     bound = next;
     return next;
   }
 
-  /** Returns whether the bucket that this was bound to has been dropped. */
-  public boolean isOfEarlierBucket(Topology topology) {
+  /**
+   * Returns whether the given topology no longer contains the bucket of this binding, even if it
+   * has a new bucket with the same name.
+   */
+  public boolean wasDroppedIn(Topology topology) {
     Topology last = pinned;
     if (last == null || last.clusterId() != topology.clusterId()) {
       return false;
@@ -89,7 +100,10 @@ public final class Binding {
     pinned = topology;
   }
 
-  /** Returns whether another thread has bound a newer topology than the caller has read. */
+  /**
+   * Returns whether {@code topology} is older than {@code other}. That happens when another thread
+   * resolves a newer topology after the caller has read its own.
+   */
   private static boolean isOlder(Topology topology, Topology other) {
     return topology.clusterId() == other.clusterId() && other.isNewerThan(topology);
   }

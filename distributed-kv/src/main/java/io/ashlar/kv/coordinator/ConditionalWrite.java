@@ -7,8 +7,12 @@ import io.ashlar.kv.version.Cell;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to a conditional bucket, by sending the write to the {@link Proposer} of its key. It is
- * sent again only after a rejection that rules out any effect, so it is applied at most once.
+ * Writes to a conditional bucket, by sending the write to the {@link Proposer} of its key. The
+ * write is sent again only after a rejection that rules out any effect, so it is applied at most
+ * once.
+ *
+ * <p>A write is <i>shared</i> if an {@link UpdateQueue} sends it on behalf of a batch of updates.
+ * Its cell is then the result of the last update in the batch.
  */
 public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private final Cell cell;
@@ -18,12 +22,19 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   private boolean keepsExpiry;
   private @Nullable Cell conflict;
 
-  // The following concern only a shared write.
+  // The following fields are used only by a shared write.
   private long earliestDeadlineNanos;
   private int earlierResultBytes;
   private boolean isWithdrawn;
 
-  /** Creates the write of a cell without a tag. A time to live of 0 leaves its expiry as it is. */
+  /**
+   * Creates a write.
+   *
+   * @param cell the value or tombstone to write. It has no tag yet, because the proposer assigns
+   *     one
+   * @param timeToLiveMillis the time to live of the value, or 0 to leave the cell's expiry
+   *     unchanged
+   */
   public ConditionalWrite(
       Coordinator coordinator,
       Binding binding,
@@ -36,11 +47,13 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   }
 
   /**
-   * Makes the write depend on the current value.
+   * Makes the write conditional: it is applied only if the key still has the expected value.
    *
-   * @param value a cell that was read, a new one without a tag, or a tombstone for an absent key
-   * @param retries as {@link Swap#retries}
-   * @param keepsExpiry as {@link Swap#keepsExpiry}
+   * @param value the expected value. This is a cell that was read, a cell without a tag that holds
+   *     a value from the caller, or a tombstone if the key is expected to be absent
+   * @param retries how often the caller has already lost to other writes; see {@link Swap#retries}
+   * @param keepsExpiry whether the new value inherits the expiry of the current value; see {@link
+   *     Swap#keepsExpiry}
    */
   public ConditionalWrite expecting(Cell value, int retries, boolean keepsExpiry) {
     expected = value;
@@ -50,10 +63,12 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
   }
 
   /**
-   * Describes the updates that share this write.
+   * Sets the deadline and the additional memory of a shared write.
    *
-   * @param earliestDeadlineNanos until when the proposer may accept the write
-   * @param earlierResultBytes the size of the results that the cell has replaced
+   * @param earliestDeadlineNanos the earliest deadline among the updates, after which the proposer
+   *     must not accept the write
+   * @param earlierResultBytes the size of the results of the earlier updates in the batch. These
+   *     results are not written, but stay in memory until their callers receive them
    */
   ConditionalWrite shared(long earliestDeadlineNanos, long earlierResultBytes) {
     this.earliestDeadlineNanos = earliestDeadlineNanos;
@@ -87,7 +102,10 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
     forwardToProposer();
   }
 
-  /** Withdraws a shared write that no proposer has, and that none would accept any more. */
+  /**
+   * Withdraws a shared write if its earliest deadline has passed and it cannot have had any effect
+   * so far. Sending it would be pointless, because a proposer would reject it as overdue.
+   */
   @Override
   boolean tryPrepareRequests() {
     isWithdrawn =
@@ -100,13 +118,13 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
 
   @Override
   void send(Neighbor proposer) {
-    cell.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
+    cell.stamp(/* counter= */ 0, /* writer= */ 0, bound.typeVersion());
     if (timeToLiveMillis > 0) {
       cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
     }
     // A caller's own value lacks the version of its type, which is part of the fingerprint.
     if (expected != null && expected.counter() == 0) {
-      expected.stamp(/* counter= */ 0, /* writer= */ 0, bound.type());
+      expected.stamp(/* counter= */ 0, /* writer= */ 0, bound.typeVersion());
     }
     byte[] fingerprint = expected == null ? null : Swap.fingerprint(expected);
     long deadline =

@@ -31,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls of a node or a client. Confined to the event loop. */
 public final class Coordinator {
+  /**
+   * The low bits of a call's number hold its index in {@link #slots}. The bits above them hold the
+   * round number.
+   */
   private static final int SLOT_BITS = 20;
+
   private static final long SLOT_MASK = (1 << SLOT_BITS) - 1;
   private static final int NANOS_PER_MILLI = 1_000_000;
 
@@ -59,8 +64,9 @@ public final class Coordinator {
   /**
    * The options of a coordinator.
    *
-   * @param run identifies this start of the process
-   * @param startupEndNanos until then, calls wait for replicas that are not connected
+   * @param run the random id of this start of the process
+   * @param startupEndNanos the ticker reading until which calls wait for replicas that are not
+   *     connected yet
    */
   public record Settings(
       String name,
@@ -100,6 +106,7 @@ public final class Coordinator {
 
   private Topology topology = Topology.NONE;
 
+  /** Identifies this process in the tags of its writes. */
   private long writer;
 
   /**
@@ -108,7 +115,7 @@ public final class Coordinator {
    */
   private Instant checkedInstant = Instant.EPOCH;
 
-  /** Read at most once in a turn. */
+  /** The cluster time, cached for the current turn, or null if it has to be read again. */
   private @Nullable ClusterTime time;
 
   /** Read by any thread. */
@@ -217,7 +224,11 @@ public final class Coordinator {
     slots.set(slot, null);
   }
 
-  /** Looks up the call's bucket and begins the call, or first asks the cluster for the bucket. */
+  /**
+   * Begins an operation if the topology has its bucket's definition. Otherwise asks the cluster to
+   * define the bucket, and leaves the operation waiting. An operation that has already begun is
+   * aborted instead, because its definition is missing only if the cluster was replaced.
+   */
   private void bind(Operation<?> operation) {
     try {
       Binding.Bound bound = operation.binding.resolve(topology);
@@ -234,8 +245,8 @@ public final class Coordinator {
   }
 
   private void define(Binding binding) {
-    if (binding.definition == null || binding.definition.isDone()) {
-      binding.definition =
+    if (binding.defineRequest == null || binding.defineRequest.isDone()) {
+      binding.defineRequest =
           environment
               .define(binding.request)
               .whenComplete((done, failure) -> {
@@ -317,7 +328,10 @@ public final class Coordinator {
     });
   }
 
-  /** Continues the calls that wait for the former proposer of their key, if that is done. */
+  /**
+   * Continues the calls that wait for the former proposer of their key, if that proposer has
+   * finished its proposals.
+   */
   public void onHeartbeat() {
     proposer.reviewHandover();
   }
@@ -327,7 +341,7 @@ public final class Coordinator {
     return proposer.isHandingOver();
   }
 
-  /** Begins no further proposal, and sends their callers to the next replica instead. */
+  /** Stops beginning proposals. Callers that would need a new one are sent to the next replica. */
   public void stopProposing() {
     proposer.stop();
   }

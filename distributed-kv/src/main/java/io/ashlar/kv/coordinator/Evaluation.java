@@ -49,20 +49,24 @@ final class Evaluation implements Runnable {
   private final Coordinator coordinator;
   private final UpdateQueue queue;
   private final List<Update> updates;
-  private final int type;
+  private final int typeVersion;
 
   /**
    * Creates an evaluation.
    *
-   * @param type the version of the value's type that the functions write
+   * @param typeVersion the version of the value's type that the functions write
    */
   Evaluation(
-      Coordinator coordinator, UpdateQueue queue, List<Update> updates, Cell found, int type) {
+      Coordinator coordinator,
+      UpdateQueue queue,
+      List<Update> updates,
+      Cell found,
+      int typeVersion) {
     this.coordinator = coordinator;
     this.queue = queue;
     this.updates = List.copyOf(updates);
     this.found = found;
-    this.type = type;
+    this.typeVersion = typeVersion;
   }
 
   @Override
@@ -87,7 +91,10 @@ final class Evaluation implements Runnable {
     coordinator.execute(() -> queue.onEvaluated(this));
   }
 
-  /** A small result counts as part of the overhead that its update has already reserved. */
+  /**
+   * Returns the memory to reserve for the current result. That is 0 for a small result, which
+   * counts as part of the overhead that its update has already reserved.
+   */
   private int resultBytes() {
     return result == null || result.length < Operation.OVERHEAD_BYTES ? 0 : result.length;
   }
@@ -100,7 +107,7 @@ final class Evaluation implements Runnable {
       return new Outcome(update, /* valueBytes= */ 0, thrown);
     }
     earlierResultBytes += resultBytes();
-    result = next.stamp(/* counter= */ 0, /* writer= */ 0, type);
+    result = next.stamp(/* counter= */ 0, /* writer= */ 0, typeVersion);
     keepsExpiry &= !next.isTombstone();
     return new Outcome(update, next.isTombstone() ? 0 : next.length, /* thrown= */ null);
   }

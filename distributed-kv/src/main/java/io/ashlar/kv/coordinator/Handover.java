@@ -31,7 +31,10 @@ import java.util.Set;
 final class Handover {
   private final Links links;
 
-  /** The partitions in which another replica overtook this one, in the {@link #lossVersion}. */
+  /**
+   * The partitions for which this node may have stopped being the proposer, as of the topology
+   * version {@link #lossVersion}.
+   */
   private BitSet lost = new BitSet();
 
   private long lossVersion;
@@ -59,7 +62,8 @@ final class Handover {
         || (last.layout() == next.layout() && servedBefore.equals(servingNow))) {
       return false;
     }
-    // A member that has restarted is no predecessor: its callers turned away when it stopped.
+    // This node need not wait for a member that has restarted, because that member's callers turned
+    // to other replicas when it stopped.
     next.members().stream()
         .filter(member -> !member.isServing())
         .forEach(member -> servedBefore.clear(member.id()));
@@ -103,7 +107,10 @@ final class Handover {
     return replicas.current().stream().filter(servingIds::get).toList();
   }
 
-  /** Returns whether a member of the first order leaves it, or is overtaken in the second. */
+  /**
+   * Returns whether a member of the list {@code first} is missing from {@code second}, or is
+   * preceded there by a member that did not precede it in {@code first}.
+   */
   private static boolean movesBack(int member, List<Integer> first, List<Integer> second) {
     int from = first.indexOf(member);
     int to = second.indexOf(member);

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class KeyContext {
   private static final int FORMAT = 1;
 
-  /** Enough for thousands of actors, and small enough to parse without a risk. */
+  /**
+   * The length limit of a token. It leaves room for thousands of actors (the replicas that have
+   * created siblings), and bounds the work of parsing an untrusted token.
+   */
   private static final int MAX_TOKEN_LENGTH = 1 << 17;
 
   /** A hash of the bucket's name and the key. */

@@ -33,7 +33,8 @@ final class MemberView {
    * @param suspected those that are silent or have a stalled disk
    * @param stopping those that have announced their stop
    * @param local this node, if it is a replica
-   * @param addressed those that get a batch in this iteration anyway
+   * @param addressed those to which this turn sends a batch anyway, so that a further request is
+   *     cheap
    */
   record Health(
       int reachable, int serving, int suspected, int stopping, int local, int addressed) {}
@@ -41,13 +42,16 @@ final class MemberView {
   private final Links links;
   private Topology topology = Topology.NONE;
 
-  /** By member id. */
+  /** The connection to each member, indexed by member id; null if the member is not connected. */
   private @Nullable Neighbor[] neighbors = {};
 
   /** The members that the topology lists as serving, by id. */
   private @Nullable Member[] servingMembers = {};
 
-  /** Until when this process expects to connect to some members, by id. */
+  /**
+   * For each member that this process expects to connect to soon, the ticker reading at which it
+   * stops expecting that. The keys are member ids.
+   */
   private final Map<Integer, Long> dialDeadlines = new HashMap<>();
 
   MemberView(Links links) {
@@ -93,8 +97,9 @@ final class MemberView {
   }
 
   /**
-   * Returns the replicas that this process may not have connected to yet, although others have,
-   * because it has just started or they have just returned.
+   * Returns the replicas to which this process may still be connecting, although other processes
+   * are already connected to them. That happens just after this process has started, and just after
+   * a replica has returned.
    */
   int beingDialed(ReplicaSet replicas, long now) {
     int dialed = NONE;
@@ -147,7 +152,10 @@ final class MemberView {
     return id < servingMembers.length ? servingMembers[id] : null;
   }
 
-  /** A restarted node does not serve, even while the topology still lists its earlier run. */
+  /**
+   * Returns whether a member counts toward quorums. A node that has restarted does not, even while
+   * the topology still lists its earlier start as serving.
+   */
   boolean isServing(int id) {
     Member member = servingMember(id);
     Neighbor neighbor = neighbor(id);

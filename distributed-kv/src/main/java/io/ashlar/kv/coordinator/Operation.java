@@ -28,7 +28,10 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
     AWAITED_AND_TIMED
   }
 
-  /** The calls for which one operation reads or writes, in place of a caller of its own. */
+  /**
+   * A group of calls that share one operation. That operation has no caller of its own, and reports
+   * its outcome to the group.
+   */
   interface Sharers {
     /** Continues after the operation, and takes over its memory. */
     void onStepEnded(Operation<?> step, @Nullable Throwable failure);
@@ -87,7 +90,12 @@ public abstract class Operation<T extends @Nullable Object> implements Runnable 
   /** Sends the requests and retries that are due. */
   abstract void tick(long now);
 
-  /** Ends the call before it has a result. */
+  /**
+   * Ends the call before it has a result.
+   *
+   * @param circumstance a phrase for the error message with a leading space, such as " within 2.0
+   *     s", or an empty string
+   */
   abstract void abort(String circumstance);
 
   /** Called once, after the call has ended. */

@@ -48,8 +48,9 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   /**
    * A forwarded call.
    *
-   * @param topologyVersion of the topology by which its sender chose this node
-   * @param bytes the memory that it holds
+   * @param topologyVersion the version of the topology by which the sender chose this node as the
+   *     proposer
+   * @param bytes the memory that is reserved for the call
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Call(
@@ -187,7 +188,10 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     }
   }
 
-  /** A replica that the partition is moving to gives its promise, but has incomplete data. */
+  /**
+   * Merges a replica's cell into the newest known cell. The cell of a replica to which the
+   * partition is still moving is ignored: its promise counts, but its data is incomplete.
+   */
   @Override
   void accept(int position, Message response) {
     if (!isAccepting && position < replicas.current().size()) {
@@ -271,7 +275,8 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
         fingerprint = Swap.fingerprint(found);
       }
     }
-    // A write that has lost gets the final value, or its retry would be outdated from the start.
+    // A write whose condition has failed receives the value at the end of the batch. With an
+    // earlier value, its retry would be certain to fail again.
     for (int i = 0; i < batch.size(); i++) {
       if (results.get(i).outcome == Outcome.NOT_APPLIED
           && !batch.get(i).swap.appliesTo(fingerprint)) {

@@ -42,7 +42,10 @@ final class Proposer {
   private final Map<Integer, Binding> bindings = new HashMap<>();
   private final Handover handover;
 
-  /** The running proposals for keys that have a new proposer, which waits for them. */
+  /**
+   * The running proposals for keys that now have another proposer. The new proposer waits until
+   * these proposals have ended.
+   */
   private final Set<Proposal> outgoing = new HashSet<>();
 
   /** The calls that wait for the former proposer of their key. */

@@ -61,7 +61,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   private boolean hasBegun;
 
   /** How many requests may have changed a replica. */
-  private int effects;
+  private int possibleWrites;
 
   /** The rejection that best explains a failure, and the node that has caused it. */
   @Nullable Rejection rejection;
@@ -234,7 +234,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
     } else {
       send(replica);
     }
-    effects += hasEffect() ? 1 : 0;
+    possibleWrites += hasEffect() ? 1 : 0;
     return true;
   }
 
@@ -299,7 +299,7 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
       rejecter = isRelayed ? bound.topology().nameOf(response.culprit()) : from.name;
     }
     if (hasEffect() && !round.mayHaveStored(reason)) {
-      effects--;
+      possibleWrites--;
     }
   }
 
@@ -325,8 +325,9 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
   }
 
   /**
-   * A lost request is sent again if that is harmless. A write that is with its proposer stays open
-   * until its deadline, because until then it could still overwrite the caller's next write.
+   * Handles the loss of a connection on which a request is open. The request is sent again if that
+   * is harmless. A write that was forwarded to a proposer keeps waiting until its deadline, because
+   * until then it could still be applied and overwrite the caller's next write.
    */
   @Override
   final void onDisconnected(Neighbor neighbor) {
@@ -348,10 +349,10 @@ abstract class QuorumOperation<T extends @Nullable Object> extends Operation<T>
 
   @Override
   final boolean mayHaveWritten() {
-    return effects > 0;
+    return possibleWrites > 0;
   }
 
-  /** Fails the call for a reason that the state of the replicas or their rejection explains. */
+  /** Fails the call. The exception describes the state of the replicas, and any rejection. */
   final void giveUp() {
     abort(/* circumstance= */ "");
   }

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * whenever a response seems lost.
  */
 abstract class QuorumRound extends Round {
-  /** A replica drops requests while its disk is far behind. */
+  /**
+   * The time after which unanswered requests are sent again. A request can be lost even on an
+   * intact connection, because a replica drops requests while its disk is far behind.
+   */
   private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   long sentNanos;

@@ -62,7 +62,10 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   private boolean hasRequestedCell;
   private boolean needsRetry;
+
+  /** Whether a full disk has rejected a write-back, so that the next one may use reserved space. */
   private boolean isUrgent;
+
   private int reservedResponseBytes;
   private @Nullable Cell merged;
   private byte[] value = NO_VALUE;

@@ -83,7 +83,10 @@ abstract class Round {
     }
   }
 
-  /** Prefers the replicas that need no further system call, and asks suspected ones last. */
+  /**
+   * Asks candidates in the order of their cost: this node itself, then the replicas to which this
+   * turn sends a batch anyway, then the other replicas, and the suspected ones last.
+   */
   final void askCheapest(int candidates, MemberView.Health health) {
     int trusted = without(candidates, health.suspected());
     ask(intersection(trusted, health.local()));

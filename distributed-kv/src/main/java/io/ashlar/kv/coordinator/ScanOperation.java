@@ -44,6 +44,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScanOperation.class);
 
+  /** The page that one replica has returned. */
   private record Part(List<Entries.Entry> entries, boolean isLast) {}
 
   private final int partition;
@@ -112,6 +113,8 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   @Override
   void onQuorum() {
+    // The replicas' pages can end at different keys. The merged page ends with the earliest of
+    // them, because not all responses cover the keys after it.
     Optional<byte[]> end =
         parts.stream()
             .filter(part -> !part.isLast)

@@ -97,7 +97,7 @@ public final class SiblingWrite extends KeyOperation<@Nullable Void> {
       return;
     }
     if (payload != null) {
-      payload[TYPE_OFFSET] = (byte) bound.type();
+      payload[TYPE_OFFSET] = (byte) bound.typeVersion();
     }
     byte[] body =
         Fields.encode(out -> {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class Update extends Operation<@Nullable Throwable> {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
-  /** Stands for an unlimited time, and is short enough to be added to any ticker reading. */
+  /**
+   * Stands for an unlimited time. It is far below {@code Long.MAX_VALUE}, so that the difference
+   * between such a deadline and a ticker reading cannot overflow.
+   */
   private static final long UNLIMITED_NANOS = Long.MAX_VALUE / 4;
 
   private final Updater updater;

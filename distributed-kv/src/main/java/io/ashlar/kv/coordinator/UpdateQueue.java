@@ -61,8 +61,9 @@ final class UpdateQueue implements Operation.Sharers {
   private @Nullable Evaluation evaluation;
 
   /**
-   * Whether the batch starts again because one of its updates has ended. It then admits no others,
-   * or a stream of updates with short deadlines could keep it from ever being written.
+   * Whether the batch is starting again because one of its updates has ended. No waiting update may
+   * join such a batch, because a stream of updates with short deadlines could otherwise keep it
+   * from ever being written.
    */
   private boolean isRepeating;
 
@@ -144,20 +145,20 @@ final class UpdateQueue implements Operation.Sharers {
       failBatch(failure);
     } else {
       ReadOperation read = (ReadOperation) ended;
-      evaluate(read.result().whole(), read.bound.type());
+      evaluate(read.result().whole(), read.bound.typeVersion());
     }
   }
 
   // Evaluating
 
-  private void evaluate(Cell found, int type) {
+  private void evaluate(Cell found, int typeVersion) {
     latecomers = admitWaiting();
     dropAbandoned();
     if (batch.isEmpty()) {
       read();
       return;
     }
-    evaluation = new Evaluation(coordinator, this, List.copyOf(batch), found, type);
+    evaluation = new Evaluation(coordinator, this, List.copyOf(batch), found, typeVersion);
     Update first = batch.iterator().next();
     if (batch.size() > 1) {
       coordinator.runFunctions(evaluation);
@@ -197,7 +198,7 @@ final class UpdateQueue implements Operation.Sharers {
     read();
   }
 
-  /** Returns the updates that an evaluation has left out to the head of the queue. */
+  /** Moves the updates that were not evaluated from the batch back to the head of the queue. */
   private void postponeAllBut(List<Update> evaluated) {
     if (evaluated.size() < batch.size()) {
       Set<Update> postponed = batch;
@@ -229,13 +230,13 @@ final class UpdateQueue implements Operation.Sharers {
       failBatch(failure);
       return;
     }
-    // The time that the updates have waited for this write does not count against their own.
+    // The time that an update has spent waiting for this write does not count against its timeout.
     waiting.stream().filter(update -> !update.hasJoinedABatch).forEach(Update::renewTimeout);
     Cell conflict = write.conflict();
     if (write.isWithdrawn()) {
       repeat();
     } else if (conflict != null) {
-      onConflict(conflict, write.bound.type());
+      onConflict(conflict, write.bound.typeVersion());
     } else {
       onWritten(done);
     }
@@ -250,7 +251,7 @@ final class UpdateQueue implements Operation.Sharers {
     read();
   }
 
-  private void onConflict(Cell found, int type) {
+  private void onConflict(Cell found, int typeVersion) {
     for (Update update : List.copyOf(batch)) {
       update.conflicts++;
       if (update.conflicts > 1
@@ -262,7 +263,7 @@ final class UpdateQueue implements Operation.Sharers {
       }
     }
     isRepeating = false;
-    evaluate(found, type);
+    evaluate(found, typeVersion);
   }
 
   /**

@@ -88,7 +88,7 @@ public final class WriteOperation extends KeyOperation<@Nullable Void> {
   }
 
   private void stamp(long counter) {
-    cell.stamp(counter, coordinator.writer(), bound.type());
+    cell.stamp(counter, coordinator.writer(), bound.typeVersion());
     if (timeToLiveMillis > 0) {
       cell.setExpiresAt(coordinator.time().latestMillis() + timeToLiveMillis);
     }

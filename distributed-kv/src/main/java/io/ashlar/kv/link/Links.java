@@ -78,10 +78,17 @@ public final class Links implements Outbox, PeerHandler {
   /** Includes this node. Read by any thread. */
   private final Map<String, Neighbor> neighbors = new ConcurrentHashMap<>();
 
-  private final List<Neighbor> written = new ArrayList<>();
-  private final Deque<ByteOutput> local = new ArrayDeque<>();
+  /** The neighbors for which a batch has been started since the batches were last sent. */
+  private final List<Neighbor> withBatches = new ArrayList<>();
+
+  private final Deque<ByteOutput> batchesToSelf = new ArrayDeque<>();
+
+  /** Empty buffers, which are reused for new batches. */
   private final Deque<ByteOutput> spares = new ArrayDeque<>();
+
+  /** Receives the messages for peers that are not connected. It is never sent. */
   private final ByteOutput discarded = new ByteOutput(FIRST_CAPACITY);
+
   private long epoch;
 
   /** Set by the event loop, and read by any thread. */
@@ -262,7 +269,7 @@ public final class Links implements Outbox, PeerHandler {
     neighbor.batches[lane.ordinal()] = batch;
     if (!neighbor.hasBatches) {
       neighbor.hasBatches = true;
-      written.add(neighbor);
+      withBatches.add(neighbor);
     }
     return batch;
   }
@@ -286,7 +293,7 @@ public final class Links implements Outbox, PeerHandler {
 
   private void send(Neighbor neighbor, ByteOutput batch) {
     if (neighbor.isSelf) {
-      local.add(batch);
+      batchesToSelf.add(batch);
       setUnsent(self, self.unsentBytes + batch.size());
       return;
     }
@@ -313,11 +320,12 @@ public final class Links implements Outbox, PeerHandler {
   }
 
   /**
-   * The control lane is first, so a peer knows a topology before the messages that depend on it.
+   * Sends all open batches. The batch of the control lane goes first, so that a peer learns of a
+   * topology before it receives the messages that depend on it.
    */
   private void endBatches() {
-    for (int i = 0; i < written.size(); i++) {
-      Neighbor neighbor = written.get(i);
+    for (int i = 0; i < withBatches.size(); i++) {
+      Neighbor neighbor = withBatches.get(i);
       neighbor.hasBatches = false;
       for (int lane = 0; lane < LANES.length; lane++) {
         ByteOutput batch = neighbor.batches[lane];
@@ -327,26 +335,29 @@ public final class Links implements Outbox, PeerHandler {
         }
       }
     }
-    written.clear();
+    withBatches.clear();
   }
 
-  /** Sends all batches. Those to this node are handled while the others travel. */
+  /**
+   * Sends all batches. The batches for this node itself are handled after the others were sent,
+   * while those are in transit.
+   */
   public void flush() {
     do {
       endBatches();
       peers.flush();
-      while (!local.isEmpty() || self.hasBatches) {
+      while (!batchesToSelf.isEmpty() || self.hasBatches) {
         deliverLocal();
       }
-    } while (!written.isEmpty());
+    } while (!withBatches.isEmpty());
   }
 
   private void deliverLocal() {
-    if (local.isEmpty()) {
+    if (batchesToSelf.isEmpty()) {
       endBatches();
-      written.add(self); // for another flush of the peers
+      withBatches.add(self); // for another flush of the peers
     }
-    ByteOutput batch = local.remove();
+    ByteOutput batch = batchesToSelf.remove();
     setUnsent(self, self.unsentBytes - batch.size());
     deliver(self, new ByteInput(batch.array(), 0, batch.size()));
     recycle(batch);

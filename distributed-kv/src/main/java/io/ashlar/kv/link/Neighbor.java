@@ -63,9 +63,10 @@ public final class Neighbor {
 
   private long previousClockOffsetMillis = Long.MIN_VALUE;
 
-  /** The least delayed recent reading of its ticker, and the local ticker when that arrived. */
+  /** The recent reading of the neighbor's ticker that arrived with the least delay. */
   private long tickerNanos;
 
+  /** The reading of the local ticker when {@link #tickerNanos} arrived. */
   private long tickerArrivalNanos;
 
   Neighbor(String name, boolean isSelf) {
@@ -153,8 +154,8 @@ public final class Neighbor {
   }
 
   /**
-   * Returns a time that its ticker has reached when the local one shows {@code nanos}. Requires a
-   * heartbeat.
+   * Returns a lower bound of the neighbor's ticker at the moment when the local ticker reads {@code
+   * nanos}. Requires a heartbeat.
    */
   public long earliestTickerAt(long nanos) {
     long elapsed = nanos - tickerArrivalNanos;

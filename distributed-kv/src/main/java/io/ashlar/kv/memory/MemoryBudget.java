@@ -78,8 +78,8 @@ public final class MemoryBudget {
    * once all queues together hold more than a quarter of the budget.
    */
   public long maxQueueBytes() {
-    long share = queued.get() > limit / 4 ? 0 : limit / 16;
-    return Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
+    long queueBytes = queued.get() > limit / 4 ? 0 : limit / 16;
+    return Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, queueBytes));
   }
 
   /** Counts the memory of buckets; negative when it is freed. */

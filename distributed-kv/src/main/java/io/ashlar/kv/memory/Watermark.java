@@ -21,6 +21,7 @@ public enum Watermark {
    */
   RECOVERY(16);
 
+  /** The part of the memory budget that this kind of cell may fill, in sixteenths. */
   final int sixteenths;
 
   Watermark(int sixteenths) {

@@ -36,12 +36,12 @@ final class Callbacks {
   private final AtomicLong numbers = new AtomicLong();
 
   /**
-   * The number of the worker that is in charge, {@link #STARTING} or {@link #NO_WORKER}. A worker
-   * that was replaced ends.
+   * The number of the worker that currently drains the queue, {@link #STARTING} or {@link
+   * #NO_WORKER}. A worker ends when it finds that this is no longer its own number.
    */
   private final AtomicLong worker = new AtomicLong();
 
-  /** Confined to the event loop. */
+  /** The head of the queue at the last {@link #check}. Confined to the event loop. */
   private @Nullable Runnable lastHead;
 
   /** The thread of the worker in charge, or null. */
@@ -53,14 +53,15 @@ final class Callbacks {
    * Creates an empty queue.
    *
    * @param name the prefix of the threads' names
-   * @param onPause is called by the worker after some callbacks, and before it rests
+   * @param onPause is called by the worker after each series of callbacks, including the last one
+   *     before the worker ends
    */
   Callbacks(String name, Machine machine, Runnable onPause) {
     this.onPause = onPause;
-    Function<String, Executor> given = machine.threads();
+    Function<String, Executor> simulatedThreads = machine.threads();
     threads =
-        given != null
-            ? given.apply("callbacks")
+        simulatedThreads != null
+            ? simulatedThreads.apply("callbacks")
             : new ThreadPoolExecutor(
                 0,
                 MAX_THREADS,

@@ -56,7 +56,10 @@ import org.slf4j.LoggerFactory;
 final class DiskLane implements Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLane.class);
   private static final int MAX_COMMIT_BYTES = 1 << 20;
+
+  /** On a small disk, the size of a memtable is the size of the disk divided by this number. */
   private static final int MEMTABLES_PER_DISK = 64;
+
   private static final int MEMTABLES_PER_MEMORY = 16;
   private static final int MIN_MEMTABLE_BYTES = 1 << 16;
   private static final int MAX_MEMTABLE_BYTES = 1 << 26;
@@ -75,7 +78,7 @@ final class DiskLane implements Outbox {
   final Replica replica;
 
   /** The topology in the directory at the start. */
-  final Topology stored;
+  final Topology storedTopology;
 
   private final String name;
   private final LsmStore lsm;
@@ -148,7 +151,7 @@ final class DiskLane implements Outbox {
           new DiskStore(
               opened, space, settings.cluster(), settings.machine().bootId().get(), cacheBytes);
       byte[] topology = store.topology();
-      stored = topology == null ? Topology.NONE : Topology.read(Fields.input(topology));
+      storedTopology = topology == null ? Topology.NONE : Topology.read(Fields.input(topology));
     } catch (RuntimeException | Error e) {
       if (opened != null) {
         opened.close();
@@ -168,8 +171,8 @@ final class DiskLane implements Outbox {
     replica = new Replica(replicaSettings, Lane.DISK, store, this);
 
     ownThread = Executors.newSingleThreadExecutor(Threads.daemonFactory(name + "-kv-disk"));
-    Function<String, Executor> given = settings.machine().threads();
-    thread = given == null ? ownThread : given.apply("kv-disk");
+    Function<String, Executor> simulatedThreads = settings.machine().threads();
+    thread = simulatedThreads == null ? ownThread : simulatedThreads.apply("kv-disk");
   }
 
   /** Starting as an empty node would hide the data of the earlier format, and then delete it. */

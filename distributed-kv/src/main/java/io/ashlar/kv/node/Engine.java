@@ -103,9 +103,17 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
 
   // The following are confined to the event loop.
   private boolean isTicking;
-  private @Nullable String fork;
 
-  /** Connected nodes that are not members here, and have the metadata of another side of a fork. */
+  /**
+   * The error message once this process has found a fork, otherwise null. The metadata has
+   * <i>forked</i> if two topologies of one cluster exist, and neither descends from the other.
+   */
+  private @Nullable String forkMessage;
+
+  /**
+   * The connected nodes that are not members of this topology, and whose own topology is a fork of
+   * it. Their messages are ignored.
+   */
   private final Set<String> forkedNonMembers = new HashSet<>();
 
   /** The entry of this node in the topology from which it was just removed, or null. */
@@ -186,7 +194,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     try {
       executor.execute(() -> turn(task));
     } catch (RejectedExecutionException e) {
-      closed(); // A given transport was closed before its user.
+      closed(); // The application has closed its transport before closing this engine.
     }
   }
 
@@ -349,16 +357,18 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   }
 
   /**
-   * Passes a newer topology on to all peers first, so they know it before any message that uses it.
+   * Adopts a topology if it is newer. A node first passes it on to all peers, so that they know it
+   * before they receive any message that depends on it.
    */
   @Override
   public void adopt(Topology next) {
     Topology last = topology;
-    // Nodes in memory have no operator to choose a side, so they follow the newer one.
+    // After a fork, a cluster with directories stops until an operator chooses a side. Nodes that
+    // keep their data only in memory follow the newer topology instead.
     if (next.isForkOf(last) && (server == null || last.hasDirectories())) {
       stopAtFork();
     }
-    if (fork != null) {
+    if (forkMessage != null) {
       return;
     }
     boolean isSameCluster = !last.exists() || last.clusterId() == next.clusterId();
@@ -378,7 +388,8 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
       links.all().forEach(neighbor -> sendTopology(neighbor, encoded));
     }
     links.setEpoch(next.epoch());
-    // First, because the heartbeat that reports this topology must also report its handover.
+    // The coordinator adopts the topology before the server does, because the server's heartbeat
+    // for this topology must already report any handover of proposals.
     coordinator.adopt(next);
     if (server != null) {
       connectMembers(last, next);
@@ -387,23 +398,26 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
     }
   }
 
-  /** The other side may use our bucket ids for other buckets, so no data may be exchanged. */
+  /**
+   * Fails all calls and stops exchanging data, because the other side of the fork may use the same
+   * bucket ids for different buckets.
+   */
   private void stopAtFork() {
     String reason =
         "has found that the cluster's metadata was rolled back, by a restored directory or a recovery: "
             + (server == null
                 ? "create a new client"
                 : "see \"The metadata has forked\" in operations.md");
-    fork = settings.name() + " " + reason;
+    forkMessage = settings.name() + " " + reason;
     if (server != null) {
       server.fence(reason);
     }
-    failAll(fork);
+    failAll(forkMessage);
   }
 
-  /** Returns why no call can succeed, if that is so. */
+  /** Returns the reason why no call can succeed, or an empty result if calls can proceed. */
   private Optional<String> conflict() {
-    return fork != null ? Optional.of(fork) : peers.conflict();
+    return forkMessage != null ? Optional.of(forkMessage) : peers.conflict();
   }
 
   private void advertise() {
@@ -504,7 +518,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Se
   @Override
   public void received(Neighbor from, Lane lane, long epoch, ByteInput batch) {
     beginTurn();
-    if ((fork != null && lane != Lane.CONTROL) || forkedNonMembers.contains(from.name)) {
+    if ((forkMessage != null && lane != Lane.CONTROL) || forkedNonMembers.contains(from.name)) {
       return;
     }
     if (lane == Lane.COORDINATOR) {

@@ -69,7 +69,10 @@ public final class KvRuntime {
   /** How long the running nodes need to connect to a node that has just started. */
   private static final long LISTEN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** How much longer than the timeout a thread waits for the {@link #close} of another one. */
+  /**
+   * How long, in addition to the call timeout, {@link #close} waits for another thread that is
+   * already closing this runtime.
+   */
   private static final long MAX_STOP_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   public final KvSettings settings;
@@ -80,9 +83,16 @@ public final class KvRuntime {
   private final long timeoutNanos;
   private final long startNanos;
   private final long startupEndNanos;
+
+  /** When {@link #pollMembers} first found a reachable member, or 0 if it has not found one yet. */
   private volatile long firstHeardNanos;
+
   private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /** Completes after the drain, just before the parts of this runtime are closed. */
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  /** Completes after all parts of this runtime have been closed. */
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
   /** Starts a node or a client, and leaves nothing open if that fails. */
@@ -153,8 +163,11 @@ public final class KvRuntime {
   // Calls on buckets
 
   /** Returns how long a call that begins now may take. */
-  private long timeLeftNanos(long now, long usual) {
-    long limit = engine.coordinator.isStarting() ? Math.max(usual, startupEndNanos - now) : usual;
+  private long timeLeftNanos(long now, long usualTimeoutNanos) {
+    long limit =
+        engine.coordinator.isStarting()
+            ? Math.max(usualTimeoutNanos, startupEndNanos - now)
+            : usualTimeoutNanos;
     Deadline deadline = Deadline.current();
     return deadline == null ? limit : Math.min(limit, deadline.leftNanos());
   }
@@ -328,7 +341,10 @@ public final class KvRuntime {
     }
   }
 
-  /** No replica is at fault here. A write may have been sent before the event loop was blocked. */
+  /**
+   * Returns the exception for a call that the event loop has not completed in time. A write has an
+   * unknown outcome, because it may have been sent before the event loop was blocked.
+   */
   private RuntimeException timedOut(OperationKind kind) {
     requireOpen();
     String message = "the event loop of " + settings.name() + " is blocked; the log has its stack";
@@ -506,8 +522,8 @@ public final class KvRuntime {
   }
 
   /**
-   * Rejects new calls, {@linkplain PlannedStop drains}, and then stops everything. An event loop
-   * cannot wait for that, so another thread finishes it there. Idempotent.
+   * Rejects new calls, {@linkplain PlannedStop drains}, and then stops everything. If the caller is
+   * an event loop, which must not block, another thread finishes the work. Idempotent.
    */
   public void close() {
     if (isClosed.compareAndSet(false, true)) {

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The resources that a node takes from its machine, apart from the network and the clocks. A
  * simulation replaces them.
  *
- * @param threads returns the thread for a purpose; null for threads of the node's own
- * @param bootId identifies the time since the machine was started; empty if unknown
+ * @param threads returns the executor for a named purpose; null if the node creates its own threads
+ * @param bootId returns an id that changes whenever the machine boots, or an empty string if it is
+ *     unknown
  * @param stores opens the store of a directory
  * @param usableBytes returns the free space of a directory's disk
  * @param groupOptions changes the options of the metadata group
@@ -50,7 +51,7 @@ public record Machine(
   /** The machine on which this process runs. */
   public static final Machine LOCAL =
       new Machine(
-          null,
+          /* threads= */ null,
           Machine::readBootId,
           (path, options) -> LsmStore.open(path, options.build()),
           Machine::readUsableBytes,

@@ -155,7 +155,7 @@ public final class Server implements Controller.Environment {
   }
 
   Topology storedTopology() {
-    return disk == null ? Topology.NONE : disk.stored;
+    return disk == null ? Topology.NONE : disk.storedTopology;
   }
 
   Handshake handshake() {
@@ -355,6 +355,7 @@ public final class Server implements Controller.Environment {
         progress());
   }
 
+  /** Sends a heartbeat to all neighbors, and updates the state of this node from it. */
   private void announce() {
     Heartbeat heartbeat = heartbeat();
     lastHeartbeat = heartbeat;

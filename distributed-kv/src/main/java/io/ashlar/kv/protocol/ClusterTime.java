@@ -14,7 +14,8 @@ package io.ashlar.kv.protocol;
 public record ClusterTime(
     long earliestMillis, long latestMillis, boolean hasMajority, boolean isOwnClockWrong) {
   /** The time of a node that has not compared any clocks yet. */
-  public static final ClusterTime UNKNOWN = new ClusterTime(Long.MIN_VALUE, 0, false, false);
+  public static final ClusterTime UNKNOWN =
+      new ClusterTime(Long.MIN_VALUE, 0, /* hasMajority= */ false, /* isOwnClockWrong= */ false);
 
   /** Returns the time up to which values may be removed for good. Without a majority, none may. */
   public long confirmedMillis() {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param nanos its monotonic ticker
  * @param run a random number that identifies this start of its process
  * @param address its configured address
- * @param version of its topology; 0 if it has none
- * @param generation of the metadata group in which it takes part, or {@link #NO_GENERATION}
+ * @param version the version of its topology; 0 if it has none
+ * @param generation the generation of the metadata group in which it takes part, or {@link
+ *     #NO_GENERATION}
  * @param leads whether it leads the metadata group
  * @param votes whether the group counts its vote
  * @param health whether it can serve requests

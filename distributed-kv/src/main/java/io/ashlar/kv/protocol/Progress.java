@@ -3,8 +3,9 @@ package io.ashlar.kv.protocol;
 /**
  * A node's progress in copying the data that a topology assigns to it.
  *
- * @param incarnation of the node in that topology; 0 if it was not registered
- * @param layout of that topology
+ * @param incarnation the node's incarnation in that topology; 0 if the node was not registered
+ * @param layout the layout of that topology, which is the epoch in which partitions last began or
+ *     ceased to move
  * @param toCatchUp the shards that the node must catch up on before it serves
  * @param toCopy the shards that it must copy before a move can end
  * @param diverged the shards that differ from another replica in a way that cannot be repaired
@@ -22,7 +23,11 @@ public record Progress(
     long bytes) {
   public static final Progress NONE = new Progress(0, 0, 0, 0, 0, 0, 0);
 
-  /** Adds the progress of the node's other replica, which may follow another topology. */
+  /**
+   * Returns the sum of the progress of a node's memory store and disk store. If the two have
+   * adopted different layouts or incarnations, the sum has the incarnation 0, so that the
+   * controller does not act on it.
+   */
   public Progress plus(Progress other) {
     return new Progress(
         incarnation == other.incarnation && layout == other.layout ? incarnation : 0,

@@ -1,6 +1,9 @@
 package io.ashlar.kv.protocol;
 
-/** Why a replica has rejected a request. The order of the constants is part of the format. */
+/**
+ * Why a replica has rejected a request. The first argument of each constant is {@link
+ * #isTransient}. The order of the constants is part of the format.
+ */
 public enum Rejection {
   OTHER_EPOCH(true, "has another version of the partition table"),
 

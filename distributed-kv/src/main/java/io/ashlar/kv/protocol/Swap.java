@@ -24,7 +24,13 @@ public record Swap(
     @Nullable Cell next,
     boolean keepsExpiry,
     long deadlineNanos) {
-  public static final Swap READ = new Swap(0, null, null, false, 0);
+  public static final Swap READ =
+      new Swap(
+          /* retries= */ 0,
+          /* expected= */ null,
+          /* next= */ null,
+          /* keepsExpiry= */ false,
+          /* deadlineNanos= */ 0);
 
   /**
    * Identifies a value and the version of its type, or the lack of a value. The hash is a

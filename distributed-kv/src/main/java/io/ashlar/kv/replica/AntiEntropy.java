@@ -41,7 +41,10 @@ import org.slf4j.LoggerFactory;
  */
 final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+  /** The ticks between two comparisons. There is one tick per heartbeat, and four per second. */
   private static final int TICKS_PER_ROUND = 4;
+
   private static final int MAX_PULLS = 4;
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -96,8 +99,11 @@ final class AntiEntropy {
     return local.settings.repairBytesPerSecond() / TICKS_PER_ROUND;
   }
 
-  void adopt(boolean restarts) {
-    if (restarts) {
+  /**
+   * Discards all pulls and compares again, if the layout or this node's incarnation has changed.
+   */
+  void adopt(boolean mustRestart) {
+    if (mustRestart) {
       exchanges.clear();
       queue.clear();
       throttled.clear();
@@ -327,8 +333,8 @@ final class AntiEntropy {
   }
 
   /**
-   * Raises the alarm. The floor stays where it is, because a higher one would spread the
-   * difference.
+   * Logs and counts a difference that a pull could not repair. The purge floor is not raised,
+   * because a higher floor would spread the difference to other replicas.
    */
   private void onDiverged(ShardPull pull) {
     if (!pull.source.isDiverged) {

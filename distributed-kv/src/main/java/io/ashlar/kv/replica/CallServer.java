@@ -36,9 +36,9 @@ final class CallServer {
   private static final int MAX_SIBLING_BYTES = 1 << 24;
 
   /**
-   * How far an untrusted counter may be ahead of its shard. A genuine one is ahead by the writes of
-   * at most a second. At this step size, exhausting the counters of one shard takes 2^38 forged
-   * requests.
+   * How far an untrusted counter may exceed the greatest counter of its shard. A genuine counter is
+   * ahead by at most one second's worth of writes. With this limit, an attacker needs 2^38 forged
+   * requests to exhaust the counters of one shard.
    */
   private static final long MAX_COUNTER_LEAD = 1 << 24;
 
@@ -183,8 +183,9 @@ final class CallServer {
   /**
    * Merges a cell.
    *
-   * @param watermark higher if the cell exists elsewhere or has passed a probe, so that rejecting
-   *     it would only make the replicas differ
+   * @param watermark how full the store may become. The limit is higher for a cell that exists
+   *     elsewhere or has passed a probe, because rejecting such a cell would only make the replicas
+   *     differ
    */
   private void store(HeldShard held, byte[] key, Cell cell, Watermark watermark) {
     if (cell.hasSiblings() != (held.bucket.model() == Model.SIBLINGS)
@@ -300,9 +301,12 @@ final class CallServer {
   }
 
   /**
-   * Returns whether a new cell brings along an older sibling that is sealed here. The other
-   * replicas may have synced already, and their floors would then declare it deleted. If one of
-   * them has the sibling, anti-entropy delivers it, and the coordinator's next attempt succeeds.
+   * Returns whether a merge would add a sibling whose counter this shard has already sealed.
+   *
+   * <p>Such a write must be rejected. The other replicas may already have finished pulling the
+   * writes up to the seal, and their purge floors would then declare the sibling deleted. If one of
+   * them does have the sibling, anti-entropy delivers it here, and the coordinator's next attempt
+   * succeeds.
    */
   private static boolean addsSealedSibling(Shard shard, @Nullable Cell stored, Cell merged) {
     if (!merged.hasSiblings() || shard.sealed() == shard.purged()) {

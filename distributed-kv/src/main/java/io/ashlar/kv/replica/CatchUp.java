@@ -37,9 +37,16 @@ final class CatchUp {
   private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LocalShards local;
+
+  /** The shards that this node already holds, and must bring up to date before it serves. */
   private final Set<HeldShard> toCatchUp = new LinkedHashSet<>();
+
+  /** The shards that are moving to this node, and have not been copied completely yet. */
   private final Set<HeldShard> toCopy = new LinkedHashSet<>();
+
+  /** When each member last responded to anti-entropy, by member id. */
   private final Map<Integer, Long> heardNanos = new HashMap<>();
+
   private long beginNanos;
   private long bytes;
   private int divergedShards;

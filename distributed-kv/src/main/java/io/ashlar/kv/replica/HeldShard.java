@@ -13,10 +13,10 @@ final class HeldShard {
   static final class Source {
     final int member;
 
-    /** Its last report in the current epoch. */
+    /** The source's last report in the current epoch, or null if there is none. */
     @Nullable Report last;
 
-    /** Its last report, if that differed from this shard and no pull has begun since. */
+    /** The source's last report if it calls for a pull that has not begun yet, otherwise null. */
     @Nullable Report due;
 
     /** The source's sealed counter before the last complete pull in the current epoch. */
@@ -66,7 +66,7 @@ final class HeldShard {
 
   private int lastSource;
 
-  /** The counter to seal next, and since when all replicas have been beyond it. */
+  /** The counter to seal next. All replicas had reached it at {@link #sealCandidateNanos}. */
   long sealCandidate;
 
   long sealCandidateNanos;

@@ -44,7 +44,8 @@ final class LocalShards {
   private Map<Integer, @Nullable HeldShard[]> buckets = new HashMap<>();
 
   /**
-   * The bucket of the last lookup, which is usually that of the next one. No bucket has the id 0.
+   * The id of the bucket in the last lookup, or 0 if there was none. Its shards are cached, because
+   * the next lookup is usually for the same bucket.
    */
   private int lastBucket;
 
@@ -67,11 +68,13 @@ final class LocalShards {
     Member registration = member != null && member.run() == settings.run() ? member : null;
     long previousIncarnation = incarnation();
     registered = registration;
-    boolean restarts = next.layout() != topology.layout() || incarnation() != previousIncarnation;
+    boolean mustRestart =
+        next.layout() != topology.layout() || incarnation() != previousIncarnation;
     self = member == null ? 0 : member.id();
     if (next.layout() != topology.layout() && !all.isEmpty()) {
-      // A copy starts again in each layout. This node may have missed the end of an earlier move,
-      // and its leftovers could contain writes that the current replicas have sealed without.
+      // Delete the shards that are still being copied, so that each copy starts again in the new
+      // layout. This node may have missed the end of an earlier move. What it copied then could
+      // contain writes that the current replicas lack, although they have sealed those counters.
       retain(
           all.stream()
               .filter(held -> isCurrentIn(next, held))
@@ -80,7 +83,7 @@ final class LocalShards {
     }
     topology = next;
 
-    Map<Integer, @Nullable HeldShard[]> earlier = restarts ? Map.of() : buckets;
+    Map<Integer, @Nullable HeldShard[]> earlier = mustRestart ? Map.of() : buckets;
     buckets = new HashMap<>();
     lastBucket = 0;
     lastShards = null;
@@ -97,10 +100,10 @@ final class LocalShards {
         }
       }
     }
-    if (restarts || !buckets.keySet().containsAll(earlier.keySet())) {
+    if (mustRestart || !buckets.keySet().containsAll(earlier.keySet())) {
       retain(all.stream().map(held -> held.shard).collect(Collectors.toSet()));
     }
-    return restarts;
+    return mustRestart;
   }
 
   private boolean isCurrentIn(Topology next, HeldShard held) {

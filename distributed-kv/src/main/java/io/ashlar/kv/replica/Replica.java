@@ -38,7 +38,7 @@ public final class Replica {
   private final RepairServer repairs;
   private final CatchUp catchUp;
   private final AntiEntropy antiEntropy;
-  private final TombstonePurger purge;
+  private final TombstonePurger purger;
   private final Message[] messages =
       Stream.generate(Message::new).limit(PREFETCH_GROUP_SIZE).toArray(Message[]::new);
   private final CellTable[] tables = new CellTable[PREFETCH_GROUP_SIZE];
@@ -58,19 +58,19 @@ public final class Replica {
     this.calls = new CallServer(local, outbox);
     this.repairs = new RepairServer(local, outbox);
     this.catchUp = new CatchUp(local);
-    this.purge = new TombstonePurger(local);
+    this.purger = new TombstonePurger(local);
     this.antiEntropy = new AntiEntropy(local, outbox, catchUp);
   }
 
   /** Continues with a newer topology. */
   public void adopt(Topology topology) {
     boolean hasNewEpoch = topology.epoch() != local.topology.epoch();
-    boolean restarts = local.adopt(topology);
-    if (restarts) {
+    boolean mustRestart = local.adopt(topology);
+    if (mustRestart) {
       catchUp.begin();
     }
-    purge.adopt(hasNewEpoch);
-    antiEntropy.adopt(restarts);
+    purger.adopt(hasNewEpoch);
+    antiEntropy.adopt(mustRestart);
   }
 
   /** Handles a batch of messages that a peer has sent in an epoch. */
@@ -164,7 +164,7 @@ public final class Replica {
     if (canWrite) {
       tryRun(antiEntropy::tick);
       catchUp.review();
-      purge.tick();
+      purger.tick();
     }
   }
 
@@ -172,7 +172,7 @@ public final class Replica {
    * Frees the space in about this many leaves, and returns whether more can be freed immediately.
    */
   public boolean sweep(int maxLeaves) {
-    return canWrite && tryRun(() -> purge.sweep(maxLeaves)) && purge.isSweeping();
+    return canWrite && tryRun(() -> purger.sweep(maxLeaves)) && purger.isSweeping();
   }
 
   private boolean tryRun(Runnable work) {

@@ -57,9 +57,10 @@ final class ShardPull {
   private final LocalShards local;
   private final Shard shard;
 
-  /** The leaves that differ, and the subset that the last request covered. */
+  /** The leaves of the Merkle tree that differ, and have not been compared completely yet. */
   private final BitSet leaves = new BitSet();
 
+  /** The subset of {@link #leaves} that the last {@code DIFF} request covered. */
   private final BitSet requested = new BitSet();
 
   /** All entries up to this key have been compared. */
@@ -134,14 +135,14 @@ final class ShardPull {
     listed.clear();
     BitSet tagsOnly = new BitSet();
     ByteOutput hashes = new ByteOutput(256);
-    long left = shard.leavesOf(MAX_LISTED_BYTES);
+    long leavesLeft = shard.leavesOf(MAX_LISTED_BYTES);
     for (int leaf = leaves.nextSetBit(0);
-        leaf >= 0 && left > 0;
+        leaf >= 0 && leavesLeft > 0;
         leaf = leaves.nextSetBit(leaf + 1)) {
       requested.set(leaf);
       tagsOnly.set(leaf, isStoreFull);
       // The leaf in which the last page has ended may have nothing more to list.
-      left -= shard.tree.leaf(leaf) == 0 || leaf == KeyLayout.leaf(after) ? 0 : 1;
+      leavesLeft -= shard.tree.leaf(leaf) == 0 || leaf == KeyLayout.leaf(after) ? 0 : 1;
     }
     shard.scan(
         requested,

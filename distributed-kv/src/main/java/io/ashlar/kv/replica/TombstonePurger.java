@@ -37,10 +37,13 @@ final class TombstonePurger {
 
   private final Set<Integer> serving = new HashSet<>();
 
-  /** The position of the sweep, and how many shards it has yet to visit in this tick. */
-  private int position;
+  /** The index of the shard that is being swept. */
+  private int shardIndex;
 
-  private int leaf;
+  /** The leaf of that shard's Merkle tree at which the sweep continues. */
+  private int nextLeaf;
+
+  /** How many shards the sweep has yet to visit in this tick. */
   private int shardsLeft;
 
   /** How many more entries the sweep may read in this tick without freeing them. */
@@ -114,12 +117,12 @@ final class TombstonePurger {
   void sweep(int maxLeaves) {
     long now = local.settings.time().get().confirmedMillis();
     for (int swept = 0; swept < maxLeaves && isSweeping(); ) {
-      position %= local.all.size();
-      Shard shard = local.all.get(position).shard;
-      BitSet next = shard.nextToSweep(leaf, now);
-      leaf = next.length();
+      shardIndex %= local.all.size();
+      Shard shard = local.all.get(shardIndex).shard;
+      BitSet next = shard.nextToSweep(nextLeaf, now);
+      nextLeaf = next.length();
       if (next.isEmpty()) {
-        position++;
+        shardIndex++;
         shardsLeft--;
       } else {
         allowance -= shard.sweep(next, now);

@@ -30,7 +30,7 @@ public final class DiskSpace {
   /** No value may take this space, which is left to tombstones and metadata. */
   private static final long MIN_FREE_BYTES = 2L * MIB;
 
-  /** The least distance between the first watermark and the space for compactions. */
+  /** The minimum free space that new values must leave in addition to the space for compactions. */
   private static final long MIN_MARGIN_BYTES = 4L * MIB;
 
   private static final long RESERVE_BYTES = 8L * MIB;

@@ -50,6 +50,7 @@ public final class DiskStore implements ShardStore {
   /** The memory of a larger batch is not kept for the next one. */
   private static final int MAX_REUSED_BYTES = 1 << 20;
 
+  /** The deleted shards of a bucket get a compaction of their own only from this size on. */
   private static final int MIN_COMPACTED_BYTES = 1 << 22;
 
   /** The disk is measured again after this many bytes, and at each heartbeat. */
@@ -62,6 +63,8 @@ public final class DiskStore implements ShardStore {
   private static final int GARBAGE_RATIO = 32;
 
   private static final int MIN_GARBAGE_BYTES = 1 << 16;
+
+  /** Marks a removed key in {@link #uncommitted}. A real cell is never empty. */
   private static final byte[] REMOVED = {};
 
   private final LsmStore store;

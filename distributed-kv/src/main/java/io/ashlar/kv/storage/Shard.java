@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of one bucket on one node: its cells, its tree, and three counters with {@code
- * purged <= sealed <= high}. Confined to the thread of its replica.
+ * One partition of one bucket on one node: its cells, its Merkle tree, and the three counters
+ * {@link #purged}, {@link #sealed} and {@link #high}, with {@code purged <= sealed <= high}.
+ * Confined to the thread of its replica.
  */
 public abstract class Shard {
   /** Bounds one sweep, because calls wait while it runs. */
@@ -162,12 +163,12 @@ public abstract class Shard {
 
   /** Records a counter that another replica has seen. */
   public final void observeCounter(long counter) {
-    raise(counter, 0, 0);
+    raise(counter, /* newSealed= */ 0, /* newPurged= */ 0);
   }
 
   /** Rejects writes up to a counter from now on. */
   public final void sealUpTo(long counter) {
-    raise(0, counter, 0);
+    raise(/* newHigh= */ 0, counter, /* newPurged= */ 0);
   }
 
   /**
@@ -176,9 +177,10 @@ public abstract class Shard {
    * write, unless that write was a deletion or has expired.
    */
   public final void raisePurgeFloor(long floor) {
-    raise(0, 0, floor);
+    raise(/* newHigh= */ 0, /* newSealed= */ 0, floor);
   }
 
+  /** Raises the three counters to at least the given values. No counter ever decreases. */
   private void raise(long newHigh, long newSealed, long newPurged) {
     if (newHigh > high || newSealed > sealed || newPurged > purged) {
       purged = Math.max(purged, newPurged);

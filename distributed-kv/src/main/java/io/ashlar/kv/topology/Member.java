@@ -5,9 +5,9 @@ import io.ashlar.kv.placement.Host;
 /**
  * A node as the cluster knows it.
  *
- * @param id never used again for another node
- * @param run identifies the start of its process that was registered last
- * @param incarnation the epoch of that registration; 0 before the first one
+ * @param id the member's id, which is never reused for another node
+ * @param run the random id of the node's most recently registered start
+ * @param incarnation the epoch in which that start was registered; 0 before the first registration
  * @param served the last incarnation that was allowed to serve. Data from before it is incomplete
  */
 public record Member(

@@ -52,8 +52,9 @@ public sealed interface Request {
   /**
    * Creates a bucket, or adds a version of its value's type.
    *
-   * @param storage null for that of the existing bucket, or the default
-   * @param replicas 0 for those of the existing bucket, or the default
+   * @param storage the storage mode, or null to accept the existing bucket's mode or the default
+   * @param replicas the replication factor, or 0 to accept the existing bucket's factor or the
+   *     default
    */
   record Define(
       String name,
@@ -122,7 +123,7 @@ public sealed interface Request {
   /**
    * Adds a member, removes one, or both.
    *
-   * @param address of the member that joins; otherwise empty
+   * @param address the address of the member that joins, or an empty string if none joins
    */
   record Change(@Nullable Host joins, String address, @Nullable String leaves) implements Request {
     @Override

@@ -64,7 +64,12 @@ public record Topology(
   /** The greatest number of voters in the metadata group. */
   public static final int MAX_VOTERS = 5;
 
+  /**
+   * The low bits of a linearizable write's counter number the writes within one epoch. The bits
+   * above them count the epochs.
+   */
   private static final int SEQUENCE_BITS = 36;
+
   private static final int FIRST_EPOCH_BITS = 24;
 
   private static final int FORMAT = 2;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Not thread-safe.
  */
 public final class TopologyBuilder {
-  /** The limit of the metadata group's connections. */
+  /** The maximum number of members, which the connections of the metadata group impose. */
   public static final int MAX_MEMBERS = 99;
 
   public static final int MAX_REPLICAS = 16;
@@ -96,7 +96,8 @@ public final class TopologyBuilder {
   }
 
   /**
-   * Returns the same topology for a group that replaces a lost one. Any committed change beats it.
+   * Returns the same topology for a new metadata group that replaces a lost one. The version does
+   * not change, so any change that the old group has committed meanwhile counts as newer.
    */
   public static Topology nextGeneration(Topology last) {
     List<String> founders =
@@ -229,8 +230,9 @@ public final class TopologyBuilder {
   }
 
   private BucketDefinition create(Request.Define request) {
-    BucketStorage usual = base.hasDirectories() ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
-    BucketStorage storage = Objects.requireNonNullElse(request.storage(), usual);
+    BucketStorage defaultStorage =
+        base.hasDirectories() ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
+    BucketStorage storage = Objects.requireNonNullElse(request.storage(), defaultStorage);
     if (buckets.size() >= MAX_BUCKETS) {
       throw new KvException(
           "the bucket %s cannot be created, because the cluster has %d buckets already: drop one, or share a bucket by making the tenant part of the key"
@@ -242,10 +244,10 @@ public final class TopologyBuilder {
               + " of the bucket "
               + request.name()
               + " needs nodes with a directory");
-    } else if (request.replicas() > Math.min(MAX_REPLICAS, holders())) {
+    } else if (request.replicas() > Math.min(MAX_REPLICAS, holderCount())) {
       throw new KvException(
           "replicas=%d of the bucket %s, but there are %d nodes"
-              .formatted(request.replicas(), request.name(), holders()));
+              .formatted(request.replicas(), request.name(), holderCount()));
     }
     int replicas = request.replicas() == 0 ? DEFAULT_REPLICAS : request.replicas();
     tables.computeIfAbsent(replicas, this::newTable);
@@ -269,7 +271,7 @@ public final class TopologyBuilder {
       put(leaver.with(Member.Role.LEAVING));
     }
     if (isChanged) {
-      if (holders() == 0) {
+      if (holderCount() == 0) {
         throw new KvException(request.leaves() + " is the last node, and cannot leave");
       }
       // A move in progress is redirected. It has changed no current replica yet.
@@ -308,8 +310,9 @@ public final class TopologyBuilder {
   }
 
   /**
-   * A cancelled joiner must not become a current replica of new buckets, because it may never
-   * start.
+   * Returns the role that a leaving member gets back when it is joined again. A member that had
+   * never finished joining becomes a joiner again. It may never start, so it must not become a
+   * current replica of new buckets.
    */
   private Member.Role roleBeforeLeaving(Member member) {
     boolean wasActive =
@@ -329,23 +332,24 @@ public final class TopologyBuilder {
   }
 
   /** Returns how many members can hold replicas after the move. */
-  private int holders() {
+  private int holderCount() {
     return (int) stayingHosts().stream().filter(host -> host.weight() > 0).count();
   }
 
   /**
-   * A joining member is only a target, because a current replica that never starts could not leave.
+   * Returns the partition table for a new replication factor. A joining member appears in it only
+   * as a target replica, because a current replica that never starts could not be removed.
    */
   private List<ReplicaSet> newTable(int replicas) {
     List<Host> active = holdersWith(role -> role == Member.Role.ACTIVE);
-    int wanted = Math.min(replicas, holders());
+    int wanted = Math.min(replicas, holderCount());
     List<Host> hosts =
         active.size() >= wanted ? active : holdersWith(role -> role != Member.Role.JOINING);
     List<ReplicaSet> table =
         rowsOf(PartitionTable.of(hosts, base.partitions(), Math.min(wanted, hosts.size()))).stream()
             .map(row -> new ReplicaSet(row, row))
             .toList();
-    if (active.size() == holders()) {
+    if (active.size() == holderCount()) {
       return table;
     }
     hasNewLayout = true;
@@ -361,18 +365,18 @@ public final class TopologyBuilder {
 
   private List<List<Integer>> newRows(int replicas) {
     return rowsOf(
-        PartitionTable.of(stayingHosts(), base.partitions(), Math.min(replicas, holders())));
+        PartitionTable.of(stayingHosts(), base.partitions(), Math.min(replicas, holderCount())));
   }
 
   private List<ReplicaSet> retarget(int replicas, List<ReplicaSet> table) {
     int currentReplicas = table.get(0).current().size();
-    if (holders() < currentReplicas) {
+    if (holderCount() < currentReplicas) {
       throw new KvException(
           "buckets with %d replicas need %d nodes, and %d would remain: add a node first, or replace this one"
-              .formatted(currentReplicas, currentReplicas, holders()));
+              .formatted(currentReplicas, currentReplicas, holderCount()));
     }
     List<List<Integer>> targets =
-        currentReplicas < Math.min(replicas, holders())
+        currentReplicas < Math.min(replicas, holderCount())
             ? newRows(replicas)
             : adaptedRows(table, currentReplicas);
     return IntStream.range(0, table.size())

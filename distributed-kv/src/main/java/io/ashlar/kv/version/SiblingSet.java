@@ -100,12 +100,18 @@ public final class SiblingSet {
     return merged;
   }
 
-  /** A forged cell can give a dot a second value, and all replicas must then keep the same one. */
+  /**
+   * Chooses between two values with the same dot, in the same way on all replicas. Only a forged
+   * cell can give a dot a second value.
+   */
   private static byte[] greater(byte[] one, byte[] other) {
     return Arrays.compareUnsigned(one, other) >= 0 ? one : other;
   }
 
-  /** Returns whether this set has a value up to a counter that another set lacks. */
+  /**
+   * Returns whether this set has a value that {@code other} lacks, and whose counter is at most
+   * {@code counter}.
+   */
   public boolean addsValueUpTo(long counter, SiblingSet other) {
     return values.keySet().stream()
         .anyMatch(dot -> dot.counter <= counter && !other.values.containsKey(dot));

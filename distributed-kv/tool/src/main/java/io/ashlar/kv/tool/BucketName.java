@@ -6,7 +6,7 @@ import io.ashlar.kv.KvClient;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options by which a command chooses a bucket of strings. */
+/** The command-line options that select a bucket of strings. */
 final class BucketName {
   @Option(
       names = "--bucket",

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options by which a command reaches a cluster. */
+/** The command-line options for connecting to a cluster. */
 final class ClientOptions {
   @Option(
       names = "--members",

@@ -31,9 +31,9 @@ import picocli.CommandLine.ParseResult;
     scope = CommandLine.ScopeType.INHERIT,
     description = "Runs, uses and administers a replicated key-value store.")
 public final class KvTool {
-  private static final String IF_VALUE = "Only if the key has this value.";
-  private static final String PLAN = "Prints what would move, and changes nothing.";
-  private static final String MEMBER = "NAME=HOST:PORT";
+  private static final String IF_VALUE_HELP = "Only if the key has this value.";
+  private static final String PLAN_HELP = "Prints what would move, and changes nothing.";
+  private static final String MEMBER_LABEL = "NAME=HOST:PORT";
 
   private final PrintWriter out;
 
@@ -82,7 +82,10 @@ public final class KvTool {
     return line.execute(arguments);
   }
 
-  /** Executes a command, which succeeds only if it has run and its output is complete. */
+  /**
+   * Executes a command. Fails if its output could not be written, or if {@code --help} or {@code
+   * --version} is mixed with other arguments, which would skip the command and still exit with 0.
+   */
   private static int execute(ParseResult parsed) {
     List<CommandLine> commands = parsed.asCommandLineList();
     CommandLine command = commands.get(commands.size() - 1);
@@ -134,7 +137,7 @@ public final class KvTool {
       @Mixin BucketName bucket,
       @Option(names = "--if-absent", description = "Only if the key has no value.")
           boolean ifAbsent,
-      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE)
+      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE_HELP)
           Optional<String> expected,
       @Parameters(paramLabel = "KEY") String key,
       @Parameters(paramLabel = "VALUE") String value) {
@@ -160,7 +163,7 @@ public final class KvTool {
   int delete(
       @Mixin ClientOptions cluster,
       @Mixin BucketName bucket,
-      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE)
+      @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE_HELP)
           Optional<String> expected,
       @Parameters(paramLabel = "KEY") String key) {
     bucket.isConditional |= expected.isPresent();
@@ -200,8 +203,9 @@ public final class KvTool {
   }
 
   /**
-   * Returns whether a bucket exists. Opening a bucket with a mistyped name would create it. Nodes
-   * that are cut off from the leader may have missed the bucket's creation.
+   * Returns whether a bucket exists. Commands check this first, because opening a bucket with a
+   * mistyped name would create it. Throws if the bucket is not listed and no leader is reachable,
+   * because nodes that are cut off from the leader may have missed its creation.
    */
   private static boolean exists(KvClient client, String bucket) {
     ClusterStatus status = client.status();
@@ -227,7 +231,7 @@ public final class KvTool {
   @Command(description = "Adds a node, and waits until its partitions have moved.")
   void join(
       @Mixin ClientOptions cluster,
-      @Option(names = "--plan", description = PLAN) boolean isPlan,
+      @Option(names = "--plan", description = PLAN_HELP) boolean isPlan,
       @Option(
               names = "--replace",
               paramLabel = "NAME",
@@ -240,7 +244,7 @@ public final class KvTool {
               defaultValue = "1",
               description = "Its share of the data. Default: 1.")
           double weight,
-      @Parameters(paramLabel = MEMBER) String member) {
+      @Parameters(paramLabel = MEMBER_LABEL) String member) {
     ClusterChange change =
         replaced
             .map(name -> ClusterChange.replace(name, member))
@@ -251,7 +255,7 @@ public final class KvTool {
   @Command(description = "Removes a node, and waits until its partitions have moved.")
   void leave(
       @Mixin ClientOptions cluster,
-      @Option(names = "--plan", description = PLAN) boolean isPlan,
+      @Option(names = "--plan", description = PLAN_HELP) boolean isPlan,
       @Parameters(paramLabel = "NAME") String name) {
     change(cluster, ClusterChange.leave(name), isPlan);
   }

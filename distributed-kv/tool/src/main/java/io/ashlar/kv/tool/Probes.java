@@ -42,7 +42,8 @@ final class Probes implements AutoCloseable {
         exchange -> {
           switch (exchange.getRequestURI().getPath()) {
             case "/metrics" -> respond(exchange, 200, registry.scrape());
-            // A missing quorum is not a reason to restart a node, and would restart all of them.
+            // Losing the quorum does not fail this check, or the orchestrator would restart all
+            // nodes at once.
             case "/health" ->
                 respond(
                     exchange, node.state() == NodeState.FAILED ? 503 : 200, node.describe() + "\n");
