@@ -6,31 +6,31 @@ package io.ashlar.capacity;
  */
 public enum DataUnit {
   /** One byte, eight bits. */
-  BYTE("B", 1, false),
+  BYTE("B", 1, /* binary= */ false),
   /** 10^3 bytes. */
-  KILOBYTE("kB", 1e3, false),
+  KILOBYTE("kB", 1e3, /* binary= */ false),
   /** 10^6 bytes. */
-  MEGABYTE("MB", 1e6, false),
+  MEGABYTE("MB", 1e6, /* binary= */ false),
   /** 10^9 bytes. */
-  GIGABYTE("GB", 1e9, false),
+  GIGABYTE("GB", 1e9, /* binary= */ false),
   /** 10^12 bytes. */
-  TERABYTE("TB", 1e12, false),
+  TERABYTE("TB", 1e12, /* binary= */ false),
   /** 10^15 bytes. */
-  PETABYTE("PB", 1e15, false),
+  PETABYTE("PB", 1e15, /* binary= */ false),
   /** 10^18 bytes. */
-  EXABYTE("EB", 1e18, false),
+  EXABYTE("EB", 1e18, /* binary= */ false),
   /** 2^10 bytes. */
-  KIBIBYTE("KiB", 0x1p10, true),
+  KIBIBYTE("KiB", 0x1p10, /* binary= */ true),
   /** 2^20 bytes. */
-  MEBIBYTE("MiB", 0x1p20, true),
+  MEBIBYTE("MiB", 0x1p20, /* binary= */ true),
   /** 2^30 bytes. */
-  GIBIBYTE("GiB", 0x1p30, true),
+  GIBIBYTE("GiB", 0x1p30, /* binary= */ true),
   /** 2^40 bytes. */
-  TEBIBYTE("TiB", 0x1p40, true),
+  TEBIBYTE("TiB", 0x1p40, /* binary= */ true),
   /** 2^50 bytes. */
-  PEBIBYTE("PiB", 0x1p50, true),
+  PEBIBYTE("PiB", 0x1p50, /* binary= */ true),
   /** 2^60 bytes. */
-  EXBIBYTE("EiB", 0x1p60, true);
+  EXBIBYTE("EiB", 0x1p60, /* binary= */ true);
 
   private final String symbol;
   private final double bytes;

@@ -34,7 +34,9 @@ import java.util.function.DoubleUnaryOperator;
  * logarithm of the rank. A billion objects take about 70 terms.
  */
 public final class ZipfTraffic {
+  /** The number of most popular objects that are summed one by one instead of integrated. */
   private static final int EXACT_RANKS = 16;
+
   private static final double MAX_OBJECTS = 1e18;
   private static final double MAX_EXPONENT = 4;
   private static final int MAX_NEWTON_STEPS = 200;
@@ -60,10 +62,13 @@ public final class ZipfTraffic {
   private final double objects;
   private final double exponent;
 
-  /** Objects are in groups of similar rank: the size of each, and the share of one member. */
+  /** The number of objects in each group. A group consists of objects of similar rank. */
   private final double[] counts;
 
+  /** For each group, the fraction of all requests that goes to one of its objects. */
   private final double[] shares;
+
+  /** The sum of {@code 1 / rank^exponent} over all objects, which normalizes the shares. */
   private final double total;
 
   /**
@@ -200,7 +205,9 @@ public final class ZipfTraffic {
     if (Checks.notNegative("capacity", capacity) >= objects * (1 - FULL_CAPACITY_TOLERANCE)) {
       return Double.POSITIVE_INFINITY;
     }
-    // Newton's method. The occupancy is concave and below the time, so the steps only increase it.
+    // Newton's method. The occupancy (the expected number of cached objects) is a concave function
+    // of the time and never exceeds it. The first guess is therefore too low, and every step
+    // increases it.
     double time = capacity;
     for (int step = 0; step < MAX_NEWTON_STEPS; step++) {
       double occupancy = 0;

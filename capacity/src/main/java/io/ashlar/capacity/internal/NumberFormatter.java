@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes numbers for readers: five significant digits, thousands separated by commas, all digits of
- * a large integer. The same in every locale.
+ * Formats numbers for people to read. By default, a number has five significant digits and commas
+ * between thousands, but the digits before the decimal point are all kept. The result is the same
+ * in every locale.
  */
 public final class NumberFormatter {
   private static final int DIGITS = 5;
@@ -19,8 +20,11 @@ public final class NumberFormatter {
   private static final List<String> BITS =
       List.of("bps", "kbps", "Mbps", "Gbps", "Tbps", "Pbps", "Ebps");
 
-  /** A value this close to 1 or 100, relatively, is taken for floating-point noise. */
-  private static final double NOISE = 1e-13;
+  /**
+   * A value whose relative distance from 1 or 100 is at most this is treated as exactly 1 or 100,
+   * because the difference is probably a floating-point rounding error.
+   */
+  private static final double ROUNDING_TOLERANCE = 1e-13;
 
   private NumberFormatter() {}
 
@@ -38,41 +42,48 @@ public final class NumberFormatter {
     if (value == 0) {
       return "0";
     }
-    double size = Math.abs(value);
-    if (size < 1e-4 || size >= 1e15) {
+    double magnitude = Math.abs(value);
+    if (magnitude < 1e-4 || magnitude >= 1e15) {
       return String.format(Locale.ROOT, "%.4g", value);
     }
-    if (value > 0.99999 && value < 1 - NOISE) {
-      return below(1, 1 - value);
+    if (value > 0.99999 && value < 1 - ROUNDING_TOLERANCE) {
+      return subtractRoundedGap(1, 1 - value);
     }
-    int integerDigits = (int) Math.floor(Math.log10(size)) + 1;
+    int integerDigits = (int) Math.floor(Math.log10(magnitude)) + 1;
     int decimals = Math.max(0, DIGITS - integerDigits);
     return grouped(
         BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP).stripTrailingZeros());
   }
 
   /**
-   * Returns a percentage without its sign. A share below 100% is never rounded to 100.
+   * Returns a percentage without the percent sign. A value below 100 is not rounded up to 100,
+   * unless the difference is only a floating-point rounding error.
    *
    * @param percent 20 for 20%
    * @return the text
    */
   public static String percent(double percent) {
-    return percent > 99.9 && percent < 100 * (1 - NOISE)
-        ? below(100, 100 - percent)
+    return percent > 99.9 && percent < 100 * (1 - ROUNDING_TOLERANCE)
+        ? subtractRoundedGap(100, 100 - percent)
         : number(percent > 99.9 && percent < 100 ? 100 : percent);
   }
 
   /**
-   * {@return a percentage, given by its distance from 100, with three digits of that distance}
+   * Formats the percentage {@code 100 - gap}, without the percent sign. A gap below 10 keeps three
+   * significant digits, so a gap of 0.000123 yields {@code 99.999877}.
    *
-   * @param gap the distance in percentage points
+   * @param gap the distance from 100, in percentage points
+   * @return the formatted percentage
    */
   public static String percentBelowHundred(double gap) {
-    return gap == 0 || gap >= 10 ? number(100 - gap) : below(100, gap);
+    return gap == 0 || gap >= 10 ? number(100 - gap) : subtractRoundedGap(100, gap);
   }
 
-  private static String below(int whole, double gap) {
+  /**
+   * Formats {@code whole - gap} after rounding the gap to three significant digits. The subtraction
+   * is exact, so even a tiny gap remains visible.
+   */
+  private static String subtractRoundedGap(int whole, double gap) {
     BigDecimal rounded = BigDecimal.valueOf(gap).round(new MathContext(3));
     return BigDecimal.valueOf(whole).subtract(rounded).stripTrailingZeros().toPlainString();
   }
@@ -84,38 +95,43 @@ public final class NumberFormatter {
    * @param digits the number of significant digits
    */
   public static String rounded(double value, int digits) {
-    double size = Math.abs(value);
-    if (!(size >= 1e-4 && size < 1e15)) {
+    double magnitude = Math.abs(value);
+    if (!(magnitude >= 1e-4 && magnitude < 1e15)) {
       return number(value);
     }
     BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(digits));
     double result = rounded.doubleValue();
+    // Avoid rounding up to 1 or 100, because the value may be an availability.
     if (value < result && (result == 1 || result == 100)) {
       return result == 1 ? number(value) : percent(value);
     }
-    int zeros = Math.abs(result) >= 1e9 ? 9 : Math.abs(result) >= 1e6 ? 6 : 0;
-    return grouped(rounded.movePointLeft(zeros).stripTrailingZeros())
-        + (zeros == 0 ? "" : zeros == 6 ? " M" : " G");
+    // Abbreviate billions (10^9) as G and millions (10^6) as M.
+    int exponent = Math.abs(result) >= 1e9 ? 9 : Math.abs(result) >= 1e6 ? 6 : 0;
+    return grouped(rounded.movePointLeft(exponent).stripTrailingZeros())
+        + (exponent == 0 ? "" : exponent == 6 ? " M" : " G");
   }
 
   /**
-   * {@return an amount of money with two decimals; amounts below one get more}
+   * Formats an amount of money, usually with two decimals. An amount of 10,000 or more has no
+   * decimals, an amount from 0.01 to below 1 has four, and a smaller nonzero amount has up to five
+   * significant digits.
    *
-   * @param value the number
+   * @param value the amount
+   * @return the formatted amount, without a currency symbol
    */
   public static String money(double value) {
-    double size = Math.abs(value);
-    if (!(size < Double.POSITIVE_INFINITY)) {
+    double magnitude = Math.abs(value);
+    if (!(magnitude < Double.POSITIVE_INFINITY)) {
       return number(value);
     }
-    if (size > 0 && size < 0.01) {
+    if (magnitude > 0 && magnitude < 0.01) {
       return grouped(BigDecimal.valueOf(value).round(new MathContext(DIGITS)).stripTrailingZeros());
     }
-    int decimals = size >= 10_000 ? 0 : size > 0 && size < 1 ? 4 : 2;
+    int decimals = magnitude >= 10_000 ? 0 : magnitude > 0 && magnitude < 1 ? 4 : 2;
     return grouped(BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP));
   }
 
-  /** Puts commas between thousands. A formatter would first load the data of a locale. */
+  /** Puts commas between thousands. The JDK's formatters would first have to load locale data. */
   private static String grouped(BigDecimal value) {
     StringBuilder text = new StringBuilder(value.abs().toPlainString());
     int point = text.indexOf(".");
@@ -129,7 +145,7 @@ public final class NumberFormatter {
    * {@return a size such as {@code 29.2 PB}, or {@code 256 GiB} if it is a binary one}
    *
    * @param bytes the size in bytes
-   * @param binary whether to count in 1,024s
+   * @param binary whether to use binary units, which are powers of 1,024
    */
   public static String bytes(double bytes, boolean binary) {
     return scaled(bytes, binary ? BINARY : DECIMAL, binary ? 1024 : 1000);
@@ -150,26 +166,27 @@ public final class NumberFormatter {
    * @param seconds the time in seconds
    */
   public static String seconds(double seconds) {
-    double size = Math.abs(seconds);
-    if (size == 0 || !(size < Double.POSITIVE_INFINITY)) {
-      return number(seconds) + (size == 0 ? " s" : "");
+    double magnitude = Math.abs(seconds);
+    if (magnitude == 0 || !(magnitude < Double.POSITIVE_INFINITY)) {
+      return number(seconds) + (magnitude == 0 ? " s" : "");
     }
-    if (size < 1e-6) {
+    if (magnitude < 1e-6) {
       return number(seconds * 1e9) + " ns";
     }
-    if (size < 1e-3) {
+    if (magnitude < 1e-3) {
       return number(seconds * 1e6) + " us";
     }
-    if (size < 1) {
+    if (magnitude < 1) {
       return number(seconds * 1e3) + " ms";
     }
-    if (size < 120) {
+    // Minutes, hours and days are used only from two of that unit: 120 s, 7,200 s and 172,800 s.
+    if (magnitude < 120) {
       return number(seconds) + " s";
     }
-    if (size < 7_200) {
+    if (magnitude < 7_200) {
       return number(seconds / 60) + " min";
     }
-    if (size < 172_800) {
+    if (magnitude < 172_800) {
       return number(seconds / 3_600) + " h";
     }
     return number(seconds / 86_400) + " days";
@@ -177,11 +194,11 @@ public final class NumberFormatter {
 
   private static String scaled(double value, List<String> units, double step) {
     int unit = 0;
-    double rest = value;
-    while (Math.abs(rest) >= step && unit < units.size() - 1) {
-      rest /= step;
+    double scaledValue = value;
+    while (Math.abs(scaledValue) >= step && unit < units.size() - 1) {
+      scaledValue /= step;
       unit++;
     }
-    return number(rest) + " " + units.get(unit);
+    return number(scaledValue) + " " + units.get(unit);
   }
 }

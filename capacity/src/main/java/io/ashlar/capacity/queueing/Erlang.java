@@ -17,8 +17,11 @@ import io.ashlar.capacity.internal.Checks;
  * about 3 ns a server. See Jagerman, Some Properties of the Erlang Loss Function (1974).
  */
 public final class Erlang {
-  /** A probability meets a limit that it exceeds only by this relative rounding error. */
-  private static final double NOISE = 1e-12;
+  /**
+   * The relative amount by which a probability may exceed a limit and still count as meeting it.
+   * This allows for floating-point rounding errors.
+   */
+  private static final double ROUNDING_TOLERANCE = 1e-12;
 
   private Erlang() {}
 
@@ -62,7 +65,7 @@ public final class Erlang {
     ArgumentChecks.probability("maxBlocking", maxBlocking);
     double blocking = 1;
     int servers = 0;
-    while (blocking > maxBlocking * (1 + NOISE)) {
+    while (blocking > maxBlocking * (1 + ROUNDING_TOLERANCE)) {
       servers = incrementServers(servers, load);
       blocking = nextBlocking(blocking, servers, load);
     }
@@ -84,7 +87,7 @@ public final class Erlang {
     do {
       servers = incrementServers(servers, load);
       blocking = nextBlocking(blocking, servers, load);
-    } while (waiting(servers, load, blocking) > maxWaiting * (1 + NOISE));
+    } while (waiting(servers, load, blocking) > maxWaiting * (1 + ROUNDING_TOLERANCE));
     return servers;
   }
 
@@ -103,7 +106,8 @@ public final class Erlang {
           "blocking=1.0, must be below 1: no finite load blocks every request");
     }
     double low = 0;
-    double high = servers / (1 - blocking); // at least load - servers of each load are lost
+    // The servers carry less than one erlang each: load * (1 - blocking) < servers.
+    double high = servers / (1 - blocking);
     while (high - low > 1e-13 * high + Double.MIN_NORMAL) {
       double middle = (low + high) / 2;
       if (blocking(servers, middle) < blocking) {

@@ -32,23 +32,25 @@ public final class FiniteQueue implements QueueModel {
     double load = arrivals / service;
     double ratio = load / servers;
     int slots = capacity - servers;
-    double free = 1 / (ratio * Erlang.blocking(servers - 1, load)); // equals 1 / B - 1
-    boolean falling = ratio <= 1;
-    double step = falling ? ratio : 1 / ratio;
+    // The total weight of the states in which a server is idle, which equals 1 / B - 1.
+    double idleServerWeight = 1 / (ratio * Erlang.blocking(servers - 1, load));
+    boolean weightsFall = ratio <= 1;
+    double step = weightsFall ? ratio : 1 / ratio;
     // Sums over the queue lengths, from the most probable one (weight 1) to the least probable.
     double weight = 1;
-    double lighter = 0;
-    double queued = falling ? 0 : slots;
+    double lighterWeights = 0;
+    double queued = weightsFall ? 0 : slots;
     for (int i = 1; i <= slots && weight > 0; i++) {
       weight = weight < Double.MIN_NORMAL ? 0 : weight * step;
-      lighter += weight;
-      queued += weight * (falling ? i : slots - i);
+      lighterWeights += weight;
+      queued += weight * (weightsFall ? i : slots - i);
     }
-    double others = lighter + (falling ? free : free * weight);
-    double total = 1 + others;
-    this.lossProbability = (falling ? weight : 1) / total;
+    double otherWeights =
+        lighterWeights + (weightsFall ? idleServerWeight : idleServerWeight * weight);
+    double total = 1 + otherWeights;
+    this.lossProbability = (weightsFall ? weight : 1) / total;
     // Under a heavy overload, 1 - lossProbability would have no digits left.
-    this.served = this.arrivals * (falling ? 1 - lossProbability : others / total);
+    this.served = this.arrivals * (weightsFall ? 1 - lossProbability : otherWeights / total);
     this.meanQueue = queued / total;
   }
 

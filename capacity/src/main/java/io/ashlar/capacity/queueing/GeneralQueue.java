@@ -4,7 +4,10 @@ import io.ashlar.capacity.Rate;
 import io.ashlar.capacity.internal.Seconds;
 import java.time.Duration;
 
-/** A queue whose mean wait is a multiple of that of M/M/c. */
+/**
+ * A queue whose service times or arrival intervals need not be exponentially distributed. Its mean
+ * wait is the mean wait of the corresponding M/M/c queue, multiplied by {@code waitFactor}.
+ */
 record GeneralQueue(MultiServerQueue exponential, double waitFactor, boolean isApproximate)
     implements QueueModel {
   @Override

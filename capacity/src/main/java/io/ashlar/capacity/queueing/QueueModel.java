@@ -84,7 +84,8 @@ public interface QueueModel {
   static QueueModel mg1(Rate arrivals, Duration serviceTime, Duration standardDeviation) {
     double deviation = Checks.notNegative("standardDeviation", Seconds.of(standardDeviation));
     double variation = deviation * ArgumentChecks.serviceRate(serviceTime);
-    return new GeneralQueue(mm1(arrivals, serviceTime), (1 + variation * variation) / 2, false);
+    return new GeneralQueue(
+        mm1(arrivals, serviceTime), (1 + variation * variation) / 2, /* isApproximate= */ false);
   }
 
   /**
@@ -109,6 +110,8 @@ public interface QueueModel {
     Checks.notNegative("arrivalVariation", arrivalVariation);
     Checks.notNegative("serviceVariation", serviceVariation);
     return new GeneralQueue(
-        mmc(arrivals, serviceTime, servers), arrivalVariation / 2 + serviceVariation / 2, true);
+        mmc(arrivals, serviceTime, servers),
+        arrivalVariation / 2 + serviceVariation / 2,
+        /* isApproximate= */ true);
   }
 }

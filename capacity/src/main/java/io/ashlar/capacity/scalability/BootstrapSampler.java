@@ -16,10 +16,16 @@ import java.util.Random;
  */
 final class BootstrapSampler {
   private static final int SAMPLES = 1_000;
+
+  /** An arbitrary fixed seed, so that the same measurements always yield the same samples. */
   private static final long SEED = 20_070_701;
+
   private static final int REWEIGHTING_ROUNDS = 3;
 
-  /** A few measurements cannot tell which kind of errors they have, so both are sampled. */
+  /**
+   * How the size of a measurement error depends on the load. A few measurements are not enough to
+   * tell which kind applies, so both kinds are sampled.
+   */
   enum Errors {
     /** The same size at every load. */
     ABSOLUTE,

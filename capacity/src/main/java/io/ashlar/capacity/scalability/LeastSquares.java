@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * Fits the scalability laws by bounded least squares.
  *
- * <p>This uses the Levenberg-Marquardt method, in which a coefficient at its bound stays there as
- * long as the error pushes it outward. The bounds matter: without them noise makes beta negative,
- * and the curve promises throughput that grows faster than load. Alpha is a share, so it is at most
- * 1.
+ * <p>This class uses the Levenberg-Marquardt method. A coefficient that has reached its bound stays
+ * there as long as the gradient points beyond the bound. Without the bounds, noise could make beta
+ * negative, and the curve would predict throughput that grows faster than the load. Alpha is a
+ * fraction, so it is at most 1.
  *
  * <p>The throughput at load 1 is fitted like the other coefficients. Dividing all measurements by
  * the first one instead would spread its error over the whole curve.
@@ -183,7 +183,8 @@ final class LeastSquares {
       equations[i][i] = diagonal;
     }
     double[] step = solve(equations);
-    // Gamma follows from the shape, which also corrects a step that a bound has cut short.
+    // Gamma is recomputed from the new alpha and beta instead of being stepped. It is therefore
+    // optimal even if a bound has shortened the step of alpha or beta.
     return withOptimalGamma(
         Math.max(0, Math.min(1, current.alpha() + step[ALPHA])),
         Math.max(0, current.beta() + step[BETA]));

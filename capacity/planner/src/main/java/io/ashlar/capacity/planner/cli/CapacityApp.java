@@ -24,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:success", "1:an input that cannot be used", "2:wrong usage"})
 public final class CapacityApp implements Runnable {
-  /** In the order of the help page. */
+  /** The names of the subcommands, in the order of the help page. */
   private static final List<String> SUBCOMMANDS =
       List.of("run", "explain", "tornado", "forecast", "init", "functions", "usl");
 
@@ -36,14 +36,14 @@ public final class CapacityApp implements Runnable {
    * @param arguments a subcommand with its options, see {@code --help}
    */
   public static void main(String[] arguments) {
-    // No option is a date. Preparing to read them takes a twentieth of a short run.
+    // No option is a date, so skip picocli's date converters, which take 5% of a short run.
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     System.exit(commandLine(arguments).execute(arguments));
   }
 
   /**
-   * Creates the command line. If the arguments begin with a subcommand, it knows no other: reading
-   * the options of all of them takes longer than most models.
+   * Creates the command line. If the arguments begin with a subcommand, only that one is
+   * registered, because loading all subcommands takes longer than computing most models.
    */
   static CommandLine commandLine(String... arguments) {
     CommandLine command = new CommandLine(new CapacityApp());
@@ -52,8 +52,8 @@ public final class CapacityApp implements Runnable {
       command.addSubcommand(name, subcommand(name));
     }
     return command
-        .registerConverter(int.class, CapacityApp::count)
-        .registerConverter(Integer.class, CapacityApp::count)
+        .registerConverter(int.class, CapacityApp::parseCount)
+        .registerConverter(Integer.class, CapacityApp::parseCount)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler(CapacityApp::handle);
   }
@@ -72,7 +72,7 @@ public final class CapacityApp implements Runnable {
   }
 
   /** Reads a whole number, such as {@code 10,000} or {@code 1M}. */
-  static int count(String text) {
+  static int parseCount(String text) {
     try {
       return Numeral.parse(text).intValueExact();
     } catch (NumberFormatException | ArithmeticException e) {
@@ -80,7 +80,9 @@ public final class CapacityApp implements Runnable {
     }
   }
 
-  /** Prints what a user can act on; anything else is a bug and keeps its stack trace. */
+  /**
+   * Prints a message for errors that the user can fix. Rethrows other exceptions, which are bugs.
+   */
   private static int handle(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     if (failure instanceof NoSuchFileException missing) {

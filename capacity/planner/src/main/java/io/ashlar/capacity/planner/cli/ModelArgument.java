@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The model that a command works on, with changed inputs. */
+/** The command-line arguments that select a model and override its inputs. */
 final class ModelArgument {
   @Parameters(
       index = "0",

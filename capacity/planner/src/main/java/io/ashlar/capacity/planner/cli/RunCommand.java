@@ -46,7 +46,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--svg",
       paramLabel = "FOLDER",
       description = "Also write the diagram and the charts into this folder.")
-  private Optional<Path> pictures = Optional.empty();
+  private Optional<Path> svgFolder = Optional.empty();
 
   @Override
   public Integer call() throws IOException {
@@ -74,18 +74,18 @@ final class RunCommand implements Callable<Integer> {
     if (json.isPresent()) {
       OutputFile.write(json.get(), model.toJson());
     }
-    if (pictures.isPresent()) {
-      writePictures(model, pictures.get());
+    if (svgFolder.isPresent()) {
+      writePictures(model, svgFolder.get());
     }
   }
 
   private static void writePictures(CapacityModel model, Path folder) throws IOException {
     Map<String, String> charts = model.toCharts();
-    Set<String> taken = new HashSet<>(Set.of("architecture"));
+    Set<String> usedNames = new HashSet<>(Set.of("architecture"));
     for (Map.Entry<String, String> chart : charts.entrySet()) {
       String name = chart.getKey().toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]+", "-");
       String unique = name;
-      for (int number = 2; !taken.add(unique); number++) {
+      for (int number = 2; !usedNames.add(unique); number++) {
         unique = name + "-" + number;
       }
       OutputFile.write(folder.resolve(unique + ".svg"), chart.getValue());

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Fits a load test. */
+/** Fits the Universal Scalability Law (USL), or a simpler law, to the results of a load test. */
 @Command(
     name = "usl",
     mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         "Finds out from a load test where throughput peaks and what holds it back, by the Universal"
             + " Scalability Law.")
 final class UslCommand implements Callable<Integer> {
-  private static final int BAR = 24;
+  private static final int MAX_BAR_WIDTH = 24;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -54,36 +54,36 @@ final class UslCommand implements Callable<Integer> {
   private Optional<ScalabilityLaw> law = Optional.empty();
 
   @Option(names = "--svg", paramLabel = "FILE", description = "Also draw the curve.")
-  private Optional<Path> picture = Optional.empty();
+  private Optional<Path> svgFile = Optional.empty();
 
   @Override
   public Integer call() throws IOException {
-    if (predictions.stream().anyMatch(at -> at < 1)) {
+    if (predictions.stream().anyMatch(load -> load < 1)) {
       throw new ParameterException(
           spec.commandLine(), "--predict=" + predictions + " must be at least 1");
     }
-    OutputFile.checkDistinct(file, picture);
+    OutputFile.checkDistinct(file, svgFile);
     ScalabilityAnalysis analysis = analyze(LoadTable.read(file));
-    if (picture.isPresent()) {
+    if (svgFile.isPresent()) {
       String title = String.valueOf(file.getFileName()).replaceFirst("\\.[a-z]+$", "");
-      OutputFile.write(picture.get(), ScalabilityChart.file(analysis, title));
+      OutputFile.write(svgFile.get(), ScalabilityChart.file(analysis, title));
     }
     PrintWriter out = spec.commandLine().getOut();
     printPoints(out, analysis);
     printFit(out, analysis);
-    for (int at : predictions) {
-      row(
+    for (int load : predictions) {
+      printRow(
           out,
           analysis,
-          "throughput at load " + NumberFormatter.number(at),
-          fit -> fit.throughput(at));
+          "throughput at load " + NumberFormatter.number(load),
+          fit -> fit.throughput(load));
     }
     analysis.warnings().forEach(warning -> out.println("Note: " + warning));
-    double measured = analysis.points().get(analysis.points().size() - 1).load();
-    if (predictions.stream().anyMatch(at -> at > measured)) {
+    double maxMeasuredLoad = analysis.points().get(analysis.points().size() - 1).load();
+    if (predictions.stream().anyMatch(load -> load > maxMeasuredLoad)) {
       out.println(
           "Note: Predictions beyond load "
-              + NumberFormatter.number(measured)
+              + NumberFormatter.number(maxMeasuredLoad)
               + " hold only if no new bottleneck appears.");
     }
     out.flush();
@@ -110,7 +110,7 @@ final class UslCommand implements Callable<Integer> {
           NumberFormatter.number(point.load()),
           NumberFormatter.number(point.throughput()),
           NumberFormatter.number(analysis.best().throughput(point.load())),
-          "#".repeat((int) Math.round(BAR * point.throughput() / max)));
+          "#".repeat((int) Math.round(MAX_BAR_WIDTH * point.throughput() / max)));
     }
   }
 
@@ -132,17 +132,17 @@ final class UslCommand implements Callable<Integer> {
         100 * analysis.typicalError().fraction());
     out.println();
     out.println("                                    value   95 % interval");
-    row(out, analysis, "throughput at load 1 (gamma)", ScalabilityFit::gamma);
+    printRow(out, analysis, "throughput at load 1 (gamma)", ScalabilityFit::gamma);
     if (best.law() != ScalabilityLaw.LINEAR) {
-      row(out, analysis, "contention (alpha)", ScalabilityFit::alpha);
+      printRow(out, analysis, "contention (alpha)", ScalabilityFit::alpha);
     }
     if (best.law() == ScalabilityLaw.USL) {
-      row(out, analysis, "coherency (beta)", ScalabilityFit::beta);
+      printRow(out, analysis, "coherency (beta)", ScalabilityFit::beta);
     }
-    optional(out, analysis, "knee, load", ScalabilityFit::knee);
-    optional(out, analysis, "peak, load", ScalabilityFit::peakLoad);
-    optional(out, analysis, "peak, throughput", UslCommand::peakThroughput);
-    optional(out, analysis, "limit of contention", ScalabilityFit::limit);
+    printRowIfPresent(out, analysis, "knee, load", ScalabilityFit::knee);
+    printRowIfPresent(out, analysis, "peak, load", ScalabilityFit::peakLoad);
+    printRowIfPresent(out, analysis, "peak, throughput", UslCommand::peakThroughput);
+    printRowIfPresent(out, analysis, "limit of contention", ScalabilityFit::limit);
   }
 
   private static OptionalDouble peakThroughput(ScalabilityFit fit) {
@@ -152,27 +152,27 @@ final class UslCommand implements Callable<Integer> {
         : OptionalDouble.empty();
   }
 
-  private static void optional(
+  private static void printRowIfPresent(
       PrintWriter out,
       ScalabilityAnalysis analysis,
       String title,
-      Function<ScalabilityFit, OptionalDouble> figure) {
-    if (figure.apply(analysis.best()).isPresent()) {
-      row(out, analysis, title, fit -> figure.apply(fit).orElse(Double.POSITIVE_INFINITY));
+      Function<ScalabilityFit, OptionalDouble> statistic) {
+    if (statistic.apply(analysis.best()).isPresent()) {
+      printRow(out, analysis, title, fit -> statistic.apply(fit).orElse(Double.POSITIVE_INFINITY));
     }
   }
 
-  private static void row(
+  private static void printRow(
       PrintWriter out,
       ScalabilityAnalysis analysis,
       String title,
-      ToDoubleFunction<ScalabilityFit> figure) {
-    Interval interval = analysis.interval(figure);
+      ToDoubleFunction<ScalabilityFit> statistic) {
+    Interval interval = analysis.interval(statistic);
     out.printf(
         Locale.ROOT,
         "%-30s %10s   %s%n",
         title,
-        NumberFormatter.number(figure.applyAsDouble(analysis.best())),
+        NumberFormatter.number(statistic.applyAsDouble(analysis.best())),
         analysis.hasIntervals()
             ? NumberFormatter.rounded(interval.low(), 4)
                 + " to "

@@ -22,8 +22,10 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
   public static final Dimension RATE = NONE.over(TIME);
   public static final Dimension BANDWIDTH = BYTES.over(TIME);
 
-  /** Kinds of work that a server's limit is stated in, whatever the kind of its load. */
-  private static final Set<String> WORK =
+  /**
+   * Counts that are interchangeable: a load in reads/s can be compared with a limit in requests/s.
+   */
+  private static final Set<String> REQUEST_KINDS =
       Set.of("request", "query", "read", "write", "transaction", "call");
 
   /**
@@ -55,47 +57,54 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
   }
 
   /**
-   * Returns the dimension of a quotient. A divisor that names no thing counts those of the
-   * dividend: 900 requests/s over 100/s are 9, not 9 requests.
+   * Returns the dimension of a quotient. A divisor without a count is assumed to count the same
+   * thing as the dividend: 900 requests/s divided by 100/s is 9, not 9 requests.
    */
   public Dimension over(Dimension other) {
-    SortedMap<String, Integer> above = new TreeMap<>(counts);
+    SortedMap<String, Integer> numerator = new TreeMap<>(counts);
     if (!isPlain()
         && sameMeasures(other)
         && other.counts.values().stream().allMatch(exponent -> exponent < 0)) {
-      above.values().removeIf(exponent -> exponent > 0);
+      numerator.values().removeIf(exponent -> exponent > 0);
     }
-    return new Dimension(sum(measures, other.measures, -1), sum(above, other.counts, -1));
+    return new Dimension(sum(measures, other.measures, -1), sum(numerator, other.counts, -1));
   }
 
   public Dimension power(int exponent) {
-    return exponent == 0 ? NONE : new Dimension(by(measures, exponent), by(counts, exponent));
+    return exponent == 0
+        ? NONE
+        : new Dimension(scaled(measures, exponent), scaled(counts, exponent));
   }
 
   public boolean sameMeasures(Dimension other) {
     return measures.equals(other.measures);
   }
 
+  /** {@return whether this dimension has no bytes, seconds or currency} */
   public boolean isPlain() {
     return measures.isEmpty();
   }
 
-  /** {@return whether bytes are a part of it, as of a size, a bandwidth or a price for each GB} */
+  /**
+   * {@return whether this dimension involves bytes, as a size, a bandwidth or a price per GB does}
+   */
   public boolean hasBytes() {
     return measures.containsKey("B");
   }
 
-  /** {@return whether seconds are a part of it, as of a time, a rate or a price per hour} */
+  /**
+   * {@return whether this dimension involves seconds, as a time, a rate or a price per hour does}
+   */
   public boolean hasTime() {
     return measures.containsKey("s");
   }
 
-  /** {@return whether it is an amount of money, not one per time or per size} */
+  /** {@return whether this is a plain amount of money, rather than a price per time or per size} */
   public boolean isAmount() {
     return sameMeasures(measure(currency()));
   }
 
-  /** {@return the dimension of a sum: of what both terms count, if that is known} */
+  /** {@return the dimension of a sum, which keeps the counts only if the terms agree on them} */
   public Dimension plus(Dimension other) {
     if (counts.equals(other.counts) || other.counts.isEmpty()) {
       return this;
@@ -103,12 +112,15 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     if (counts.isEmpty()) {
       return other;
     }
-    SortedMap<String, Integer> mine = asWork(counts);
-    return new Dimension(measures, mine.equals(asWork(other.counts)) ? mine : new TreeMap<>());
+    SortedMap<String, Integer> ownCounts = withGenericRequests(counts);
+    return new Dimension(
+        measures,
+        ownCounts.equals(withGenericRequests(other.counts)) ? ownCounts : new TreeMap<>());
   }
 
   /** {@return the currency, or an empty string if this is not money} */
   public String currency() {
+    // Only ISO 4217 currency codes have three letters. The other measures are B and s.
     return measures.keySet().stream().filter(symbol -> symbol.length() == 3).findAny().orElse("");
   }
 
@@ -116,24 +128,25 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
   public String thing() {
     SortedMap<String, Integer> things = new TreeMap<>(counts);
     if (things.size() > 1) {
-      things = asWork(things);
+      things = withGenericRequests(things);
     }
     return things.size() == 1 && things.containsValue(1) ? things.firstKey() : "";
   }
 
   /** {@return the unit in which values of this dimension are kept, such as {@code B/s}} */
   public String baseUnit() {
-    StringJoiner above = new StringJoiner("*");
-    StringBuilder below = new StringBuilder();
+    StringJoiner numerator = new StringJoiner("*");
+    StringBuilder denominator = new StringBuilder();
     measures.forEach((symbol, exponent) -> {
       String power = Math.abs(exponent) == 1 ? symbol : symbol + "^" + Math.abs(exponent);
       if (exponent > 0) {
-        above.add(power);
+        numerator.add(power);
       } else {
-        below.append('/').append(power);
+        denominator.append('/').append(power);
       }
     });
-    return (above.length() == 0 && below.length() > 0 ? "1" : above.toString()) + below;
+    return (numerator.length() == 0 && denominator.length() > 0 ? "1" : numerator.toString())
+        + denominator;
   }
 
   /** {@return a name for messages, such as {@code "a size (B)"}} */
@@ -156,10 +169,10 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     return name + " (" + baseUnit() + ")";
   }
 
-  private static SortedMap<String, Integer> asWork(SortedMap<String, Integer> counts) {
+  private static SortedMap<String, Integer> withGenericRequests(SortedMap<String, Integer> counts) {
     SortedMap<String, Integer> result = new TreeMap<>();
-    counts.forEach(
-        (thing, exponent) -> add(result, WORK.contains(thing) ? "request" : thing, exponent));
+    counts.forEach((thing, exponent) ->
+        add(result, REQUEST_KINDS.contains(thing) ? "request" : thing, exponent));
     return result;
   }
 
@@ -179,7 +192,8 @@ public record Dimension(SortedMap<String, Integer> measures, SortedMap<String, I
     }
   }
 
-  private static SortedMap<String, Integer> by(SortedMap<String, Integer> exponents, int factor) {
+  private static SortedMap<String, Integer> scaled(
+      SortedMap<String, Integer> exponents, int factor) {
     SortedMap<String, Integer> result = new TreeMap<>(exponents);
     result.replaceAll((symbol, exponent) -> exponent * factor);
     return result;

@@ -51,8 +51,10 @@ public record Evaluator(
     }
     Quantity result = call.function().apply(arguments);
     if (call.function() == Function.ACCUMULATED) {
-      double kept = arguments.size() > 1 ? arguments.get(1).value() : Double.POSITIVE_INFINITY;
-      return result.with(sums.applyAsDouble(((Reference) call.arguments().get(0)).name(), kept));
+      double retentionSeconds =
+          arguments.size() > 1 ? arguments.get(1).value() : Double.POSITIVE_INFINITY;
+      return result.with(
+          sums.applyAsDouble(((Reference) call.arguments().get(0)).name(), retentionSeconds));
     }
     return result;
   }

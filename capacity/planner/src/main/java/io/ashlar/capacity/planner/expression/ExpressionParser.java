@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>A unit follows its number, and its slashes have no blanks around them: {@code 100 GB/day} and
- * {@code 100/s} are literals, {@code total / days} is a division. So is {@code 1/copies} in a model
- * that has an entry of this name. The word {@code per} equals a slash, and a hyphen multiplies
- * units: {@code 0.20 USD per million calls}, {@code 400,000 GB-seconds}.
+ * {@code 100/s} are literals, {@code total / days} is a division. {@code 1/copies} is also a
+ * division if the model has an entry named {@code copies}. The word {@code per} equals a slash, and
+ * a hyphen multiplies units: {@code 0.20 USD per million calls}, {@code 400,000 GB-seconds}.
  */
 public final class ExpressionParser {
   private static final int MAX_DEPTH = 100;
@@ -49,8 +49,8 @@ public final class ExpressionParser {
   private final Set<String> names;
   private int position;
   private int depth;
-  private int calls;
-  private int operands;
+  private int callDepth;
+  private int operandCount;
 
   private ExpressionParser(String text, Units units, Set<String> names) {
     this.text = text;
@@ -72,7 +72,7 @@ public final class ExpressionParser {
     }
     ExpressionParser parser = new ExpressionParser(text, units, names);
     Expression result = parser.sum();
-    parser.blanks();
+    parser.skipWhitespace();
     if (parser.position < text.length()) {
       throw parser.unexpected();
     }
@@ -108,9 +108,9 @@ public final class ExpressionParser {
     }
     Expression left = product();
     while (true) {
-      if (take('+')) {
+      if (tryConsume('+')) {
         left = new Operation(Operator.PLUS, left, product());
-      } else if (take('-')) {
+      } else if (tryConsume('-')) {
         left = new Operation(Operator.MINUS, left, product());
       } else {
         depth--;
@@ -122,9 +122,9 @@ public final class ExpressionParser {
   private Expression product() {
     Expression left = signed();
     while (true) {
-      if (take('*') || take('×')) {
+      if (tryConsume('*') || tryConsume('×')) {
         left = new Operation(Operator.TIMES, left, signed());
-      } else if (take('/')) {
+      } else if (tryConsume('/')) {
         left = new Operation(Operator.OVER, left, signed());
       } else {
         return left;
@@ -134,7 +134,7 @@ public final class ExpressionParser {
 
   private Expression signed() {
     boolean negative = false;
-    while (take('-')) {
+    while (tryConsume('-')) {
       negative = !negative;
     }
     Expression operand = power();
@@ -143,20 +143,20 @@ public final class ExpressionParser {
 
   private Expression power() {
     Expression base = operand();
-    if (!take('^')) {
+    if (!tryConsume('^')) {
       return base;
     }
-    boolean negative = take('-');
+    boolean negative = tryConsume('-');
     Expression exponent = operand();
     return new Operation(Operator.POWER, base, negative ? new Negation(exponent) : exponent);
   }
 
   private Expression operand() {
-    blanks();
-    if (++operands > MAX_OPERANDS) {
+    skipWhitespace();
+    if (++operandCount > MAX_OPERANDS) {
       throw new ExpressionException("more than " + MAX_OPERANDS + " operands", position);
     }
-    if (take('(')) {
+    if (tryConsume('(')) {
       Expression inner = sum();
       expect(')');
       return inner;
@@ -165,18 +165,18 @@ public final class ExpressionParser {
     if (numeral != null) {
       return number(numeral);
     }
-    Matcher word = at(WORD);
+    Matcher word = matcherAtPosition(WORD);
     if (!word.lookingAt()) {
       throw position < text.length()
           ? unexpected()
           : new ExpressionException("'" + text + "' ends where a value is expected", position);
     }
     position = word.end();
-    return take('(') ? call(word.group(), word.start()) : new Reference(word.group());
+    return tryConsume('(') ? call(word.group(), word.start()) : new Reference(word.group());
   }
 
   private Expression call(String name, int start) {
-    calls++;
+    callDepth++;
     Function function = Function.named(name);
     if (function == null) {
       throw new ExpressionException(
@@ -186,9 +186,9 @@ public final class ExpressionParser {
     List<Expression> arguments = new ArrayList<>();
     do {
       arguments.add(sum());
-    } while (take(','));
+    } while (tryConsume(','));
     expect(')');
-    calls--;
+    callDepth--;
     function.checkCount(arguments.size(), start);
     if (function == Function.ACCUMULATED && !(arguments.get(0) instanceof Reference)) {
       throw new ExpressionException("accumulated: rate must be the name of an entry", start);
@@ -199,7 +199,7 @@ public final class ExpressionParser {
   private Expression number(Numeral numeral) {
     int start = position;
     position = numeral.end();
-    if (calls > 0) {
+    if (callDepth > 0) {
       checkCommas(start);
     }
     int unitStart = position;
@@ -213,7 +213,7 @@ public final class ExpressionParser {
     }
   }
 
-  /** Rejects an argument whose commas have two readings. */
+  /** Rejects a number in an argument list whose commas could also separate arguments. */
   private void checkCommas(int start) {
     String number = text.substring(start, position);
     if (AMBIGUOUS_COMMA.matcher(number).find()) {
@@ -235,7 +235,7 @@ public final class ExpressionParser {
   private void skipUnit() {
     boolean hasWord = skipWords();
     while (true) {
-      Matcher per = at(PER);
+      Matcher per = matcherAtPosition(PER);
       if (per.lookingAt()) {
         position = per.end();
         Numeral count = Numeral.at(text, position);
@@ -255,8 +255,8 @@ public final class ExpressionParser {
   /** Advances over a word or a product of words, such as {@code GB-seconds}. */
   private boolean skipWords() {
     int before = position;
-    blanks();
-    Matcher word = at(UNIT_WORD);
+    skipWhitespace();
+    Matcher word = matcherAtPosition(UNIT_WORD);
     if (!word.lookingAt()) {
       position = before;
       return false;
@@ -316,12 +316,12 @@ public final class ExpressionParser {
     return rest.matches("(?s)[–~±].*") ? "; write a range as 150 KB to 300 KB" : "";
   }
 
-  private Matcher at(Pattern pattern) {
+  private Matcher matcherAtPosition(Pattern pattern) {
     return pattern.matcher(text).region(position, text.length());
   }
 
   private void expect(char symbol) {
-    if (!take(symbol)) {
+    if (!tryConsume(symbol)) {
       throw new ExpressionException(
           "'"
               + symbol
@@ -333,8 +333,8 @@ public final class ExpressionParser {
     }
   }
 
-  private boolean take(char symbol) {
-    blanks();
+  private boolean tryConsume(char symbol) {
+    skipWhitespace();
     if (position < text.length() && text.charAt(position) == symbol) {
       position++;
       return true;
@@ -342,7 +342,7 @@ public final class ExpressionParser {
     return false;
   }
 
-  private void blanks() {
+  private void skipWhitespace() {
     while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
       position++;
     }

@@ -4,7 +4,9 @@ import io.ashlar.capacity.Fleet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arithmetic of {@link Fleet} for columns. A method returns false if an argument is invalid.
+ * The arithmetic of {@link Fleet} for columns, which are arrays with one value for each simulation
+ * trial. Each method writes the first {@code size} elements of {@code result}. A method returns
+ * false if an argument is invalid.
  */
 final class FleetFunctions {
   private FleetFunctions() {}
@@ -46,7 +48,7 @@ final class FleetFunctions {
     }
   }
 
-  /** A division by zero leaves a value that is not finite. */
+  /** Returns whether all values are finite, which is not the case after a division by zero. */
   private static boolean isFinite(double[] values, int size) {
     for (int i = 0; i < size; i++) {
       if (!(values[i] <= Double.MAX_VALUE)) {

@@ -18,41 +18,51 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** The functions of a model, which compute in base units. */
+/**
+ * The functions that a model's formulas can call. They compute in base units (bytes, seconds and
+ * currency units).
+ *
+ * <p>Each constant declares its parameters as {@code name:kind} (see {@link Parameter.Kind}). A
+ * trailing {@code ?} marks an optional parameter, and {@code ...} a repeated one. {@code args}
+ * holds the arguments in that order. {@link Fleet#whole} rounds up, but ignores floating-point
+ * error.
+ */
 public enum Function {
   CEIL("x:any step:same?", "rounds up to a whole number, or to a multiple of the step") {
     @Override
-    double value(double[] a) {
-      return Fleet.whole(a[0] / step(a, 1)) * step(a, 1);
+    double value(double[] args) {
+      return Fleet.whole(args[0] / step(args, 1)) * step(args, 1);
     }
   },
   FLOOR("x:any step:same?", "rounds down to a whole number, or to a multiple of the step") {
     @Override
-    double value(double[] a) {
-      return (0 - Fleet.whole(-a[0] / step(a, 1))) * step(a, 1);
+    double value(double[] args) {
+      // floor(x) is -ceil(-x). Subtracting from 0 avoids a negative zero.
+      return (0 - Fleet.whole(-args[0] / step(args, 1))) * step(args, 1);
     }
   },
   ROUND("x:any step:same?", "rounds to the nearest whole number, or multiple of the step") {
     @Override
-    double value(double[] a) {
-      return (0 - Fleet.whole(-a[0] / step(a, 1) - 0.5)) * step(a, 1);
+    double value(double[] args) {
+      return (0 - Fleet.whole(-args[0] / step(args, 1) - 0.5)) * step(args, 1);
     }
   },
   SIGNIFICANT("x:any digits:plain unit:same?", "rounds to a number of significant digits") {
     @Override
-    double value(double[] a) {
-      if (!(a[1] >= 1 && a[1] <= 15)) {
-        throw new ExpressionException("significant: digits is " + a[1] + ", must be 1 to 15");
+    double value(double[] args) {
+      if (!(args[1] >= 1 && args[1] <= 15)) {
+        throw new ExpressionException("significant: digits is " + args[1] + ", must be 1 to 15");
       }
-      MathContext digits = new MathContext((int) a[1], RoundingMode.HALF_UP);
-      return BigDecimal.valueOf(a[0] / step(a, 2)).round(digits).doubleValue() * step(a, 2);
+      MathContext digits = new MathContext((int) args[1], RoundingMode.HALF_UP);
+      return BigDecimal.valueOf(args[0] / step(args, 2)).round(digits).doubleValue()
+          * step(args, 2);
     }
   },
   MIN("x:any y:same...", "returns the smallest") {
     @Override
-    double value(double[] a) {
-      double min = a[0];
-      for (double value : a) {
+    double value(double[] args) {
+      double min = args[0];
+      for (double value : args) {
         min = Math.min(min, value);
       }
       return min;
@@ -60,9 +70,9 @@ public enum Function {
   },
   MAX("x:any y:same...", "returns the largest") {
     @Override
-    double value(double[] a) {
-      double max = a[0];
-      for (double value : a) {
+    double value(double[] args) {
+      double max = args[0];
+      for (double value : args) {
         max = Math.max(max, value);
       }
       return max;
@@ -70,61 +80,63 @@ public enum Function {
   },
   AVERAGE_RATE("users:plain requests_per_day:plain", "load over a day: users x requests / 86,400") {
     @Override
-    double value(double[] a) {
-      return a[0] * a[1] / 86_400;
+    double value(double[] args) {
+      return args[0] * args[1] / 86_400;
     }
   },
   PEAK_RATE(
       "users:plain requests_per_day:plain peak_factor:plain",
       "load at the peak: users x requests / 86,400 x factor") {
     @Override
-    double value(double[] a) {
-      if (a[2] < 1) {
-        throw new ExpressionException("peak_rate: peak_factor is " + a[2] + ", must be at least 1");
+    double value(double[] args) {
+      if (args[2] < 1) {
+        throw new ExpressionException(
+            "peak_rate: peak_factor is " + args[2] + ", must be at least 1");
       }
-      return a[0] * a[1] / 86_400 * a[2];
+      return args[0] * args[1] / 86_400 * args[2];
     }
   },
   TRANSACTIONS("queries:rate queries_per_transaction:plain", "transactions per second (TPS)") {
     @Override
-    double value(double[] a) {
-      return a[0] / notZero("queries_per_transaction", a[1]);
+    double value(double[] args) {
+      return args[0] / notZero("queries_per_transaction", args[1]);
     }
   },
   IN_FLIGHT("rate:rate time:time", "requests in flight, by Little's law") {
     @Override
-    double value(double[] a) {
-      return a[0] * a[1];
+    double value(double[] args) {
+      return args[0] * args[1];
     }
   },
   THROUGHPUT("in_flight:plain time:time", "rate that requests in flight allow, by Little's law") {
     @Override
-    double value(double[] a) {
-      return a[0] / notZero("time", a[1]);
+    double value(double[] args) {
+      return args[0] / notZero("time", args[1]);
     }
   },
   RESPONSE_TIME("in_flight:plain rate:rate", "mean time of a request, by Little's law") {
     @Override
-    double value(double[] a) {
-      return a[0] / notZero("rate", a[1]);
+    double value(double[] args) {
+      return args[0] / notZero("rate", args[1]);
     }
   },
   BANDWIDTH("rate:rate size:size", "traffic of transfers of a size") {
     @Override
-    double value(double[] a) {
-      return a[0] * a[1];
+    double value(double[] args) {
+      return args[0] * args[1];
     }
   },
   STORAGE(
       "written:any kept:time copies:plain growth_per_year:plain?",
       "data that is kept, with its replicas; the traffic may grow from year to year") {
     @Override
-    double value(double[] a) {
-      double years = a[1] / YEAR;
-      double growth = a.length > 3 ? a[3] : 0;
+    double value(double[] args) {
+      double years = args[1] / SECONDS_PER_YEAR;
+      double growth = args.length > 3 ? args[3] : 0;
+      // The rate grows once a year: a geometric series for the whole years, plus the partial year.
       double lastRate = Math.pow(1 + growth, Math.floor(years));
       double sum = growth == 0 ? years : (lastRate - 1) / growth + (years % 1) * lastRate;
-      return a[0] * YEAR * sum * a[2];
+      return args[0] * SECONDS_PER_YEAR * sum * args[2];
     }
 
     @Override
@@ -144,51 +156,52 @@ public enum Function {
       "load:any limit:same target_utilization:share?",
       "machines that carry a load, each up to its limit or to a share of it") {
     @Override
-    double value(double[] a) {
-      return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
+    double value(double[] args) {
+      return Fleet.whole(args[0] / notZero("limit", args[1]) / targetUtilization(args, 2));
     }
   },
   DATABASE_REPLICAS(
       "reads:rate hit_ratio:share limit:rate target_utilization:share?",
       "read replicas of a database behind a cache") {
     @Override
-    double value(double[] a) {
-      return Fleet.whole(a[0] * (1 - a[1]) / notZero("limit", a[2]) / target(a, 3));
+    double value(double[] args) {
+      return Fleet.whole(
+          args[0] * (1 - args[1]) / notZero("limit", args[2]) / targetUtilization(args, 3));
     }
   },
   DATABASE_PRIMARIES(
       "writes:rate limit:rate target_utilization:share?",
       "primaries, and so shards, of a database") {
     @Override
-    double value(double[] a) {
-      return Fleet.whole(a[0] / notZero("limit", a[1]) / target(a, 2));
+    double value(double[] args) {
+      return Fleet.whole(args[0] / notZero("limit", args[1]) / targetUtilization(args, 2));
     }
   },
   CACHE_SIZE("data:size hot_share:share", "memory for the working set") {
     @Override
-    double value(double[] a) {
-      return a[0] * a[1];
+    double value(double[] args) {
+      return args[0] * args[1];
     }
   },
   CACHE_NODES("data:size hot_share:share node:size", "cache nodes that hold the working set") {
     @Override
-    double value(double[] a) {
-      return Fleet.whole(a[0] * a[1] / notZero("node", a[2]));
+    double value(double[] args) {
+      return Fleet.whole(args[0] * args[1] / notZero("node", args[2]));
     }
   },
   WITH_SPARE_ZONE(
       "machines:plain zones:count", "machines in equal zones, enough after the loss of one zone") {
     @Override
-    double value(double[] a) {
-      return Fleet.withSpareZone((long) Fleet.whole(a[0]), (int) a[1]);
+    double value(double[] args) {
+      return Fleet.withSpareZone((long) Fleet.whole(args[0]), (int) args[1]);
     }
   },
   ACCUMULATED(
       "rate:any kept:time?",
       "the sum of a rate from the start to the end of each month; older data expires") {
     @Override
-    double value(double[] a) {
-      return a[0]; // Evaluator and the forecast, which know the months, multiply it by the time.
+    double value(double[] args) {
+      return args[0]; // Evaluator and the forecast, which know the months, multiply it by the time.
     }
 
     @Override
@@ -205,38 +218,38 @@ public enum Function {
       "rate:rate service_time:time servers:count",
       "share of the requests that wait in an M/M/c queue (Erlang C)") {
     @Override
-    double value(double[] a) {
-      return Erlang.waiting((int) a[2], a[0] * a[1]);
+    double value(double[] args) {
+      return Erlang.waiting((int) args[2], args[0] * args[1]);
     }
   },
   QUEUE_WAIT(
       "rate:rate service_time:time servers:count", "mean time in an M/M/c queue, before service") {
     @Override
-    double value(double[] a) {
-      return QueueFunctions.meanWait(a[0], a[1], (int) a[2]);
+    double value(double[] args) {
+      return QueueFunctions.meanWait(args[0], args[1], (int) args[2]);
     }
   },
   QUEUE_RESPONSE(
       "rate:rate service_time:time servers:count percentile:share",
       "a percentile of the response time of an M/M/c queue") {
     @Override
-    double value(double[] a) {
-      return QueueFunctions.response(a[0], a[1], (int) a[2], a[3]);
+    double value(double[] args) {
+      return QueueFunctions.response(args[0], args[1], (int) args[2], args[3]);
     }
   },
   QUEUE_SERVERS(
       "rate:rate service_time:time limit:time percentile:share",
       "servers or threads that keep a percentile of the response time within a limit") {
     @Override
-    double value(double[] a) {
-      return QueueFunctions.servers(a[0], a[1], a[2], a[3]);
+    double value(double[] args) {
+      return QueueFunctions.servers(args[0], args[1], args[2], args[3]);
     }
   },
   SERIES("availability:share others:share...", "availability of parts that are all needed") {
     @Override
-    double value(double[] a) {
+    double value(double[] args) {
       double product = 1;
-      for (double part : a) {
+      for (double part : args) {
         product *= part;
       }
       return product;
@@ -246,46 +259,48 @@ public enum Function {
       "replicas:count each:share shared:share",
       "availability of replicas of which one is enough, and of what they share") {
     @Override
-    double value(double[] a) {
-      return atLeast(1, a[0], a[1], a[2]);
+    double value(double[] args) {
+      return atLeast(1, args[0], args[1], args[2]);
     }
   },
   AT_LEAST(
       "needed:count members:count each:share shared:share",
       "availability of a quorum, or of a fleet with spares") {
     @Override
-    double value(double[] a) {
-      return atLeast(a[0], a[1], a[2], a[3]);
+    double value(double[] args) {
+      return atLeast(args[0], args[1], args[2], args[3]);
     }
   },
   DOWNTIME(
       "availability:share window:time", "expected downtime, or the error budget of an objective") {
     @Override
-    double value(double[] a) {
-      return (1 - a[0]) * a[1];
+    double value(double[] args) {
+      return (1 - args[0]) * args[1];
     }
   },
   LRU_HIT_RATIO(
       "objects:plain exponent:plain capacity:plain rate:rate? ttl:time?",
       "hit ratio of an LRU cache under Zipf traffic, by Che's approximation") {
     @Override
-    double value(double[] a) {
-      if (a.length == 4) {
+    double value(double[] args) {
+      if (args.length == 4) {
         throw new ExpressionException("lru_hit_ratio: a rate needs a ttl");
       }
-      ZipfTraffic traffic = new ZipfTraffic(a[0], a[1]);
-      return a.length == 3
-          ? traffic.lruHitRatio(a[2]).fraction()
-          : traffic.lruHitRatio(a[2], Rate.perSecond(a[3]), Seconds.toDuration(a[4])).fraction();
+      ZipfTraffic traffic = new ZipfTraffic(args[0], args[1]);
+      return args.length == 3
+          ? traffic.lruHitRatio(args[2]).fraction()
+          : traffic
+              .lruHitRatio(args[2], Rate.perSecond(args[3]), Seconds.toDuration(args[4]))
+              .fraction();
     }
   },
   TTL_HIT_RATIO(
       "objects:plain exponent:plain rate:rate ttl:time",
       "hit ratio of a cache whose entries expire but are never evicted") {
     @Override
-    double value(double[] a) {
-      return new ZipfTraffic(a[0], a[1])
-          .ttlHitRatio(Rate.perSecond(a[2]), Seconds.toDuration(a[3]))
+    double value(double[] args) {
+      return new ZipfTraffic(args[0], args[1])
+          .ttlHitRatio(Rate.perSecond(args[2]), Seconds.toDuration(args[3]))
           .fraction();
     }
   },
@@ -293,33 +308,33 @@ public enum Function {
       "objects:plain exponent:plain top:plain",
       "share of Zipf traffic that requests the most popular objects") {
     @Override
-    double value(double[] a) {
-      return new ZipfTraffic(a[0], a[1]).shareOfTop(a[2]).fraction();
+    double value(double[] args) {
+      return new ZipfTraffic(args[0], args[1]).shareOfTop(args[2]).fraction();
     }
   },
   PERCENTILE_NEAREST_RANK("share:share value:any values:any...", "a percentile of the values") {
     @Override
-    double value(double[] a) {
-      return percentile(PercentileEstimator.NEAREST_RANK, a);
+    double value(double[] args) {
+      return percentile(PercentileEstimator.NEAREST_RANK, args);
     }
   },
   PERCENTILE_R6("share:share value:any values:any...", "the same, interpolated at (n + 1) p") {
     @Override
-    double value(double[] a) {
-      return percentile(PercentileEstimator.R6, a);
+    double value(double[] args) {
+      return percentile(PercentileEstimator.R6, args);
     }
   },
   PERCENTILE_R7("share:share value:any values:any...", "the same, interpolated at (n - 1) p + 1") {
     @Override
-    double value(double[] a) {
-      return percentile(PercentileEstimator.R7, a);
+    double value(double[] args) {
+      return percentile(PercentileEstimator.R7, args);
     }
   };
 
   /** Twelve nines. More would be lost in a double and shown as 100%. */
   private static final double MAX_AVAILABILITY = 1 - 1e-12;
 
-  private static final double YEAR = 365 * 86_400.0;
+  private static final double SECONDS_PER_YEAR = 365 * 86_400.0;
   private static final Dimension REQUESTS = Dimension.count("request").over(Dimension.TIME);
 
   @SuppressWarnings("ImmutableEnumChecker") // made by List.copyOf
@@ -363,7 +378,9 @@ public enum Function {
     return list.toString();
   }
 
-  /** {@return whether the function sizes a fleet: a load as first argument, over a limit} */
+  /**
+   * {@return whether the function counts machines by dividing a load by the limit of one machine}
+   */
   public boolean isSizing() {
     return this == SERVERS
         || this == DATABASE_REPLICAS
@@ -460,23 +477,27 @@ public enum Function {
    *
    * @return false for other functions, and for arguments that {@link #value} must reject
    */
-  private boolean applyToFleets(double[][] a, double[] result, int size) {
+  private boolean applyToFleets(double[][] args, double[] result, int size) {
     if (this == WITH_SPARE_ZONE) {
-      return FleetFunctions.withSpareZone(a[0], a[1], result, size);
+      return FleetFunctions.withSpareZone(args[0], args[1], result, size);
     }
     if (!isSizing()) {
       return false;
     }
     boolean hasShare = this == DATABASE_REPLICAS || this == CACHE_NODES;
-    int limit = hasShare ? 2 : 1;
-    double[] loads = hasShare ? result : a[0];
+    int limitIndex = hasShare ? 2 : 1;
+    double[] loads = hasShare ? result : args[0];
     if (this == DATABASE_REPLICAS) {
-      FleetFunctions.misses(a[0], a[1], result, size);
+      FleetFunctions.misses(args[0], args[1], result, size);
     } else if (this == CACHE_NODES) {
-      Operator.TIMES.apply(a[0], a[1], result, size);
+      Operator.TIMES.apply(args[0], args[1], result, size);
     }
     return FleetFunctions.tryCountMachines(
-        loads, a[limit], a.length > limit + 1 ? a[limit + 1] : null, result, size);
+        loads,
+        args[limitIndex],
+        args.length > limitIndex + 1 ? args[limitIndex + 1] : null,
+        result,
+        size);
   }
 
   private Parameter parameter(int index) {
@@ -512,7 +533,7 @@ public enum Function {
     }
   }
 
-  abstract double value(double[] a);
+  abstract double value(double[] args);
 
   Dimension dimension(List<Quantity> arguments) {
     return switch (this) {
@@ -533,27 +554,28 @@ public enum Function {
           TTL_HIT_RATIO,
           TOP_SHARE ->
           Dimension.NONE;
-      case PERCENTILE_NEAREST_RANK, PERCENTILE_R6, PERCENTILE_R7 -> ofValues(arguments);
+      case PERCENTILE_NEAREST_RANK, PERCENTILE_R6, PERCENTILE_R7 ->
+          commonDimensionOfValues(arguments);
       default -> arguments.get(0).dimension();
     };
   }
 
-  private static double step(double[] a, int index) {
-    return a.length > index ? notZero("step", a[index]) : 1;
+  private static double step(double[] args, int index) {
+    return args.length > index ? notZero("step", args[index]) : 1;
   }
 
-  private static double target(double[] a, int index) {
-    if (a.length <= index) {
+  private static double targetUtilization(double[] args, int index) {
+    if (args.length <= index) {
       return 1;
     }
-    if (!(a[index] > 0 && a[index] < 1)) {
+    if (!(args[index] > 0 && args[index] < 1)) {
       throw new ExpressionException(
           "target_utilization is "
-              + a[index] * 100
+              + args[index] * 100
               + " %, must be above 0 % and less than 100 %: a queue in front of a fully used"
               + " server grows without bound");
     }
-    return a[index];
+    return args[index];
   }
 
   private static double atLeast(double needed, double members, double each, double shared) {
@@ -570,7 +592,7 @@ public enum Function {
     return value;
   }
 
-  private static Dimension ofValues(List<Quantity> arguments) {
+  private static Dimension commonDimensionOfValues(List<Quantity> arguments) {
     Dimension first = arguments.get(1).dimension();
     for (Quantity value : arguments.subList(1, arguments.size())) {
       if (!value.dimension().sameMeasures(first)) {
@@ -584,13 +606,13 @@ public enum Function {
     return first;
   }
 
-  private static double percentile(PercentileEstimator estimator, double[] a) {
-    double[] sample = new double[a.length - 1];
-    System.arraycopy(a, 1, sample, 0, sample.length);
-    return estimator.percentile(sample, new Percent(a[0]));
+  private static double percentile(PercentileEstimator estimator, double[] args) {
+    double[] sample = new double[args.length - 1];
+    System.arraycopy(args, 1, sample, 0, sample.length);
+    return estimator.percentile(sample, new Percent(args[0]));
   }
 
-  /** {@return the functions with their signatures, for messages} */
+  /** {@return the names of all functions, for error messages} */
   static List<String> names() {
     List<String> names = new ArrayList<>();
     for (Function function : values()) {

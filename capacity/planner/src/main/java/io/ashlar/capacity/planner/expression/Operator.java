@@ -20,12 +20,15 @@ public enum Operator {
     return symbol;
   }
 
-  /** {@return how tightly it binds; more binds first} */
+  /** {@return the precedence; an operator with a higher value binds more tightly} */
   public int precedence() {
     return precedence;
   }
 
-  /** {@return whether {@code a - (b - c)} needs its parentheses} */
+  /**
+   * {@return whether a right operand of equal precedence needs parentheses, as in {@code a - (b -
+   * c)}}
+   */
   public boolean isRightSensitive() {
     return this == MINUS || this == OVER;
   }
@@ -114,7 +117,8 @@ public enum Operator {
   }
 
   /**
-   * Returns 0 if only rounding error is left, which {@code ceil} would turn into a whole machine.
+   * Subtracts, but returns 0 if the difference is only a rounding error, which {@code ceil} would
+   * turn into a whole machine.
    */
   private static double difference(double left, double right) {
     double difference = left - right;

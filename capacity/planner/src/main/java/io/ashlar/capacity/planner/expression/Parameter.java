@@ -10,7 +10,7 @@ record Parameter(String name, Kind kind, boolean isOptional) {
   enum Kind {
     /** Anything that is not negative. */
     ANY,
-    /** A number without a unit, or with one of counted things. */
+    /** A number without a unit, or a count of things such as users. */
     PLAIN,
     /** From 0 to 100%. */
     SHARE,
@@ -22,7 +22,7 @@ record Parameter(String name, Kind kind, boolean isOptional) {
     SIZE,
     /** Seconds. */
     TIME,
-    /** The measures of the first argument. */
+    /** The same kind of unit as the first argument. */
     SAME
   }
 
@@ -74,6 +74,7 @@ record Parameter(String name, Kind kind, boolean isOptional) {
     boolean isCount = kind == Kind.COUNT;
     for (int i = 0; i < size; i++) {
       double value = column[i];
+      // The full check is slow, so it runs only for suspect values and for counts that change.
       if (!(value >= 0 && value <= max) || (isCount && (i == 0 || value != column[i - 1]))) {
         checkRange(function, value);
       }

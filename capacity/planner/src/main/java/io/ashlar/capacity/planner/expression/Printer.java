@@ -12,9 +12,14 @@ import java.util.function.UnaryOperator;
 /**
  * Writes an expression with as few parentheses as it needs.
  *
- * @param names what is written for the name of an entry, for example its value
+ * @param names maps the name of an entry to the text to print for it, for example its value
  */
 public record Printer(UnaryOperator<String> names) implements Visitor<String> {
+  /** A unary minus binds more tightly than a product, and less tightly than a power. */
+  private static final int NEGATION_PRECEDENCE = 3;
+
+  /** Literals, names and calls bind more tightly than any {@link Operator}. */
+  private static final int ATOM_PRECEDENCE = 5;
 
   @Override
   public String literal(Literal literal) {
@@ -52,12 +57,12 @@ public record Printer(UnaryOperator<String> names) implements Visitor<String> {
 
   private String nested(Expression expression, int precedence) {
     String text = expression.accept(this);
-    int own = 5;
+    int ownPrecedence = ATOM_PRECEDENCE;
     if (expression instanceof Operation operation) {
-      own = operation.operator().precedence();
+      ownPrecedence = operation.operator().precedence();
     } else if (expression instanceof Negation) {
-      own = 3;
+      ownPrecedence = NEGATION_PRECEDENCE;
     }
-    return own < precedence ? "(" + text + ")" : text;
+    return ownPrecedence < precedence ? "(" + text + ")" : text;
   }
 }

@@ -9,6 +9,7 @@ public final class SpellingSuggester {
 
   /** {@return "; did you mean X?" for the nearest of the known words, or an empty string} */
   public static String suggestion(String word, Collection<String> known) {
+    // Suggest a word only if at most a third of the letters, rounded up, must change.
     return known.stream()
         .min(Comparator.comparingInt(candidate -> distance(candidate, word)))
         .filter(nearest -> distance(nearest, word) <= (word.length() + 2) / 3)

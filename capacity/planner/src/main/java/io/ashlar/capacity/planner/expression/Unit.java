@@ -4,14 +4,14 @@ package io.ashlar.capacity.planner.expression;
  * A unit as written in a model.
  *
  * @param text as written, for example {@code GB/day}; empty for a plain number
- * @param factor what one of it is in base units (bytes, seconds, currency)
+ * @param factor the size of this unit in base units (bytes, seconds, currency)
  * @param dimension what it measures
  * @param prefixes the family of its prefix
  */
 public record Unit(String text, double factor, Dimension dimension, Prefixes prefixes) {
   public static final Unit NONE = new Unit("", 1, Dimension.NONE, Prefixes.NONE);
 
-  /** {@return whether it is the percent sign, or the word} */
+  /** {@return whether this unit is {@code %} or {@code percent}} */
   public boolean isPercent() {
     return text.equals("%") || text.equals("percent");
   }

@@ -21,10 +21,10 @@ public final class Units {
   private static final Map<String, Unit> BUILT_IN = new HashMap<>();
   private static final Pattern PER = Pattern.compile("\\h*+/\\h*+|(?:^|\\h++)per\\h++");
 
-  /** Seconds of a twelfth of 365 days. */
+  /** The length of an average month in seconds: a twelfth of 365 days. */
   public static final double MONTH_OF_YEAR = 365 * 86_400 / 12.0;
 
-  private static final List<String> THINGS =
+  private static final List<String> COUNTABLE_THINGS =
       List.of(
           "user",
           "request",
@@ -117,15 +117,16 @@ public final class Units {
     add(new Unit("KB", 1000, Dimension.BYTES, Prefixes.DECIMAL));
     add(new Unit("Kbit", 125, Dimension.BYTES, Prefixes.NONE));
     add(new Unit("Kbps", 125, Dimension.BANDWIDTH, Prefixes.NONE));
-    time("ns", 1e-9);
-    time("us", 1e-6, "\u00b5s", "\u03bcs"); // The micro sign and the Greek letter look the same.
-    time("ms", 1e-3, "millisecond", "milliseconds");
-    time("s", 1, "sec", "secs", "second", "seconds");
-    time("min", 60, "mins", "minute", "minutes");
-    time("h", 3_600, "hr", "hrs", "hour", "hours");
-    time("day", 86_400, "d", "days");
-    time("week", 7 * 86_400, "weeks");
-    time("year", 365 * 86_400, "yr", "years");
+    addTimeUnit("ns", 1e-9);
+    // The micro sign and the Greek letter look the same.
+    addTimeUnit("us", 1e-6, "\u00b5s", "\u03bcs");
+    addTimeUnit("ms", 1e-3, "millisecond", "milliseconds");
+    addTimeUnit("s", 1, "sec", "secs", "second", "seconds");
+    addTimeUnit("min", 60, "mins", "minute", "minutes");
+    addTimeUnit("h", 3_600, "hr", "hrs", "hour", "hours");
+    addTimeUnit("day", 86_400, "d", "days");
+    addTimeUnit("week", 7 * 86_400, "weeks");
+    addTimeUnit("year", 365 * 86_400, "yr", "years");
     add(new Unit("x", 1, Dimension.NONE, Prefixes.NONE));
     add(new Unit("req", 1, Dimension.count("request"), Prefixes.NONE), "reqs");
     add(new Unit("msg", 1, Dimension.count("message"), Prefixes.NONE), "msgs");
@@ -140,21 +141,21 @@ public final class Units {
   }
 
   private final Map<String, Unit> units = new HashMap<>(BUILT_IN);
-  private final double month;
+  private final double monthSeconds;
 
   /**
    * Creates the units of a model.
    *
    * @param counted further things that it counts, in singular or plural
-   * @param month seconds of a month, or 0 if the model does not state them
+   * @param monthSeconds seconds of a month, or 0 if the model does not state them
    */
-  public Units(Collection<String> counted, double month) {
-    this.month = month;
-    for (String thing : THINGS) {
-      count(thing);
+  public Units(Collection<String> counted, double monthSeconds) {
+    this.monthSeconds = monthSeconds;
+    for (String thing : COUNTABLE_THINGS) {
+      addCountUnit(thing);
     }
     for (String thing : counted) {
-      count(singular(thing));
+      addCountUnit(singular(thing));
     }
   }
 
@@ -188,12 +189,12 @@ public final class Units {
 
   /** {@return seconds of a month, or 0 if the model does not state them} */
   public double month() {
-    return month;
+    return monthSeconds;
   }
 
   /** {@return the seconds of one step of a forecast: the model's month, or a twelfth of a year} */
   public double step() {
-    return month > 0 ? month : MONTH_OF_YEAR;
+    return monthSeconds > 0 ? monthSeconds : MONTH_OF_YEAR;
   }
 
   /**
@@ -277,7 +278,7 @@ public final class Units {
     Unit product = Unit.NONE;
     if (count == null || !words.isEmpty()) {
       for (String word : words.split("-", -1)) {
-        Unit next = one(word);
+        Unit next = parseWord(word);
         product =
             new Unit(
                 words,
@@ -292,18 +293,18 @@ public final class Units {
     return new Term(count == null ? BigDecimal.ONE : count.value(), product);
   }
 
-  private Unit one(String word) {
+  private Unit parseWord(String word) {
     Unit known = units.get(word);
     if (known != null) {
       return known;
     }
     if (isMonth(word)) {
-      if (month == 0) {
+      if (monthSeconds == 0) {
         throw new ExpressionException(
             "a month has no fixed length: state it at the top of the file, as `month: 730 h` (a"
                 + " year's twelfth), `month: 30 days` (720 h) or `month: 31 days` (744 h)");
       }
-      return new Unit(word, month, Dimension.TIME, Prefixes.NONE);
+      return new Unit(word, monthSeconds, Dimension.TIME, Prefixes.NONE);
     }
     Currency currency = currency(word);
     if (currency != null) {
@@ -320,23 +321,23 @@ public final class Units {
     if (word.equals("m")) {
       return ": write min for minutes, M for millions, or 0.5 vCPU for 500m";
     }
-    List<String> near = new ArrayList<>();
+    List<String> similarUnits = new ArrayList<>();
     for (String unit : units.keySet()) {
       boolean isTypo = word.length() > 2 && SpellingSuggester.distance(unit, word) == 1;
       if (isTypo || unit.equalsIgnoreCase(word)) {
-        near.add(unit);
+        similarUnits.add(unit);
       }
     }
-    if (!near.isEmpty()) {
-      near.sort(null);
-      return "; did you mean " + String.join(" or ", near) + "?";
+    if (!similarUnits.isEmpty()) {
+      similarUnits.sort(null);
+      return "; did you mean " + String.join(" or ", similarUnits) + "?";
     }
     return word.matches("[a-z]{3,}")
         ? "; if it is something that you count, add `counts: [" + word + "]` at the top"
         : "";
   }
 
-  private void count(String thing) {
+  private void addCountUnit(String thing) {
     Unit unit = new Unit(thing, 1, Dimension.count(thing), Prefixes.NONE);
     units.putIfAbsent(thing, unit);
     units.putIfAbsent(plural(thing), unit);
@@ -364,12 +365,12 @@ public final class Units {
     }
   }
 
-  private static void time(String name, double seconds, String... others) {
-    add(new Unit(name, seconds, Dimension.TIME, Prefixes.NONE), others);
+  private static void addTimeUnit(String name, double seconds, String... aliases) {
+    add(new Unit(name, seconds, Dimension.TIME, Prefixes.NONE), aliases);
   }
 
-  private static void add(Unit unit, String... others) {
-    Set<String> names = new HashSet<>(List.of(others));
+  private static void add(Unit unit, String... aliases) {
+    Set<String> names = new HashSet<>(List.of(aliases));
     names.add(unit.text());
     names.forEach(name -> BUILT_IN.put(name, unit));
   }

@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
 final class CachedValues {
   private static final Pattern VALUE = Pattern.compile("<!--([^>]*)--></f>");
   private static final Pattern CREATED = Pattern.compile("<dcterms:created.*</dcterms:created>");
-  private static final long TIME = 1_767_225_600_000L; // 2026-01-01
+  private static final long FIXED_ENTRY_TIME_MILLIS = 1_767_225_600_000L; // 2026-01-01
 
   private CachedValues() {}
 
@@ -33,7 +33,7 @@ final class CachedValues {
   }
 
   /**
-   * Copies a workbook and puts the values at their place.
+   * Copies a workbook and moves each value from its comment into a value element.
    *
    * @param workbook a file, since the library's archives can only be read from their end
    */
@@ -47,15 +47,15 @@ final class CachedValues {
         }
         if (entry.getName().startsWith("xl/worksheets/sheet")) {
           String sheet = new String(content, StandardCharsets.UTF_8);
-          String valued = VALUE.matcher(sheet).replaceAll("</f><v>$1</v>");
-          content = valued.getBytes(StandardCharsets.UTF_8);
+          String sheetWithValues = VALUE.matcher(sheet).replaceAll("</f><v>$1</v>");
+          content = sheetWithValues.getBytes(StandardCharsets.UTF_8);
         }
         if (entry.getName().equals("docProps/core.xml")) {
           String properties = new String(content, StandardCharsets.UTF_8);
           content = CREATED.matcher(properties).replaceAll("").getBytes(StandardCharsets.UTF_8);
         }
         ZipEntry copy = new ZipEntry(entry.getName());
-        copy.setTime(TIME);
+        copy.setTime(FIXED_ENTRY_TIME_MILLIS);
         to.putNextEntry(copy);
         to.write(content);
         to.closeEntry();

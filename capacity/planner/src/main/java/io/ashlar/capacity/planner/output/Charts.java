@@ -43,7 +43,7 @@ public final class Charts {
     return files;
   }
 
-  /** {@return a name of the model as words} */
+  /** {@return the name of an entry with spaces instead of underscores} */
   static String words(String name) {
     return name.replace('_', ' ');
   }

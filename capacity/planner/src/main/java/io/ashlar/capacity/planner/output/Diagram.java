@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The layout is a layered drawing, following Sugiyama (1981). Each box stands one column to the
  * right of its last caller; an arrow that passes a column gets a dummy node there; the order within
- * a column follows the mean position of the neighbors, which keeps most arrows from crossing.
+ * a column follows the mean position of the neighbors, which keeps most arrows from crossing. All
+ * lengths and offsets are in pixels.
  */
 public final class Diagram {
 
-  private static final double LINE = 18;
+  private static final double LINE_HEIGHT = 18;
   private static final double PADDING = 14;
-  private static final double GAP = 26;
+  private static final double VERTICAL_GAP = 26;
   private static final double MARGIN = 12;
-  private static final double LANE = 22;
+  private static final double LANE_HEIGHT = 22;
   private static final int SWEEPS = 8;
 
   private final Plan plan;
@@ -36,9 +37,9 @@ public final class Diagram {
   private final List<Edge> edges = new ArrayList<>();
 
   /** Calls to an earlier column. They are routed below all boxes. */
-  private final List<Edge> returns = new ArrayList<>();
+  private final List<Edge> backEdges = new ArrayList<>();
 
-  /** A box, or the place at which an arrow passes a column. */
+  /** A box, or a dummy node (without a box) at which an arrow passes a column. */
   private static final class Node {
     private final @Nullable DiagramComponent box;
     private final List<String> lines;
@@ -48,7 +49,9 @@ public final class Diagram {
     private double height;
     private double x;
     private double y;
-    private double place;
+
+    /** The mean vertical position of the neighbors, by which a column is sorted. */
+    private double barycenter;
 
     Node(@Nullable DiagramComponent box, List<String> lines) {
       this.box = box;
@@ -66,7 +69,7 @@ public final class Diagram {
     this.plan = plan;
   }
 
-  /** {@return the picture; empty if the model has no architecture} */
+  /** {@return the picture, or null if the model has no architecture} */
   static @Nullable Svg draw(Plan plan) {
     return plan.heading().boxes().isEmpty() ? null : new Diagram(plan).draw();
   }
@@ -83,7 +86,7 @@ public final class Diagram {
 
   private Svg draw() {
     layOut();
-    double side = MARGIN + (returns.isEmpty() ? 0 : LANE);
+    double side = MARGIN + (backEdges.isEmpty() ? 0 : LANE_HEIGHT);
     double width = side;
     double height = 0;
     for (int i = 0; i < columns.size(); i++) {
@@ -98,10 +101,10 @@ public final class Diagram {
       }
       width += widest + (i + 1 < columns.size() ? gapAfter(i) : side);
     }
-    double bottom = height + LANE * returns.size();
+    double bottom = height + LANE_HEIGHT * backEdges.size();
     Svg svg = new Svg(width, bottom + MARGIN, "Architecture of " + plan.heading().title());
-    for (int i = 0; i < returns.size(); i++) {
-      drawReturn(svg, returns.get(i), height + LANE * (i + 1));
+    for (int i = 0; i < backEdges.size(); i++) {
+      drawBackEdge(svg, backEdges.get(i), height + LANE_HEIGHT * (i + 1));
     }
     edges.forEach(edge -> drawEdge(svg, edge));
     columns.forEach(column -> column.forEach(node -> drawBox(svg, node)));
@@ -137,17 +140,20 @@ public final class Diagram {
 
   /** Moves a box to the right of its callers; a call back to a caller moves nothing. */
   private void rank(
-      DiagramComponent box, int min, Map<String, DiagramComponent> byName, Set<String> callers) {
+      DiagramComponent box,
+      int minRank,
+      Map<String, DiagramComponent> byName,
+      Set<String> callers) {
     if (!callers.add(box.name())) {
       return;
     }
     int before = ranks.getOrDefault(box.name(), -1);
-    if (min > before) {
-      ranks.put(box.name(), min);
+    if (minRank > before) {
+      ranks.put(box.name(), minRank);
       for (String target : box.targets().keySet()) {
         DiagramComponent called = byName.get(target);
         if (called != null) {
-          rank(called, min + 1, byName, callers);
+          rank(called, minRank + 1, byName, callers);
         }
       }
     }
@@ -169,7 +175,7 @@ public final class Diagram {
   private Stream<String> lines(String entry) {
     Value value = plan.value(entry);
     String text = value.shown().text();
-    // A share, a time or a plain number does not explain itself.
+    // The unit of a percentage, a time or a plain number does not say what it is, so add the name.
     Dimension dimension = value.quantity().dimension();
     if (dimension.sameMeasures(Dimension.TIME)
         || (dimension.isPlain() && dimension.thing().isEmpty())) {
@@ -195,14 +201,14 @@ public final class Diagram {
               : List.of(value.shown().text(), "(" + interval + ")");
     }
     if (rankOf(to) <= rankOf(from)) {
-      returns.add(new Edge(List.of(source, target), labels));
+      backEdges.add(new Edge(List.of(source, target), labels));
       return;
     }
     List<Node> path = new ArrayList<>(List.of(source));
     for (int rank = rankOf(from) + 1; rank < rankOf(to); rank++) {
-      Node passing = new Node(null, List.of());
-      column(rank).add(passing);
-      path.add(passing);
+      Node dummy = new Node(null, List.of());
+      column(rank).add(dummy);
+      path.add(dummy);
     }
     path.add(target);
     for (int i = 1; i < path.size(); i++) {
@@ -217,12 +223,12 @@ public final class Diagram {
       for (Node node : column) {
         DiagramComponent box = node.box;
         if (box == null) {
-          node.height = LINE;
+          node.height = LINE_HEIGHT;
           continue;
         }
         node.width =
             Math.max(Math.max(88, 1.1 * Svg.width(box.title())), widthOf(node.lines)) + 2 * PADDING;
-        node.height = (node.lines.size() + 1) * LINE + 2 * PADDING;
+        node.height = (node.lines.size() + 1) * LINE_HEIGHT + 2 * PADDING;
       }
     }
   }
@@ -231,13 +237,14 @@ public final class Diagram {
     for (int i = 0; i < column.size(); i++) {
       Node node = column.get(i);
       List<Node> neighbors = forward ? node.before : node.after;
-      node.place = neighbors.stream().mapToDouble(Node::middle).average().orElse(node.middle());
+      node.barycenter =
+          neighbors.stream().mapToDouble(Node::middle).average().orElse(node.middle());
     }
-    column.sort(Comparator.comparingDouble(node -> node.place));
+    column.sort(Comparator.comparingDouble(node -> node.barycenter));
     double y = 0;
     for (Node node : column) {
       node.y = y;
-      y += node.height + GAP;
+      y += node.height + VERTICAL_GAP;
     }
   }
 
@@ -251,7 +258,7 @@ public final class Diagram {
       double y = MARGIN + (tallest - heightOf(column)) / 2;
       for (Node node : column) {
         node.y = y;
-        y += node.height + GAP;
+        y += node.height + VERTICAL_GAP;
       }
     }
     for (int sweep = 0; sweep < SWEEPS; sweep++) {
@@ -263,9 +270,11 @@ public final class Diagram {
           double wanted =
               neighbors.stream().mapToDouble(Node::middle).average().orElse(node.middle())
                   - node.height / 2;
-          double above = i == 0 ? MARGIN : column.get(i - 1).y + column.get(i - 1).height + GAP;
+          double above =
+              i == 0 ? MARGIN : column.get(i - 1).y + column.get(i - 1).height + VERTICAL_GAP;
           double below =
-              (i == column.size() - 1 ? tallest + MARGIN : column.get(i + 1).y - GAP) - node.height;
+              (i == column.size() - 1 ? tallest + MARGIN : column.get(i + 1).y - VERTICAL_GAP)
+                  - node.height;
           node.y = Math.max(above, Math.min(below, wanted));
         }
       }
@@ -273,7 +282,7 @@ public final class Diagram {
   }
 
   private static double heightOf(List<Node> column) {
-    return column.stream().mapToDouble(node -> node.height + GAP).sum() - GAP;
+    return column.stream().mapToDouble(node -> node.height + VERTICAL_GAP).sum() - VERTICAL_GAP;
   }
 
   /** {@return the space for the longest label between a column and the next} */
@@ -293,7 +302,7 @@ public final class Diagram {
   }
 
   /** Draws an arrow that leaves to the right, runs back in a lane and enters from the left. */
-  private static void drawReturn(Svg svg, Edge edge, double lane) {
+  private static void drawBackEdge(Svg svg, Edge edge, double lane) {
     Node source = edge.path().get(0);
     Node target = edge.path().get(1);
     double right = source.x + source.width;
@@ -323,7 +332,7 @@ public final class Diagram {
     double y = node.y + PADDING + 12;
     svg.text("strong", "start", node.x + PADDING, y, box.title());
     for (String line : node.lines) {
-      y += LINE;
+      y += LINE_HEIGHT;
       svg.text("soft", "start", node.x + PADDING, y, line);
     }
   }

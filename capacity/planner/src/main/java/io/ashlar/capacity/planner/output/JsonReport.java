@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** Writes a model as JSON, for other programs. {@code docs/guide.md} describes the fields. */
 public final class JsonReport {
-  private static final int VERSION = 1;
+  private static final int SCHEMA_VERSION = 1;
 
   private JsonReport() {}
 
@@ -23,7 +23,7 @@ public final class JsonReport {
     StringJoiner warnings = new StringJoiner(",\n    ", "[\n    ", "\n  ]").setEmptyValue("[]");
     Warnings.of(plan).forEach(warning -> warnings.add(quote(warning)));
     return "{\n  \"schemaVersion\": "
-        + VERSION
+        + SCHEMA_VERSION
         + ",\n  \"model\": "
         + quote(plan.heading().title())
         + ",\n  \"file\": "
@@ -104,7 +104,10 @@ public final class JsonReport {
     return fields.toString();
   }
 
-  /** {@return a number as JSON has it, which is null for the infinite end of an interval} */
+  /**
+   * {@return a number in JSON syntax; {@code null} if it is not finite, such as an unbounded
+   * interval}
+   */
   private static String number(double value) {
     if (!Double.isFinite(value)) {
       return "null";

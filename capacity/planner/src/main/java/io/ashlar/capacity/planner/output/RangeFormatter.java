@@ -5,7 +5,7 @@ import io.ashlar.capacity.planner.plan.Plan;
 import io.ashlar.capacity.planner.plan.SampleSummary;
 import io.ashlar.capacity.planner.plan.Value;
 
-/** Writes the ranges of a plan in the same words in all outputs. */
+/** Formats the uncertainty ranges of a plan, so that all outputs show them in the same way. */
 final class RangeFormatter {
   private RangeFormatter() {}
 

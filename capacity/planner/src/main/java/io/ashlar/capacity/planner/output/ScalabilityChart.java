@@ -16,15 +16,15 @@ public final class ScalabilityChart {
   private static final double TOP = 40;
   private static final double RIGHT = WIDTH - 24;
   private static final double BOTTOM = HEIGHT - 48;
-  private static final int STEPS = 160;
+  private static final int CURVE_SEGMENTS = 160;
 
   /** Loads that span more than this factor are drawn on a logarithmic axis. */
-  private static final double WIDE = 30;
+  private static final double LOG_AXIS_RATIO = 30;
 
   private final ScalabilityAnalysis analysis;
   private final ScalabilityFit fit;
-  private final double[] loads;
-  private final double[] throughputs;
+  private final double[] loadTicks;
+  private final double[] throughputTicks;
   private final double minLoad;
   private final double maxLoad;
   private final boolean isLogarithmic;
@@ -34,18 +34,19 @@ public final class ScalabilityChart {
     this.analysis = analysis;
     this.fit = analysis.best();
     List<LoadPoint> points = analysis.points();
-    double measured = points.get(points.size() - 1).load();
-    this.isLogarithmic = measured >= WIDE * points.get(0).load();
-    this.loads =
+    double maxMeasuredLoad = points.get(points.size() - 1).load();
+    this.isLogarithmic = maxMeasuredLoad >= LOG_AXIS_RATIO * points.get(0).load();
+    this.loadTicks =
         isLogarithmic
-            ? Axis.logarithmic(points.get(0).load(), measured)
-            : Axis.linear(Math.min(2 * measured, Math.max(measured, fit.peakLoad().orElse(0))));
-    this.minLoad = loads[0];
-    this.maxLoad = Axis.last(loads);
+            ? Axis.logarithmic(points.get(0).load(), maxMeasuredLoad)
+            : Axis.linear(
+                Math.min(2 * maxMeasuredLoad, Math.max(maxMeasuredLoad, fit.peakLoad().orElse(0))));
+    this.minLoad = loadTicks[0];
+    this.maxLoad = Axis.last(loadTicks);
     double highest = points.stream().mapToDouble(LoadPoint::throughput).max().orElse(1);
     double fitted = fit.throughput(Math.min(maxLoad, fit.peakLoad().orElse(maxLoad)));
-    this.throughputs = Axis.linear(Math.max(highest, fitted));
-    this.maxThroughput = Axis.last(throughputs);
+    this.throughputTicks = Axis.linear(Math.max(highest, fitted));
+    this.maxThroughput = Axis.last(throughputTicks);
   }
 
   /** {@return the picture as a file} */
@@ -56,19 +57,19 @@ public final class ScalabilityChart {
   private Svg draw(String title) {
     Svg svg = new Svg(WIDTH, HEIGHT, title);
     svg.text("strong", "start", LEFT, 20, title + ": " + fit.law().title());
-    for (double load : loads) {
+    for (double load : loadTicks) {
       svg.text("soft", "middle", x(load), BOTTOM + 20, NumberFormatter.number(load));
     }
-    for (double throughput : throughputs) {
+    for (double throughput : throughputTicks) {
       svg.path("axis", "M%s %s H%s".formatted(Svg.at(LEFT), Svg.at(y(throughput)), Svg.at(RIGHT)));
       svg.text("soft", "end", LEFT - 8, y(throughput) + 4, NumberFormatter.number(throughput));
     }
     svg.text("soft", "middle", (LEFT + RIGHT) / 2, HEIGHT - 8, "load");
     svg.text("soft", "start", 4, TOP - 12, "throughput");
-    double measured = analysis.points().get(analysis.points().size() - 1).load();
-    svg.path("curve", curve(Math.max(1, minLoad), Math.min(measured, maxLoad)));
-    if (maxLoad > measured) {
-      svg.path("curve beyond", curve(measured, maxLoad));
+    double maxMeasuredLoad = analysis.points().get(analysis.points().size() - 1).load();
+    svg.path("curve", curve(Math.max(1, minLoad), Math.min(maxMeasuredLoad, maxLoad)));
+    if (maxLoad > maxMeasuredLoad) {
+      svg.path("curve beyond", curve(maxMeasuredLoad, maxLoad));
     }
     fit.peakLoad()
         .ifPresent(peak -> {
@@ -80,7 +81,7 @@ public final class ScalabilityChart {
                 "middle",
                 x(peak),
                 top - 16,
-                "peak " + whole(fit.throughput(peak)) + " at " + whole(peak));
+                "peak " + formatRounded(fit.throughput(peak)) + " at " + formatRounded(peak));
           }
         });
     for (LoadPoint point : analysis.points()) {
@@ -91,9 +92,10 @@ public final class ScalabilityChart {
 
   private String curve(double from, double to) {
     StringBuilder path = new StringBuilder();
-    for (int i = 0; i <= STEPS; i++) {
-      double share = (double) i / STEPS;
-      double load = isLogarithmic ? from * Math.pow(to / from, share) : from + (to - from) * share;
+    for (int i = 0; i <= CURVE_SEGMENTS; i++) {
+      double fraction = (double) i / CURVE_SEGMENTS;
+      double load =
+          isLogarithmic ? from * Math.pow(to / from, fraction) : from + (to - from) * fraction;
       path.append(i == 0 ? "M" : " L")
           .append(Svg.at(x(load)))
           .append(' ')
@@ -103,15 +105,16 @@ public final class ScalabilityChart {
   }
 
   private double x(double load) {
-    double share = isLogarithmic ? log2(load / minLoad) / log2(maxLoad / minLoad) : load / maxLoad;
-    return LEFT + (RIGHT - LEFT) * share;
+    double fraction =
+        isLogarithmic ? log2(load / minLoad) / log2(maxLoad / minLoad) : load / maxLoad;
+    return LEFT + (RIGHT - LEFT) * fraction;
   }
 
   private double y(double throughput) {
     return BOTTOM - (BOTTOM - TOP) * Math.max(0, Math.min(1, throughput / maxThroughput));
   }
 
-  private static String whole(double value) {
+  private static String formatRounded(double value) {
     return value < 10
         ? NumberFormatter.rounded(value, 2)
         : NumberFormatter.number(Math.rint(value));

@@ -25,11 +25,16 @@ import java.util.List;
  * language.
  */
 final class SheetFormula implements Visitor<SheetFormula.Scaled> {
-  private static final int ATOM = 9;
-  private static final double SAME = 1e-14;
+  /** Higher than the precedence of any operator, so an atom never needs parentheses. */
+  private static final int ATOM_PRECEDENCE = 9;
 
-  /** Bits of a byte, bytes of a KiB; seconds of a minute, an hour, a day and a year. */
-  private static final int[] KNOWN = {1, 8, 1_024, 60, 3_600, 86_400, 31_536_000};
+  private static final double RELATIVE_TOLERANCE = 1e-14;
+
+  /**
+   * Factors that readers recognize: 1, bits per byte, bytes per KiB, and seconds per minute, hour,
+   * day and year.
+   */
+  private static final int[] COMMON_FACTORS = {1, 8, 1_024, 60, 3_600, 86_400, 31_536_000};
 
   private final Cells cells;
 
@@ -39,8 +44,8 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
     Scaled entry(String name);
 
     /**
-     * {@return the sum of an entry's rate up to the current month; {@code kept} is in seconds or
-     * ""}
+     * {@return the sum of an entry's rate up to the current month; {@code kept} is the retention in
+     * seconds, or "" for no expiry}
      */
     Scaled accumulated(String name, String kept);
 
@@ -60,17 +65,17 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
    */
   record Scaled(String text, double factor, int precedence) {
     static Scaled atom(String text, double factor) {
-      return new Scaled(text, factor, ATOM);
+      return new Scaled(text, factor, ATOM_PRECEDENCE);
     }
 
     /** {@return the formula for a value in another unit} */
     Scaled to(double unit) {
       double ratio = factor / unit;
-      if (Math.abs(ratio - 1) < SAME) {
+      if (Math.abs(ratio - 1) < RELATIVE_TOLERANCE) {
         return new Scaled(text, unit, precedence);
       }
       int times = Operator.TIMES.precedence();
-      return new Scaled(within(times) + conversion(ratio), unit, times);
+      return new Scaled(parenthesizedFor(times) + conversion(ratio), unit, times);
     }
 
     /** {@return the text of the formula for a value in another unit} */
@@ -78,8 +83,8 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       return to(unit).text;
     }
 
-    /** {@return the text, in parentheses if an operator of that precedence would tear it apart} */
-    String within(int operator) {
+    /** {@return the text, in parentheses if it binds less tightly than the given precedence} */
+    String parenthesizedFor(int operator) {
       return precedence < operator ? "(" + text + ")" : text;
     }
   }
@@ -97,23 +102,28 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
     return formula.accept(new SheetFormula(cells)).in(unit);
   }
 
-  /** {@return {@code *1000000/86400} rather than {@code *11.5740740740741}, where that is exact} */
+  /**
+   * Returns the formula text that multiplies by a ratio. Prefers an exact fraction, such as {@code
+   * *1000000/86400}, to a decimal such as {@code *11.5740740740741}.
+   */
   private static String conversion(double ratio) {
-    for (int known : KNOWN) {
-      double above = ratio * known;
-      if (isWhole(above)) {
-        return (above > 1.5 ? "*" + number(Math.rint(above)) : "") + (known > 1 ? "/" + known : "");
+    for (int commonFactor : COMMON_FACTORS) {
+      double multiplier = ratio * commonFactor;
+      if (isWhole(multiplier)) {
+        return (multiplier > 1.5 ? "*" + number(Math.rint(multiplier)) : "")
+            + (commonFactor > 1 ? "/" + commonFactor : "");
       }
-      double below = known / ratio;
-      if (isWhole(below)) {
-        return (known > 1 ? "*" + known : "") + "/" + number(Math.rint(below));
+      double divisor = commonFactor / ratio;
+      if (isWhole(divisor)) {
+        return (commonFactor > 1 ? "*" + commonFactor : "") + "/" + number(Math.rint(divisor));
       }
     }
     return "*" + number(ratio);
   }
 
   private static boolean isWhole(double value) {
-    return value >= 1 - SAME && Math.abs(value - Math.rint(value)) < SAME * value;
+    return value >= 1 - RELATIVE_TOLERANCE
+        && Math.abs(value - Math.rint(value)) < RELATIVE_TOLERANCE * value;
   }
 
   /** {@return a number with the 15 digits that spreadsheets keep} */
@@ -139,7 +149,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
   @Override
   public Scaled negation(Negation negation) {
     Scaled operand = negation.operand().accept(this);
-    return Scaled.atom("(-" + operand.within(ATOM) + ")", operand.factor());
+    return Scaled.atom("(-" + operand.parenthesizedFor(ATOM_PRECEDENCE) + ")", operand.factor());
   }
 
   @Override
@@ -152,18 +162,20 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
         Scaled aligned = right.to(left.factor());
         int tighter = precedence + (operation.operator() == Operator.MINUS ? 1 : 0);
         yield new Scaled(
-            left.within(precedence) + operation.operator().symbol() + aligned.within(tighter),
+            left.parenthesizedFor(precedence)
+                + operation.operator().symbol()
+                + aligned.parenthesizedFor(tighter),
             left.factor(),
             precedence);
       }
       case TIMES ->
           new Scaled(
-              left.within(precedence) + "*" + right.within(precedence),
+              left.parenthesizedFor(precedence) + "*" + right.parenthesizedFor(precedence),
               left.factor() * right.factor(),
               precedence);
       case OVER ->
           new Scaled(
-              left.within(precedence) + "/" + right.within(precedence + 1),
+              left.parenthesizedFor(precedence) + "/" + right.parenthesizedFor(precedence + 1),
               left.factor() / right.factor(),
               precedence);
       case POWER ->
@@ -193,7 +205,7 @@ final class SheetFormula implements Visitor<SheetFormula.Scaled> {
       return Scaled.atom(number(cells.value(call)), 1);
     }
     // A call of one spreadsheet function stands alone; any other formula needs parentheses.
-    return new Scaled(text, 1, isCall(text) ? ATOM : 0);
+    return new Scaled(text, 1, isCall(text) ? ATOM_PRECEDENCE : 0);
   }
 
   /** {@return whether a formula calls a function that spreadsheets cannot compute} */

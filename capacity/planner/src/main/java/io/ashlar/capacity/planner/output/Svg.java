@@ -14,7 +14,7 @@ final class Svg {
         --line: #3a4753; --paper: #12181f; --card: #1b242d; --accent: #6aa5f8; --warm: #f0a35e; } }
       """;
 
-  /** How parts of pictures look. */
+  /** The CSS rules for the style classes of shapes and texts. */
   static final String SHAPES =
       """
       svg { font-family: system-ui, -apple-system, "Segoe UI", "DejaVu Sans", sans-serif; }
@@ -37,6 +37,9 @@ final class Svg {
       svg .whisker { stroke: var(--ink); stroke-width: 1.3; fill: none; }
       svg .paper { fill: var(--paper); }
       """;
+
+  private static final double AVERAGE_CHARACTER_PIXELS = 7.3;
+  private static final int FIRST_CJK_CODE_POINT = 0x2E80;
 
   private final StringBuilder body = new StringBuilder();
   private final double width;
@@ -63,7 +66,8 @@ final class Svg {
 
   /** Returns an estimate of a text's width in pixels. East Asian characters are twice as wide. */
   static double width(String text) {
-    return 7.3 * text.codePoints().map(c -> c >= 0x2E80 ? 2 : 1).sum();
+    return AVERAGE_CHARACTER_PIXELS
+        * text.codePoints().map(c -> c >= FIRST_CJK_CODE_POINT ? 2 : 1).sum();
   }
 
   /** {@return a coordinate with one decimal} */

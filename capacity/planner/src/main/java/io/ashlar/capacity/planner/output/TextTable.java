@@ -9,22 +9,24 @@ import java.util.function.ToIntFunction;
 /** A model as a table for terminals, at most 80 columns wide, in ASCII. */
 public final class TextTable {
   private static final int WIDTH = 80;
-  private static final int MAX_NAME = 30;
-  private static final String CUT = " ...";
+  private static final int MAX_NAME_WIDTH = 30;
+  private static final String ELLIPSIS = " ...";
 
   private final StringBuilder text = new StringBuilder();
-  private final int name;
-  private final int figure;
-  private final int unit;
-  private final int rangeUnit;
+  private final int nameWidth;
+  private final int numberWidth;
+  private final int unitWidth;
+  private final int rangeUnitWidth;
   private final Plan plan;
 
   private TextTable(Plan plan, Collection<Value> values) {
     this.plan = plan;
-    this.rangeUnit = longest(values, value -> hasColumns(value) ? unit(value).length() : 0);
-    this.name = Math.min(MAX_NAME, longest(values, value -> value.entry().name().length()));
-    this.figure = longest(values, value -> value.shown().figure().length());
-    this.unit = longest(values, value -> unit(value).length());
+    this.rangeUnitWidth =
+        longest(values, value -> showsPercentiles(value) ? unit(value).length() : 0);
+    this.nameWidth =
+        Math.min(MAX_NAME_WIDTH, longest(values, value -> value.entry().name().length()));
+    this.numberWidth = longest(values, value -> value.shown().figure().length());
+    this.unitWidth = longest(values, value -> unit(value).length());
   }
 
   /** {@return all inputs and results, by group} */
@@ -38,7 +40,8 @@ public final class TextTable {
         boolean hasRanges =
             plan.values().values().stream()
                 .anyMatch(other ->
-                    other.entry().group().equals(value.entry().group()) && table.hasColumns(other));
+                    other.entry().group().equals(value.entry().group())
+                        && table.showsPercentiles(other));
         table
             .text
             .append('\n')
@@ -56,11 +59,11 @@ public final class TextTable {
     return table.text.toString();
   }
 
-  /** {@return the entries that stand for the whole, a line for each} */
+  /** {@return the entries of the model's summary, a line for each} */
   public static String summary(Plan plan) {
     List<Value> values = plan.heading().summary().stream().map(plan::value).toList();
     TextTable table = new TextTable(plan, values);
-    if (values.stream().anyMatch(table::hasColumns)) {
+    if (values.stream().anyMatch(table::showsPercentiles)) {
       table.text.append(table.withColumnTitles("", "")).append('\n');
     }
     values.forEach(value -> table.row("", value));
@@ -68,12 +71,12 @@ public final class TextTable {
   }
 
   /** {@return whether a row shows percentiles instead of a remark} */
-  private boolean hasColumns(Value value) {
+  private boolean showsPercentiles(Value value) {
     return !value.entry().isInput() && RangeFormatter.varies(plan, value);
   }
 
   private String withColumnTitles(String indent, String title) {
-    int start = indent.length() + name + 2 + figure + 1 + rangeUnit;
+    int start = indent.length() + nameWidth + 2 + numberWidth + 1 + rangeUnitWidth;
     return title
         + " ".repeat(Math.max(0, start - title.length()))
         + columns(List.of("5 %", "median", "95 %"));
@@ -112,16 +115,16 @@ public final class TextTable {
     String start =
         indent
             + title
-            + blanks(name - title.length() + 2 + figure - number.length())
+            + blanks(nameWidth - title.length() + 2 + numberWidth - number.length())
             + number
             + " "
             + unit(value);
-    if (hasColumns(value)) {
-      text.append(start).append(" ".repeat(rangeUnit - unit(value).length()));
+    if (showsPercentiles(value)) {
+      text.append(start).append(" ".repeat(rangeUnitWidth - unit(value).length()));
       text.append(columns(RangeFormatter.spread(plan, value).figures(value.shown()))).append('\n');
       return;
     }
-    String line = start + blanks(unit - unit(value).length() + 2);
+    String line = start + blanks(unitWidth - unit(value).length() + 2);
     text.append((line + remark(value, WIDTH - line.length())).stripTrailing()).append('\n');
   }
 
@@ -129,21 +132,21 @@ public final class TextTable {
     return " ".repeat(Math.max(2, count));
   }
 
-  /** {@return the note, cut if it must be, or else the formula if all of it fits} */
-  private String remark(Value value, int space) {
+  /** {@return the entry's note, truncated to fit; without a note, its formula if that fits} */
+  private String remark(Value value, int availableWidth) {
     String note = value.entry().note().replaceAll("\\s+", " ");
     if (value.entry().range() != null) {
       note = RangeFormatter.interval(plan, value) + (note.isEmpty() ? "" : "; " + note);
     }
     if (note.isEmpty() && !value.entry().isInput()) {
       String formula = "= " + value.entry().formulaText();
-      return formula.length() <= space ? formula : "";
+      return formula.length() <= availableWidth ? formula : "";
     }
-    if (note.length() <= space) {
+    if (note.length() <= availableWidth) {
       return note;
     }
-    int end = note.lastIndexOf(' ', space - CUT.length());
-    return end > 0 ? note.substring(0, end) + CUT : "";
+    int end = note.lastIndexOf(' ', availableWidth - ELLIPSIS.length());
+    return end > 0 ? note.substring(0, end) + ELLIPSIS : "";
   }
 
   private static String unit(Value value) {

@@ -10,27 +10,30 @@ import io.ashlar.capacity.planner.plan.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Tornado charts: one bar for each uncertain input, the one that moves a result most on top. */
+/**
+ * Tornado charts: one bar for each uncertain input, sorted by how much the input changes a result.
+ * The lengths and offsets of the SVG picture are in pixels.
+ */
 public final class TornadoChart {
-  private static final int HALF_BAR = 12;
-  private static final double PLOT = 420;
+  private static final int HALF_BAR_CHARACTERS = 12;
+  private static final double PLOT_WIDTH = 420;
   private static final double MARGIN = 76;
-  private static final double ROW = 28;
+  private static final double ROW_HEIGHT = 28;
 
   private final Plan plan;
   private final Value result;
-  private final List<InputSensitivity> swings;
+  private final List<InputSensitivity> sensitivities;
 
   /** The largest finite distance from the result, to which bars are scaled. */
-  private final double reach;
+  private final double maxDeviation;
 
   private TornadoChart(Plan plan, String name) {
     this.plan = plan;
     this.result = plan.value(name);
-    this.swings = InputSensitivity.of(plan, name);
-    this.reach =
-        swings.stream()
-            .flatMap(swing -> Stream.of(swing.atLow(), swing.atHigh()))
+    this.sensitivities = InputSensitivity.of(plan, name);
+    this.maxDeviation =
+        sensitivities.stream()
+            .flatMap(sensitivity -> Stream.of(sensitivity.atLow(), sensitivity.atHigh()))
             .mapToDouble(value -> Math.abs(value - result.quantity().value()))
             .filter(Double::isFinite)
             .reduce(Double.MIN_NORMAL, Math::max);
@@ -41,7 +44,10 @@ public final class TornadoChart {
     return new TornadoChart(plan, name).text();
   }
 
-  /** {@return the charts that the model names, or else that of its total cost or last result} */
+  /**
+   * {@return the charts that the model names, or by default the chart of its total cost or last
+   * uncertain result}
+   */
   static List<Svg> pictures(Plan plan) {
     List<String> names = plan.heading().tornadoes();
     if (names.isEmpty()) {
@@ -54,55 +60,75 @@ public final class TornadoChart {
     }
     return names.stream()
         .map(name -> new TornadoChart(plan, name))
-        .filter(tornado -> !tornado.swings.isEmpty())
+        .filter(tornado -> !tornado.sensitivities.isEmpty())
         .map(TornadoChart::picture)
         .toList();
   }
 
   private String text() {
-    String head = result.entry().name() + " = " + result.shown().text();
-    if (swings.isEmpty()) {
-      return head + " depends on no range; write an input as 150 KB to 300 KB\n";
+    String headline = result.entry().name() + " = " + result.shown().text();
+    if (sensitivities.isEmpty()) {
+      return headline + " depends on no range; write an input as 150 KB to 300 KB\n";
     }
-    int names = swings.stream().mapToInt(swing -> swing.input().length()).max().orElse(0);
+    int names =
+        sensitivities.stream()
+            .mapToInt(sensitivity -> sensitivity.input().length())
+            .max()
+            .orElse(0);
     String format =
-        "%-" + Math.max(5, names) + "s %9s %" + HALF_BAR + "s|%-" + HALF_BAR + "s %9s\n";
-    StringBuilder text = new StringBuilder(head + "\n");
+        "%-"
+            + Math.max(5, names)
+            + "s %9s %"
+            + HALF_BAR_CHARACTERS
+            + "s|%-"
+            + HALF_BAR_CHARACTERS
+            + "s %9s\n";
+    StringBuilder text = new StringBuilder(headline + "\n");
     text.append(format.formatted("input", "at 5 %", "", "", "at 95 %"));
-    for (InputSensitivity swing : swings) {
-      double left = Math.min(0, Math.min(offset(swing.atLow()), offset(swing.atHigh())));
-      double right = Math.max(0, Math.max(offset(swing.atLow()), offset(swing.atHigh())));
+    for (InputSensitivity sensitivity : sensitivities) {
+      double left =
+          Math.min(0, Math.min(offset(sensitivity.atLow()), offset(sensitivity.atHigh())));
+      double right =
+          Math.max(0, Math.max(offset(sensitivity.atLow()), offset(sensitivity.atHigh())));
       text.append(
           format.formatted(
-              swing.input(),
-              figure(swing.atLow()),
-              "#".repeat((int) Math.round(-left * HALF_BAR)),
-              "#".repeat((int) Math.round(right * HALF_BAR)),
-              figure(swing.atHigh())));
+              sensitivity.input(),
+              figure(sensitivity.atLow()),
+              "#".repeat((int) Math.round(-left * HALF_BAR_CHARACTERS)),
+              "#".repeat((int) Math.round(right * HALF_BAR_CHARACTERS)),
+              figure(sensitivity.atHigh())));
     }
     return text.toString();
   }
 
   private Svg picture() {
     String title = "What moves " + Charts.words(result.entry().name());
-    double names = swings.stream().mapToDouble(swing -> Svg.width(label(swing))).max().orElse(0);
-    double center = names + MARGIN + PLOT / 2;
-    double bottom = 48 + ROW * swings.size();
-    Svg svg = new Svg(Math.max(760, center + PLOT / 2 + MARGIN), bottom + 30, title);
+    double names =
+        sensitivities.stream()
+            .mapToDouble(sensitivity -> Svg.width(label(sensitivity)))
+            .max()
+            .orElse(0);
+    double center = names + MARGIN + PLOT_WIDTH / 2;
+    double bottom = 48 + ROW_HEIGHT * sensitivities.size();
+    Svg svg = new Svg(Math.max(760, center + PLOT_WIDTH / 2 + MARGIN), bottom + 30, title);
     svg.text("strong", "start", 0, 16, title);
     svg.text("soft", "middle", center, 38, result.shown().text());
     double y = 48;
-    for (InputSensitivity swing : swings) {
-      svg.text("soft", "end", names, y + 15, label(swing));
-      double low = center + offset(swing.atLow()) * PLOT / 2;
-      double high = center + offset(swing.atHigh()) * PLOT / 2;
-      svg.rectangle("bar", Math.min(low, center), y + 3, Math.abs(low - center), ROW - 11, 0);
-      svg.rectangle("point", Math.min(high, center), y + 3, Math.abs(high - center), ROW - 11, 0);
+    for (InputSensitivity sensitivity : sensitivities) {
+      svg.text("soft", "end", names, y + 15, label(sensitivity));
+      double low = center + offset(sensitivity.atLow()) * PLOT_WIDTH / 2;
+      double high = center + offset(sensitivity.atHigh()) * PLOT_WIDTH / 2;
+      svg.rectangle(
+          "bar", Math.min(low, center), y + 3, Math.abs(low - center), ROW_HEIGHT - 11, 0);
+      svg.rectangle(
+          "point", Math.min(high, center), y + 3, Math.abs(high - center), ROW_HEIGHT - 11, 0);
       double left = Math.min(center, Math.min(low, high)) - 6;
       double right = Math.max(center, Math.max(low, high)) + 6;
-      svg.text("", "end", left, y + 16, figure(Math.min(swing.atLow(), swing.atHigh())));
-      svg.text("", "start", right, y + 16, figure(Math.max(swing.atLow(), swing.atHigh())));
-      y += ROW;
+      svg.text(
+          "", "end", left, y + 16, figure(Math.min(sensitivity.atLow(), sensitivity.atHigh())));
+      svg.text(
+          "", "start", right, y + 16, figure(Math.max(sensitivity.atLow(), sensitivity.atHigh())));
+      y += ROW_HEIGHT;
     }
     svg.path("whisker", "M%s 44 V%s".formatted(Svg.at(center), Svg.at(bottom)));
     svg.rectangle("bar", 0, bottom + 9, 11, 11, 0)
@@ -112,22 +138,22 @@ public final class TornadoChart {
     return svg;
   }
 
-  private String label(InputSensitivity swing) {
-    Value input = plan.value(swing.input());
-    return Charts.words(swing.input())
+  private String label(InputSensitivity sensitivity) {
+    Value input = plan.value(sensitivity.input());
+    return Charts.words(sensitivity.input())
         + ", "
         + Unit.join(RangeFormatter.interval(plan, input), input.shown().unit());
   }
 
   /** {@return the distance from the result, from -1 to 1} */
   private double offset(double value) {
-    return Math.max(-1, Math.min(1, (value - result.quantity().value()) / reach));
+    return Math.max(-1, Math.min(1, (value - result.quantity().value()) / maxDeviation));
   }
 
   private String figure(double value) {
     double number = value / result.shown().factor();
     boolean isCount = number == Math.rint(number) && number < 1e4;
-    double ratio = Math.abs(result.quantity().value()) / reach;
+    double ratio = Math.abs(result.quantity().value()) / maxDeviation;
     return NumberFormatter.rounded(number, isCount ? 4 : SampleSummary.digits(ratio));
   }
 }

@@ -39,10 +39,10 @@ public final class WorkbookWriter {
   private static final String MONTHS = "Months";
   private static final String RANGES = "Ranges";
   private static final String SAMPLES = "Samples";
-  private static final String HEAD = "FF1F3A5F";
-  private static final String GROUP = "FFE8EEF5";
-  private static final String INPUT = "FF1F5FBF";
-  private static final int FIRST_ROW = 3;
+  private static final String HEADER_COLOR = "FF1F3A5F";
+  private static final String GROUP_COLOR = "FFE8EEF5";
+  private static final String INPUT_COLOR = "FF1F5FBF";
+  private static final int HEADER_ROW = 3;
 
   private final Plan plan;
   private final Workbook workbook;
@@ -51,16 +51,17 @@ public final class WorkbookWriter {
   /** The columns of the sheet of months, by the name of the growing entry. */
   private final Map<String, Integer> columns = new LinkedHashMap<>();
 
-  private int samples;
+  private int sampleRowCount;
   private @Nullable Worksheet sampleSheet;
 
   private WorkbookWriter(Plan plan, Workbook workbook) {
     this.plan = plan;
     this.workbook = workbook;
-    Set<String> taken = new HashSet<>();
+    Set<String> usedNames = new HashSet<>();
     for (String name : plan.values().keySet()) {
-      names.put(name, cellName(name, taken));
+      names.put(name, cellName(name, usedNames));
       if (plan.isGrowing(name)) {
+        // The first two columns hold the month and its date.
         columns.put(name, columns.size() + 2);
       }
     }
@@ -68,30 +69,30 @@ public final class WorkbookWriter {
 
   /** Writes the workbook; the stream stays open. */
   public static void write(Plan plan, OutputStream target) throws IOException {
-    Path draft = Files.createTempFile("capacity", ".xlsx");
+    Path temporaryFile = Files.createTempFile("capacity", ".xlsx");
     try {
-      try (OutputStream file = Files.newOutputStream(draft);
+      try (OutputStream file = Files.newOutputStream(temporaryFile);
           Workbook workbook = new Workbook(file, "Ashlar", "1.0")) {
         workbook.properties().setTitle(plan.heading().title());
         workbook.setGlobalDefaultFont("Calibri", 11);
         new WorkbookWriter(plan, workbook).writeAll();
       }
-      CachedValues.copy(draft, target);
+      CachedValues.copy(temporaryFile, target);
     } finally {
-      Files.delete(draft);
+      Files.delete(temporaryFile);
     }
   }
 
   /**
-   * Returns a name that spreadsheets accept. They read {@code db1} as a cell and {@code r} as a
-   * row, and take {@code Load} for {@code load}.
+   * Returns a unique cell name that spreadsheets accept, by appending underscores. Spreadsheets
+   * read {@code db1} as a cell address and {@code r} as a row, and they ignore case in names.
    */
-  private static String cellName(String name, Set<String> taken) {
+  private static String cellName(String name, Set<String> usedNames) {
     String result = name;
     if (name.matches("(?i)[a-z]{1,3}[0-9]+|[rc]|r[0-9]*c[0-9]*|true|false")) {
       result = name + "_";
     }
-    while (!taken.add(result.toLowerCase(Locale.ROOT))) {
+    while (!usedNames.add(result.toLowerCase(Locale.ROOT))) {
       result += "_";
     }
     return result;
@@ -124,9 +125,9 @@ public final class WorkbookWriter {
       titles.add(name + (unit.isEmpty() ? "" : " (" + unit + ")"));
       sheet.width(column, titles.get(column).length() + 3);
     });
-    head(sheet, FIRST_ROW, titles.toArray(String[]::new));
+    writeHeaderRow(sheet, HEADER_ROW, titles.toArray(String[]::new));
     for (int month = 0; month < plan.months(); month++) {
-      int row = FIRST_ROW + 1 + month;
+      int row = HEADER_ROW + 1 + month;
       sheet.value(row, 0, month + 1);
       sheet.value(row, 1, plan.heading().timeline().month(month));
       for (Map.Entry<String, Integer> column : columns.entrySet()) {
@@ -134,17 +135,17 @@ public final class WorkbookWriter {
         double unit = value.shown().factor();
         String text =
             value.entry().isInput()
-                ? grown(value.entry(), row)
+                ? growthFormula(value.entry(), row)
                 : SheetFormula.translate(value.entry().formula(), unit, new Cells(month));
         formula(sheet, row, column.getValue(), text, plan.inMonth(column.getKey(), month) / unit);
         sheet.style(row, column.getValue()).format(format(value.shown().figure())).set();
       }
     }
     alignRight(sheet, 2, titles.size() - 1);
-    sheet.freezePane(2, FIRST_ROW + 1);
+    sheet.freezePane(2, HEADER_ROW + 1);
   }
 
-  private String grown(Entry input, int row) {
+  private String growthFormula(Entry input, int row) {
     Plan.Growth growth = plan.growthOf(input);
     double perPeriod = plan.value(input.growth()).shown().factor() * growth.period();
     return "%s*(1+%s)^((A%s-1)/%s)"
@@ -168,8 +169,9 @@ public final class WorkbookWriter {
   }
 
   private static String monthRows(String column, int first, int last) {
-    String start = MONTHS + "!" + column + (FIRST_ROW + 2 + first);
-    return first == last ? start : start + ":" + column + (FIRST_ROW + 2 + last);
+    // Cell addresses count rows from 1, and the first month is one row below the header.
+    String start = MONTHS + "!" + column + (HEADER_ROW + 2 + first);
+    return first == last ? start : start + ":" + column + (HEADER_ROW + 2 + last);
   }
 
   private void writeRanges(Worksheet sheet) {
@@ -177,8 +179,8 @@ public final class WorkbookWriter {
         sheet,
         "Ranges",
         "Fixed values: run the model again after a change. " + RangeFormatter.legend(plan));
-    head(sheet, FIRST_ROW, "Name", "5 %", "Median", "95 %", "Mean", "Unit");
-    int row = FIRST_ROW + 1;
+    writeHeaderRow(sheet, HEADER_ROW, "Name", "5 %", "Median", "95 %", "Mean", "Unit");
+    int row = HEADER_ROW + 1;
     for (Value value : plan.values().values()) {
       if (plan.isUncertain(value.entry().name())) {
         SampleSummary spread = RangeFormatter.spread(plan, value);
@@ -198,8 +200,8 @@ public final class WorkbookWriter {
     }
     List<List<String>> limits = ForecastRenderer.limits(plan);
     if (!limits.isEmpty()) {
-      group(sheet, ++row, "Probability that a limit is reached", 6);
-      head(sheet, ++row, ForecastRenderer.LIMIT_COLUMNS.toArray(String[]::new));
+      writeGroupRow(sheet, ++row, "Probability that a limit is reached", 6);
+      writeHeaderRow(sheet, ++row, ForecastRenderer.LIMIT_COLUMNS.toArray(String[]::new));
       for (List<String> limit : limits) {
         row++;
         for (int column = 0; column < limit.size(); column++) {
@@ -208,8 +210,8 @@ public final class WorkbookWriter {
       }
     }
     alignRight(sheet, 1, 4);
-    widths(sheet, 30, 16, 16, 16, 16, 20);
-    sheet.freezePane(0, FIRST_ROW + 1);
+    setWidths(sheet, 30, 16, 16, 16, 16, 20);
+    sheet.freezePane(0, HEADER_ROW + 1);
   }
 
   private void writeEntries(Worksheet sheet, boolean isInput) {
@@ -217,15 +219,15 @@ public final class WorkbookWriter {
         sheet,
         plan.heading().title(),
         isInput ? "Change the blue values; the results follow." : plan.heading().about());
-    head(
+    writeHeaderRow(
         sheet,
-        FIRST_ROW,
+        HEADER_ROW,
         "Name",
         "Value",
         "Unit",
         isInput ? "Note" : "Formula",
         isInput ? "Source" : "Note");
-    int row = FIRST_ROW + 1;
+    int row = HEADER_ROW + 1;
     String group = "";
     for (Value value : plan.values().values()) {
       if (value.entry().isInput() != isInput) {
@@ -233,13 +235,13 @@ public final class WorkbookWriter {
       }
       if (!value.entry().group().equals(group)) {
         group = value.entry().group();
-        group(sheet, row++, group, 5);
+        writeGroupRow(sheet, row++, group, 5);
       }
       writeEntry(sheet, row++, value);
     }
     alignRight(sheet, 1, 1);
-    widths(sheet, 30, 16, 20, isInput ? 44 : 62, 40);
-    sheet.freezePane(0, FIRST_ROW + 1);
+    setWidths(sheet, 30, 16, 20, isInput ? 44 : 62, 40);
+    sheet.freezePane(0, HEADER_ROW + 1);
   }
 
   private void writeEntry(Worksheet sheet, int row, Value value) {
@@ -249,7 +251,7 @@ public final class WorkbookWriter {
     sheet.style(row, 2).indent(1).set();
     if (value.entry().isInput()) {
       sheet.value(row, 1, Double.valueOf(SheetFormula.number(value.shown().number())));
-      sheet.style(row, 1).fontColor(INPUT).format(format(value.shown().figure())).set();
+      sheet.style(row, 1).fontColor(INPUT_COLOR).format(format(value.shown().figure())).set();
       String range =
           value.entry().range() == null ? "" : "Median of " + value.entry().formulaText() + ". ";
       sheet.value(row, 3, (range + value.entry().note()).strip());
@@ -277,15 +279,15 @@ public final class WorkbookWriter {
 
   private void writeCosts(Worksheet sheet, Costs costs) {
     title(sheet, "Total cost of ownership", costs.caption());
-    head(
+    writeHeaderRow(
         sheet,
-        FIRST_ROW,
+        HEADER_ROW,
         "Item",
         costs.isGrowing() ? "First month" : "Per month",
         costs.isGrowing() ? "Average year" : "Per year",
         "Over the period",
         "Share");
-    int row = FIRST_ROW + 1;
+    int row = HEADER_ROW + 1;
     int first = row;
     double yearly = 0;
     int total = row + costs.groups() + costs.items().size();
@@ -293,7 +295,7 @@ public final class WorkbookWriter {
     for (Costs.Item item : costs.items()) {
       if (!item.group().equals(group)) {
         group = item.group();
-        group(sheet, row++, group, 5);
+        writeGroupRow(sheet, row++, group, 5);
       }
       sheet.value(row, 0, item.name());
       Value value = plan.value(item.name());
@@ -341,10 +343,10 @@ public final class WorkbookWriter {
     }
     sheet.range(first, 1, total, 3).style().format("#,##0").set();
     sheet.range(first, 4, total, 4).style().format("0.0%").set();
-    sheet.range(total, 0, total, 4).style().bold().fillColor(GROUP).set();
+    sheet.range(total, 0, total, 4).style().bold().fillColor(GROUP_COLOR).set();
     alignRight(sheet, 1, 4);
-    widths(sheet, 34, 16, 16, 18, 10);
-    sheet.freezePane(0, FIRST_ROW + 1);
+    setWidths(sheet, 34, 16, 16, 18, 10);
+    sheet.freezePane(0, HEADER_ROW + 1);
   }
 
   private static String scaled(String cell, double factor) {
@@ -361,12 +363,12 @@ public final class WorkbookWriter {
     sheet.fitToWidth((short) 1);
     sheet.fitToHeight((short) 0);
     sheet.value(0, 0, title);
-    sheet.style(0, 0).bold().fontSize(15).fontColor(HEAD).set();
+    sheet.style(0, 0).bold().fontSize(15).fontColor(HEADER_COLOR).set();
     sheet.value(1, 0, about.strip());
     sheet.style(1, 0).fontColor("FF666666").set();
   }
 
-  private static void head(Worksheet sheet, int row, String... titles) {
+  private static void writeHeaderRow(Worksheet sheet, int row, String... titles) {
     for (int column = 0; column < titles.length; column++) {
       sheet.value(row, column, titles[column]);
     }
@@ -375,21 +377,21 @@ public final class WorkbookWriter {
         .style()
         .bold()
         .fontColor("FFFFFFFF")
-        .fillColor(HEAD)
+        .fillColor(HEADER_COLOR)
         .set();
   }
 
-  /** Puts the titles of numbers above the numbers. */
+  /** Right-aligns the headers of numeric columns, so that they stand above their numbers. */
   private static void alignRight(Worksheet sheet, int first, int last) {
-    sheet.range(FIRST_ROW, first, FIRST_ROW, last).style().horizontalAlignment("right").set();
+    sheet.range(HEADER_ROW, first, HEADER_ROW, last).style().horizontalAlignment("right").set();
   }
 
-  private static void group(Worksheet sheet, int row, String title, int columns) {
+  private static void writeGroupRow(Worksheet sheet, int row, String title, int columns) {
     sheet.value(row, 0, title);
-    sheet.range(row, 0, row, columns - 1).style().bold().fillColor(GROUP).set();
+    sheet.range(row, 0, row, columns - 1).style().bold().fillColor(GROUP_COLOR).set();
   }
 
-  private static void widths(Worksheet sheet, int... widths) {
+  private static void setWidths(Worksheet sheet, int... widths) {
     for (int column = 0; column < widths.length; column++) {
       sheet.width(column, widths[column]);
     }
@@ -440,9 +442,11 @@ public final class WorkbookWriter {
       if (kept.isEmpty()) {
         return Scaled.atom("SUM(" + rates + ")", factor);
       }
-      String left = "(%s-%s+%s)".formatted(keptMonths, month + 1, monthRows("A", 0, month));
+      String retainedFraction =
+          "(%s-%s+%s)".formatted(keptMonths, month + 1, monthRows("A", 0, month));
       return Scaled.atom(
-          "SUMPRODUCT(%1$s*((%2$s>=1)+(%2$s>0)*(%2$s<1)*%2$s))".formatted(rates, left), factor);
+          "SUMPRODUCT(%1$s*((%2$s>=1)+(%2$s>0)*(%2$s<1)*%2$s))".formatted(rates, retainedFraction),
+          factor);
     }
 
     @Override
@@ -458,7 +462,7 @@ public final class WorkbookWriter {
         sampleSheet = sheet;
         title(sheet, "Samples", "The values that percentiles are read from, in base units.");
       }
-      int row = FIRST_ROW + samples++;
+      int row = HEADER_ROW + sampleRowCount++;
       for (int column = 0; column < formulas.size(); column++) {
         formula(sheet, row, column, formulas.get(column), values.get(column));
       }

@@ -14,10 +14,10 @@ import java.util.stream.IntStream;
  * @param items the entries under {@code costs}
  */
 public record Costs(String currency, double months, boolean isGrowing, List<Item> items) {
-  /** The result that a model with costs has in addition to its own: the sum of a month. */
+  /** The name of the generated result that sums up the costs of one month. */
   public static final String MONTHLY = "monthly_cost";
 
-  /** The sum over the period, with what is paid once. */
+  /** The name of the generated result that sums up the whole period, including one-time costs. */
   public static final String TOTAL = "cost_of_ownership";
 
   /**
@@ -84,7 +84,7 @@ public record Costs(String currency, double months, boolean isGrowing, List<Item
     return items.stream().mapToDouble(Item::total).sum();
   }
 
-  /** {@return the number of headings, each of which begins a run of items} */
+  /** {@return the number of group headings; consecutive items of one group share a heading} */
   public int groups() {
     return (int)
         IntStream.range(0, items.size())

@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A part of the architecture, as a box of its diagram.
+ * A component of the architecture, which the diagram shows as a box.
  *
- * @param name its name in the model
- * @param title its display name
- * @param shows entries whose values stand in the box
- * @param targets the boxes that it calls, each with the entry that labels the arrow or an empty
- *     text
- * @param line its line in the file
+ * @param name the component's name in the model
+ * @param title the component's display name
+ * @param shows the names of the model entries whose values are shown in the box
+ * @param targets the components that this component calls. Each key is the name of a called
+ *     component, and its value is the name of the model entry that labels the arrow, or an empty
+ *     string if the arrow has no label
+ * @param line the number of the line in the model file that declares the component
  */
 public record DiagramComponent(
     String name, String title, List<String> shows, Map<String, String> targets, int line) {}

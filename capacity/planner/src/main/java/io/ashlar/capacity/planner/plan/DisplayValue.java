@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param number the value in that unit
  * @param unit the unit, may be empty
  * @param factor what one unit is in base units
- * @param isMoney whether it has cents
+ * @param isMoney whether it is formatted as an amount of money
  */
 public record DisplayValue(double number, String unit, double factor, boolean isMoney) {
   private static final List<String> PREFIXES = List.of("", "k", "M", "G", "T", "P", "E");
-  private static final double YEAR = 365 * 86_400.0;
+  private static final double SECONDS_PER_YEAR = 365 * 86_400.0;
 
   /**
    * Chooses the unit of a value.
    *
    * @param wanted the unit that the model asks for; {@code B}, {@code bit} and {@code bps} get the
-   *     prefix that fits; null leaves the choice
+   *     prefix that fits; null to choose a unit automatically
    * @param month seconds of a month, or 0 if unstated
    */
   static DisplayValue of(Quantity quantity, @Nullable Unit wanted, double month) {
@@ -35,8 +35,8 @@ public record DisplayValue(double number, String unit, double factor, boolean is
     }
     if (dimension.isPlain()) {
       String thing =
-          wanted != null && !wanted.text().isEmpty() ? wanted.text() : thing(dimension, value);
-      return large(value, thing);
+          wanted != null && !wanted.text().isEmpty() ? wanted.text() : countLabel(dimension, value);
+      return inMillionsOrBillions(value, thing);
     }
     if (dimension.sameMeasures(Dimension.BYTES)) {
       return prefixed(value, 1, "B");
@@ -95,6 +95,7 @@ public record DisplayValue(double number, String unit, double factor, boolean is
   private static DisplayValue prefixed(double value, double factor, String unit) {
     int prefix = 0;
     double scale = factor;
+    // The tolerance makes a value that misses 1000 only by rounding error use the next prefix.
     while (Math.abs(value) >= 1000 * scale * (1 - 1e-12) && prefix < PREFIXES.size() - 1) {
       scale *= 1000;
       prefix++;
@@ -102,36 +103,40 @@ public record DisplayValue(double number, String unit, double factor, boolean is
     return new DisplayValue(value / scale, PREFIXES.get(prefix) + unit, scale, false);
   }
 
-  private static DisplayValue large(double value, String thing) {
+  private static DisplayValue inMillionsOrBillions(double value, String thing) {
     double scale = Math.abs(value) >= 1e9 ? 1e9 : Math.abs(value) >= 1e7 ? 1e6 : 1;
     String prefix = scale == 1 ? "" : scale == 1e6 ? "M" : "G";
     return new DisplayValue(value / scale, (prefix + " " + thing).strip(), scale, false);
   }
 
-  private static String thing(Dimension dimension, double value) {
+  private static String countLabel(Dimension dimension, double value) {
     String thing = dimension.thing();
     return thing.isEmpty() || value == 1 ? thing : Units.plural(thing);
   }
 
   private static DisplayValue time(double seconds) {
-    double size = Math.abs(seconds);
-    if (size >= YEAR) {
-      return new DisplayValue(seconds / YEAR, size == YEAR ? "year" : "years", YEAR, false);
+    double magnitude = Math.abs(seconds);
+    if (magnitude >= SECONDS_PER_YEAR) {
+      return new DisplayValue(
+          seconds / SECONDS_PER_YEAR,
+          magnitude == SECONDS_PER_YEAR ? "year" : "years",
+          SECONDS_PER_YEAR,
+          false);
     }
-    if (size >= 2 * 86_400) {
+    if (magnitude >= 2 * 86_400) {
       return new DisplayValue(seconds / 86_400, "days", 86_400, false);
     }
-    if (size >= 7_200) {
+    if (magnitude >= 7_200) {
       return new DisplayValue(seconds / 3_600, "h", 3_600, false);
     }
-    if (size >= 120) {
+    if (magnitude >= 120) {
       return new DisplayValue(seconds / 60, "min", 60, false);
     }
-    if (size >= 1 || size == 0) {
+    if (magnitude >= 1 || magnitude == 0) {
       return new DisplayValue(seconds, "s", 1, false);
     }
-    double factor = size >= 1e-3 ? 1e-3 : size >= 1e-6 ? 1e-6 : 1e-9;
-    String unit = size >= 1e-3 ? "ms" : size >= 1e-6 ? "us" : "ns";
+    double factor = magnitude >= 1e-3 ? 1e-3 : magnitude >= 1e-6 ? 1e-6 : 1e-9;
+    String unit = magnitude >= 1e-3 ? "ms" : magnitude >= 1e-6 ? "us" : "ns";
     return new DisplayValue(seconds / factor, unit, factor, false);
   }
 }

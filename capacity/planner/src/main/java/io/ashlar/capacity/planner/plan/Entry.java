@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param unit the unit to show it in, or null for the one that fits
  * @param note what it is, for readers; may be empty
  * @param source where the value comes from; may be empty
- * @param isContext whether it is given for readers only, so that no result needs it
+ * @param isContext whether it only informs readers, so that it causes no warning if no result uses
+ *     it
  * @param allowed names of the warnings that do not apply to it
  * @param range the uncertainty of an input, or null
  * @param growth name of the input that holds this input's growth; empty if it is constant

@@ -13,15 +13,16 @@ import java.util.Objects;
  * @param atHigh the result with the input at its 95th percentile
  */
 public record InputSensitivity(String input, double atLow, double atHigh) {
-  /** {@return the swings of the inputs that change an entry, the widest first} */
+  /** {@return the sensitivity of an entry to each input that changes it, the strongest first} */
   public static List<InputSensitivity> of(Plan plan, String name) {
     double atMedian = plan.value(name).quantity().value();
     TrialEvaluator trials = new TrialEvaluator(plan, List.of(name), 2);
-    List<InputSensitivity> swings = new ArrayList<>();
+    List<InputSensitivity> sensitivities = new ArrayList<>();
     trials
         .inputs()
         .forEach((input, column) -> {
           Range range = Objects.requireNonNull(plan.value(input).entry().range());
+          // Evaluate the result at both ends of this input's range: index 0 is low, and 1 is high.
           double[] results = new double[2];
           for (int end = 0; end < 2; end++) {
             int index = end;
@@ -35,12 +36,15 @@ public record InputSensitivity(String input, double atLow, double atHigh) {
                 });
           }
           column[0] = range.median();
-          double noise = 1e-12 * Math.abs(atMedian);
-          if (Math.abs(results[0] - atMedian) > noise || Math.abs(results[1] - atMedian) > noise) {
-            swings.add(new InputSensitivity(input, results[0], results[1]));
+          double roundingTolerance = 1e-12 * Math.abs(atMedian);
+          if (Math.abs(results[0] - atMedian) > roundingTolerance
+              || Math.abs(results[1] - atMedian) > roundingTolerance) {
+            sensitivities.add(new InputSensitivity(input, results[0], results[1]));
           }
         });
-    swings.sort(Comparator.comparingDouble(swing -> -Math.abs(swing.atHigh - swing.atLow)));
-    return swings;
+    sensitivities.sort(
+        Comparator.comparingDouble(
+            sensitivity -> -Math.abs(sensitivity.atHigh - sensitivity.atLow)));
+    return sensitivities;
   }
 }

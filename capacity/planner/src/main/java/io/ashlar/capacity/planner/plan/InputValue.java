@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param range its uncertainty, or null
  */
 record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range) {
-  private static final String TO = " to ";
+  private static final String RANGE_SEPARATOR = " to ";
 
   /**
    * Reads a value.
@@ -32,11 +32,12 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
    */
   static InputValue parse(
       String text, Range.Distribution distribution, Units units, Set<String> names) {
-    int to = text.indexOf(TO);
-    if (to >= 0) {
-      return range(text, to, distribution, units);
+    int separatorIndex = text.indexOf(RANGE_SEPARATOR);
+    if (separatorIndex >= 0) {
+      return range(text, separatorIndex, distribution, units);
     }
     Expression formula = ExpressionParser.parse(text, units, names);
+    // Reject a subtraction that was probably meant as a range, such as "150-300 KB".
     if (formula instanceof Operation difference
         && difference.operator() == Operator.MINUS
         && difference.left() instanceof Literal left
@@ -45,19 +46,22 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
             || !text.contains(" -")
             || (unitOf(left) == null && unitOf(right) != null))) {
       throw new ExpressionException(
-          "this is a subtraction; write a range as " + left.text() + TO + right.text());
+          "this is a subtraction; write a range as "
+              + left.text()
+              + RANGE_SEPARATOR
+              + right.text());
     }
     return new InputValue(formula, unitOf(formula), null);
   }
 
   /**
-   * Reads a new value of an input. A value without a unit takes that of the input, unless that
-   * would give it another meaning than it has in a file.
+   * Reads a new value of an input. A value without a unit inherits the input's unit. It is rejected
+   * if that would be ambiguous, for example for a percentage.
    */
   static InputValue replacing(Entry input, String text, Units units, Set<String> names) {
-    Range before = input.range();
+    Range previousRange = input.range();
     Range.Distribution distribution =
-        before == null ? Range.Distribution.LOGNORMAL : before.distribution();
+        previousRange == null ? Range.Distribution.LOGNORMAL : previousRange.distribution();
     InputValue value = parse(text, distribution, units, names);
     Unit unit = input.unit();
     if (unit == null || value.unit != null) {
@@ -79,7 +83,12 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
                   number.value() <= 1 ? NumberFormatter.percent(100 * number.value()) : text,
                   unit.text()));
     }
-    Numeral numeral = Numeral.at(text, text.contains(TO) ? text.indexOf(TO) + TO.length() : 0);
+    Numeral numeral =
+        Numeral.at(
+            text,
+            text.contains(RANGE_SEPARATOR)
+                ? text.indexOf(RANGE_SEPARATOR) + RANGE_SEPARATOR.length()
+                : 0);
     if (numeral != null
         && numeral.hasMultiplier()
         && (unit.dimension().hasBytes() || unit.dimension().sameMeasures(Dimension.TIME))) {
@@ -92,15 +101,16 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
   }
 
   private static InputValue range(
-      String text, int to, Range.Distribution distribution, Units units) {
-    String lowText = text.substring(0, to).strip();
-    String highText = text.substring(to + TO.length()).strip();
+      String text, int separatorIndex, Range.Distribution distribution, Units units) {
+    String lowText = text.substring(0, separatorIndex).strip();
+    String highText = text.substring(separatorIndex + RANGE_SEPARATOR.length()).strip();
     Literal first = ExpressionParser.literal(lowText, units);
     Literal last;
     try {
       last = ExpressionParser.literal(highText, units);
     } catch (ExpressionException e) {
-      throw new ExpressionException(e.problem(), to + TO.length() + e.index());
+      throw new ExpressionException(
+          e.problem(), separatorIndex + RANGE_SEPARATOR.length() + e.index());
     }
     Unit unit = last.unit();
     double low = first.value();
@@ -135,7 +145,10 @@ record InputValue(Expression formula, @Nullable Unit unit, @Nullable Range range
     return unit.text().startsWith("%") || unit.text().startsWith("percent");
   }
 
-  /** {@return a million for "1 to 2 million", and 1 for "500 to 2k" or "800k to 2M"} */
+  /**
+   * Returns the multiplier that the lower end of a range inherits from the upper end: a million for
+   * "1 to 2 million", and 1 for "500 to 2k" or "800k to 2M".
+   */
   private static double sharedMultiplier(String lowText, String highText) {
     Numeral low = Objects.requireNonNull(Numeral.at(lowText, 0));
     Numeral high = Objects.requireNonNull(Numeral.at(highText, 0));

@@ -42,7 +42,7 @@ public final class Plan {
   private final Set<String> uncertain = new HashSet<>();
   private final Set<String> growing = new HashSet<>();
   private final Map<String, Value> values = new LinkedHashMap<>();
-  private final Map<String, double[]> series = new HashMap<>();
+  private final Map<String, double[]> monthlyValues = new HashMap<>();
 
   /** Computed on first use. Threads that race compute equal results. */
   private volatile @Nullable Simulation simulation;
@@ -54,7 +54,7 @@ public final class Plan {
    * @param title its display name
    * @param about a sentence or two; may be empty
    * @param features what its users can do; may be empty
-   * @param summary names of the entries that stand for the whole
+   * @param summary names of the entries that the summary shows
    * @param boxes the architecture
    * @param charts entries to compare as bars, by the chart's title
    * @param tornadoes names of the entries that get a tornado chart; empty for the default
@@ -113,7 +113,7 @@ public final class Plan {
     if (!growing.isEmpty()) {
       computeMonths();
     }
-    // From now on in the order of the file, not of the computation.
+    // Reorder the values from the order of computation to the order of the file.
     entries.keySet().forEach(name -> values.put(name, Objects.requireNonNull(values.remove(name))));
   }
 
@@ -183,7 +183,7 @@ public final class Plan {
 
   /** {@return an entry's value in base units in a month from 0, with all inputs at their median} */
   public double inMonth(String name, int month) {
-    double[] months = series.get(name);
+    double[] months = monthlyValues.get(name);
     return months == null ? value(name).quantity().value() : months[month];
   }
 
@@ -233,7 +233,7 @@ public final class Plan {
     try {
       InputValue input =
           InputValue.replacing(before.entry(), value.strip(), units, entries.keySet());
-      Quantity changed = input.formula().accept(new Evaluator(Plan::noReference, sumsUntil(0)));
+      Quantity changed = input.formula().accept(new Evaluator(Plan::rejectReference, sumsUntil(0)));
       if (!changed.dimension().sameMeasures(before.quantity().dimension())) {
         throw new ExpressionException(
             "must be %s, as %s is, not %s"
@@ -262,13 +262,16 @@ public final class Plan {
     return expression.accept(evaluator).value();
   }
 
-  /** Weighs the rate of each month with the seconds of that month that are still retained. */
+  /**
+   * Returns the function behind {@code accumulated}: it sums an entry's rate up to the given month,
+   * and weights each month by its seconds that are still within the retention.
+   */
   private ToDoubleBiFunction<String, Double> sumsUntil(int month) {
     double step = units.step();
-    return (name, kept) -> {
+    return (name, retentionSeconds) -> {
       double sum = 0;
-      for (int age = 0; age <= month && age * step < kept; age++) {
-        sum += inMonth(name, month - age) * Math.min(step, kept - age * step);
+      for (int age = 0; age <= month && age * step < retentionSeconds; age++) {
+        sum += inMonth(name, month - age) * Math.min(step, retentionSeconds - age * step);
       }
       return sum;
     };
@@ -309,7 +312,7 @@ public final class Plan {
     return order;
   }
 
-  private static Quantity noReference(String name) {
+  private static Quantity rejectReference(String name) {
     throw new ExpressionException(
         "'" + name + "' is not a number; an input cannot refer to others");
   }
@@ -349,7 +352,7 @@ public final class Plan {
       Quantity quantity = evaluate(entry.formula());
       check(entry, quantity);
       if (entries.containsKey(Costs.TOTAL)
-          && entry.formula().parts().anyMatch(this::isNotTwelveBills)) {
+          && entry.formula().parts().anyMatch(this::isAmbiguousYearlyAmount)) {
         throw new ExpressionException(
             "twelve of this model's months are not 365 days, so write a yearly amount per 12 months, as in 1200 USD per 12 months");
       }
@@ -360,7 +363,7 @@ public final class Plan {
   }
 
   /** {@return whether this is an amount per year that twelve monthly bills would not add up to} */
-  private boolean isNotTwelveBills(Expression part) {
+  private boolean isAmbiguousYearlyAmount(Expression part) {
     return part instanceof Expression.Literal amount
         && !amount.unit().dimension().currency().isEmpty()
         && units.terms(amount.unit().text()).stream()
@@ -368,26 +371,26 @@ public final class Plan {
   }
 
   private Value valueOf(Entry entry, Quantity quantity) {
-    Unit unit = entry.unit() == null ? inherited(entry, quantity) : entry.unit();
+    Unit unit = entry.unit() == null ? impliedUnit(entry, quantity) : entry.unit();
     return new Value(entry, quantity, DisplayValue.of(quantity, unit, units.month()));
   }
 
   private void computeMonths() {
-    double bills = heading.timeline().bills();
-    if (Math.abs(bills - months()) > 1e-9 || months() < 1 || months() > MAX_MONTHS) {
+    double periodMonths = heading.timeline().bills();
+    if (Math.abs(periodMonths - months()) > 1e-9 || months() < 1 || months() > MAX_MONTHS) {
       Entry first =
           order.stream().filter(entry -> isGrowing(entry.name())).findFirst().orElseThrow();
       throw first.error(
           heading.file(),
           "%s changes by the month, so `ownership` must be 1 to %s whole months, not %s"
-              .formatted(first.name(), MAX_MONTHS, NumberFormatter.number(bills)));
+              .formatted(first.name(), MAX_MONTHS, NumberFormatter.number(periodMonths)));
     }
-    growing.forEach(name -> series.put(name, new double[months()]));
+    growing.forEach(name -> monthlyValues.put(name, new double[months()]));
     TrialEvaluator trials = new TrialEvaluator(this, growing, 1);
     trials.run(
         1,
         month ->
-            series.forEach((name, months) -> {
+            monthlyValues.forEach((name, months) -> {
               months[month] = trials.column(name)[0];
               if (Double.isInfinite(months[month])) {
                 throw error(value(name).entry(), "the value is infinite in month " + (month + 1));
@@ -401,10 +404,11 @@ public final class Plan {
   }
 
   /**
-   * Returns the unit that the formula implies: percent for a function that gives a share, bits for
-   * a bandwidth that is made of one in bits, and B/day for one of GB/day.
+   * Returns the unit that the formula implies: percent for a function that returns a fraction, and
+   * for a bandwidth the unit of its first bandwidth operand without the prefix, such as B/day for
+   * GB/day. Returns null in other cases.
    */
-  private @Nullable Unit inherited(Entry entry, Quantity quantity) {
+  private @Nullable Unit impliedUnit(Entry entry, Quantity quantity) {
     if (isShare(entry.formula())) {
       return units.parse("%");
     }

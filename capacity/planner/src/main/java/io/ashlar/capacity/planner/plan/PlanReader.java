@@ -72,7 +72,7 @@ public final class PlanReader {
 
   private Plan read(YamlValue root) {
     Map<String, YamlValue> sections = root.map();
-    sections.forEach((name, value) -> known("section", name, SECTIONS, value));
+    sections.forEach((name, value) -> requireKnown("section", name, SECTIONS, value));
     units = new Units(texts(sections.get("counts")), month(sections.get("month")));
     YamlValue inputs = sections.get("inputs");
     YamlValue results = sections.get("results");
@@ -105,7 +105,8 @@ public final class PlanReader {
     double period = ownership(sections.get("ownership"), ownership);
     YearMonth start = start(sections.get("start"));
     Plan.Heading untitled = Plan.Heading.untitled(file, new Timeline(period, start, Map.of()));
-    rejectNames(costs.isEmpty() ? List.of(Costs.TOTAL) : List.of(Costs.MONTHLY, Costs.TOTAL));
+    rejectReservedNames(
+        costs.isEmpty() ? List.of(Costs.TOTAL) : List.of(Costs.MONTHLY, Costs.TOTAL));
     Plan computed = new Plan(untitled, units, entries, Plan.Sampling.DEFAULT);
     UnitConversionChecker.rejectCertainMistakes(computed);
     if (!costs.isEmpty()) {
@@ -114,7 +115,9 @@ public final class PlanReader {
     }
     YamlValue limitSection = sections.get("limits");
     if (limitSection != null) {
-      limitSection.map().forEach((name, value) -> known("entry", name, entries.keySet(), value));
+      limitSection
+          .map()
+          .forEach((name, value) -> requireKnown("entry", name, entries.keySet(), value));
     }
     Plan.Heading heading =
         new Plan.Heading(
@@ -187,7 +190,7 @@ public final class PlanReader {
     return entries.keySet().stream().filter(name -> !others.contains(name)).toList();
   }
 
-  private void rejectNames(List<String> totals) {
+  private void rejectReservedNames(List<String> totals) {
     for (String total : totals) {
       Entry clash = entries.get(total);
       if (clash != null) {
@@ -197,11 +200,14 @@ public final class PlanReader {
     }
   }
 
-  /** Adds the sums of all costs as results. A total with a limit is followed month by month. */
+  /**
+   * Adds the sums of all costs as results. If the total has a limit, it is accumulated month by
+   * month, so that the forecast can tell when it is reached.
+   */
   private void addTotals(
-      Plan computed, List<String> costs, String ownership, double bills, boolean hasLimit) {
+      Plan computed, List<String> costs, String ownership, double periodMonths, boolean hasLimit) {
     List<String> monthly = new ArrayList<>();
-    List<String> once = new ArrayList<>();
+    List<String> oneTimeCosts = new ArrayList<>();
     String currency = "";
     for (String name : costs) {
       Value value = computed.value(name);
@@ -216,22 +222,22 @@ public final class PlanReader {
                     + value.quantity().dimension().describe()
                     + "; costs are amounts of money, for each month or once");
       }
-      (value.quantity().dimension().isAmount() ? once : monthly).add(name);
+      (value.quantity().dimension().isAmount() ? oneTimeCosts : monthly).add(name);
     }
     Entry last = computed.value(costs.get(costs.size() - 1)).entry();
     if (monthly.isEmpty()) {
       monthly.add("0 " + currency + "/day");
     }
-    String months = BigDecimal.valueOf(bills).stripTrailingZeros().toPlainString();
+    String months = BigDecimal.valueOf(periodMonths).stripTrailingZeros().toPlainString();
     boolean grows = monthly.stream().anyMatch(computed::isGrowing);
-    once.add(
+    oneTimeCosts.add(
         0,
         computed.isGrowing() || hasLimit
             ? "accumulated(" + Costs.MONTHLY + ")"
             : Costs.MONTHLY + " * " + months + " months");
     String note = grows ? "in the first month" : "";
     addTotal(Costs.MONTHLY, String.join(" + ", monthly), currency + "/month", note, last);
-    addTotal(Costs.TOTAL, String.join(" + ", once), currency, "over " + ownership, last);
+    addTotal(Costs.TOTAL, String.join(" + ", oneTimeCosts), currency, "over " + ownership, last);
   }
 
   private void addTotal(String name, String formula, String unit, String note, Entry last) {
@@ -366,7 +372,8 @@ public final class PlanReader {
           "'" + name + "' is not a name: use letters, digits and underscores, as in peak_reads");
     }
     Map<String, YamlValue> attributes = value.isMap() ? value.map() : Map.of("formula", value);
-    attributes.forEach((attribute, inner) -> known("attribute", attribute, ATTRIBUTES, inner));
+    attributes.forEach(
+        (attribute, inner) -> requireKnown("attribute", attribute, ATTRIBUTES, inner));
     if (attributes.containsKey("value") && attributes.containsKey("formula")) {
       throw value.error(name + " has both a `value` and a `formula`");
     }
@@ -385,18 +392,19 @@ public final class PlanReader {
         unit = units.parse(text.substring(in + " in ".length()));
         text = text.substring(0, in);
       }
-      YamlValue shape = attributes.get("distribution");
+      YamlValue distributionValue = attributes.get("distribution");
       Range range = null;
       Expression parsed;
       if (isInput) {
-        InputValue input = InputValue.parse(text, distribution(shape), units, names);
+        InputValue input = InputValue.parse(text, distribution(distributionValue), units, names);
         parsed = input.formula();
         range = input.range();
       } else {
         parsed = ExpressionParser.parse(text, units, names);
       }
-      if (shape != null && !text.contains(" to ")) {
-        throw shape.error(name + " has a `distribution` but no range, such as 150 KB to 300 KB");
+      if (distributionValue != null && !text.contains(" to ")) {
+        throw distributionValue.error(
+            name + " has a `distribution` but no range, such as 150 KB to 300 KB");
       }
       if (unit == null) {
         unit = InputValue.unitOf(parsed);
@@ -450,7 +458,7 @@ public final class PlanReader {
     Set<String> rules = new HashSet<>();
     if (value != null) {
       for (YamlValue rule : value.list()) {
-        known("rule", rule.text(), List.of(Warnings.DOUBLE_CONVERSION), rule);
+        requireKnown("rule", rule.text(), List.of(Warnings.DOUBLE_CONVERSION), rule);
         rules.add(rule.text());
       }
     }
@@ -476,7 +484,7 @@ public final class PlanReader {
     Map<String, YamlValue> all = section.map();
     all.forEach((name, value) -> {
       Map<String, YamlValue> attributes = value.map();
-      attributes.forEach((key, inner) -> known("attribute", key, BOX_ATTRIBUTES, inner));
+      attributes.forEach((key, inner) -> requireKnown("attribute", key, BOX_ATTRIBUTES, inner));
       List<String> shows = new ArrayList<>();
       YamlValue shown = attributes.get("shows");
       if (shown != null) {
@@ -502,12 +510,12 @@ public final class PlanReader {
       calls
           .map()
           .forEach((box, label) -> {
-            known("box", box, boxes, label);
+            requireKnown("box", box, boxes, label);
             targets.put(box, entryName(label));
           });
     } else {
       for (YamlValue box : calls.list()) {
-        known("box", box.text(), boxes, box);
+        requireKnown("box", box.text(), boxes, box);
         targets.put(box.text(), "");
       }
     }
@@ -515,11 +523,12 @@ public final class PlanReader {
   }
 
   private String entryName(YamlValue value) {
-    known("entry", value.text(), entries.keySet(), value);
+    requireKnown("entry", value.text(), entries.keySet(), value);
     return value.text();
   }
 
-  private static void known(String kind, String word, Collection<String> known, YamlValue where) {
+  private static void requireKnown(
+      String kind, String word, Collection<String> known, YamlValue where) {
 
     if (!known.contains(word)) {
       throw where.error(

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
  *
  * @param low the 5th percentile; the minimum of a uniform distribution
  * @param high the 95th percentile; the maximum of a uniform distribution
- * @param distribution the shape between and beyond them
+ * @param distribution the probability distribution of the input
  * @param cap the largest value that is sampled: 1 for a share, otherwise infinite
  */
 public record Range(double low, double high, Distribution distribution, double cap) {

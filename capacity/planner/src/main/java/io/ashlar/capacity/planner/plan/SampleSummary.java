@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * @param mean the arithmetic mean
  */
 public record SampleSummary(double low, double median, double high, double mean) {
-  private static final int DIGITS = 3;
+  private static final int SIGNIFICANT_DIGITS = 3;
 
   static SampleSummary exactly(double value) {
     return new SampleSummary(value, value, value, value);
   }
 
-  /** {@return the nearest-rank percentiles of a sample, and reorders it} */
+  /** Returns the nearest-rank percentiles and the mean of a sample. Reorders the array. */
   static SampleSummary of(double[] sample) {
     double sum = 0;
     for (double value : sample) {
@@ -27,12 +27,12 @@ public record SampleSummary(double low, double median, double high, double mean)
     }
     int last = sample.length - 1;
     int middle = last / 2;
-    int tail = last / 20;
+    int fifthPercentileIndex = last / 20;
     double median = select(sample, 0, last, middle);
     return new SampleSummary(
-        select(sample, 0, middle, tail),
+        select(sample, 0, middle, fifthPercentileIndex),
         median,
-        select(sample, middle, last, last - tail),
+        select(sample, middle, last, last - fifthPercentileIndex),
         sum / sample.length);
   }
 
@@ -40,17 +40,22 @@ public record SampleSummary(double low, double median, double high, double mean)
    * {@return the 5th percentile, the median and the 95th, with the digits that sampling supports}
    */
   public List<String> figures(DisplayValue shown) {
-    int digits = high > low ? digits(Math.abs(median) / (high - low)) : DIGITS;
+    int digits = high > low ? digits(Math.abs(median) / (high - low)) : SIGNIFICANT_DIGITS;
     return Stream.of(low, median, high)
         .map(value -> value / shown.factor())
         .map(number -> NumberFormatter.rounded(number, isCount(shown) ? 5 : digits))
         .toList();
   }
 
-  /** {@return the digits for a value that is that many times as large as its interval is wide} */
+  /**
+   * Returns the number of significant digits to show, given the ratio of a value to the width of
+   * its interval.
+   */
   public static int digits(double ratio) {
     // A narrow interval, such as that of an availability, needs more digits to be visible.
-    return ratio > 10 ? (int) Math.min(12, Math.log10(ratio) + DIGITS) : DIGITS;
+    return ratio > 10
+        ? (int) Math.min(12, Math.log10(ratio) + SIGNIFICANT_DIGITS)
+        : SIGNIFICANT_DIGITS;
   }
 
   /** {@return the 90% interval without a unit, such as {@code 406,000 to 1.19 M}} */
@@ -59,7 +64,10 @@ public record SampleSummary(double low, double median, double high, double mean)
     return figures.get(0) + " to " + figures.get(2);
   }
 
-  /** Small whole numbers are machines, and a rounded number would not be one of the results. */
+  /**
+   * Returns whether the values are small whole numbers, such as counts of machines. These are shown
+   * exactly, because a rounded count might not have occurred in any trial.
+   */
   private boolean isCount(DisplayValue shown) {
     return shown.factor() == 1 && high < 1e4 && low == Math.rint(low) && high == Math.rint(high);
   }

@@ -40,13 +40,13 @@ public final class Simulation {
   /**
    * Runs a simulation.
    *
-   * @param followed entries whose range is needed for each month
+   * @param forecastNames entries whose range is needed for each month
    * @throws IllegalArgumentException if the samples do not fit into the heap
    * @throws InputFileException if a formula is undefined in a trial
    */
-  public static Simulation of(Plan plan, List<String> followed) {
+  public static Simulation of(Plan plan, List<String> forecastNames) {
     Simulation simulation = new Simulation(plan);
-    simulation.run(followed);
+    simulation.run(forecastNames);
     return simulation;
   }
 
@@ -56,7 +56,7 @@ public final class Simulation {
     return spread == null ? SampleSummary.exactly(plan.value(name).quantity().value()) : spread;
   }
 
-  /** {@return the range of a followed entry in each month} */
+  /** {@return the range in each month, for an entry that was passed to {@link #of}} */
   public List<SampleSummary> forecast(String name) {
     return Objects.requireNonNull(forecasts.get(name));
   }
@@ -73,13 +73,14 @@ public final class Simulation {
     return probabilities;
   }
 
-  private void run(List<String> followed) {
+  private void run(List<String> forecastNames) {
     List<String> uncertain = plan.values().keySet().stream().filter(plan::isUncertain).toList();
     int monthlyTrials = Math.min(trials, MAX_MONTHLY_TRIALS);
     checkMemory(
-        (long) uncertain.size() * trials + (long) followed.size() * plan.months() * monthlyTrials);
+        (long) uncertain.size() * trials
+            + (long) forecastNames.size() * plan.months() * monthlyTrials);
     Map<String, String> limits = plan.heading().timeline().limits();
-    Set<String> needed = new HashSet<>(followed);
+    Set<String> needed = new HashSet<>(forecastNames);
     needed.add(Costs.TOTAL);
     needed.addAll(limits.keySet());
     needed.addAll(limits.values());
@@ -93,7 +94,7 @@ public final class Simulation {
       recorders.add(monthRecorder(evaluator.column(name), plan.reportedMonth(name), sample));
     }
     Map<String, double[][]> monthlySamples = new HashMap<>();
-    for (String name : followed) {
+    for (String name : forecastNames) {
       double[][] months = new double[plan.months()][monthlyTrials];
       monthlySamples.put(name, months);
       double[] column = evaluator.column(name);
@@ -109,7 +110,10 @@ public final class Simulation {
         (name, months) -> forecasts.put(name, Stream.of(months).map(SampleSummary::of).toList()));
   }
 
-  /** Reads the columns of a block after each month. */
+  /**
+   * Collects results after each simulated month. Trials run in blocks, and an entry's <i>column</i>
+   * holds its value for each trial of the current block.
+   */
   private interface Recorder {
     void record(int month, int firstTrial, int size);
   }
@@ -164,6 +168,7 @@ public final class Simulation {
         Arrays.fill(hasReached, false);
       }
       for (int i = 0; i < size; i++) {
+        // The tolerance counts a value that misses its limit only by rounding error.
         if (!hasReached[i] && values[i] >= limits[i] * (1 - 1e-12)) {
           hasReached[i] = true;
           counts[month]++;
@@ -172,7 +177,7 @@ public final class Simulation {
     };
   }
 
-  /** The percentiles of an input are known exactly. */
+  /** Summarizes a sample. For an input, uses the exact percentiles of its range instead. */
   private SampleSummary summarize(String name, double[] sample) {
     SampleSummary sampled = SampleSummary.of(sample);
     Range range = plan.value(name).entry().range();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The period of a model, over which costs are added up and limits are watched.
  *
- * @param bills number of monthly bills in the period
+ * @param bills the length of the period in months, which is the number of monthly bills
  * @param start its first month, or null if months are only numbered
  * @param limits name of the input that holds the limit, by the name of the entry that it limits
  */

@@ -23,12 +23,18 @@ import java.util.function.UnaryOperator;
  * it converts the unit of one of the other factors.
  */
 final class UnitConversionChecker {
-  /** Seconds of a day, of 30 days and of a year, which have no other use beside a time. */
-  private static final Set<Double> CERTAIN = Set.of(86_400.0, 2_592_000.0, 31_536_000.0);
+  /** The seconds in a day, 30 days and a year. Next to a time, they can only be conversions. */
+  private static final Set<Double> DEFINITE_TIME_FACTORS =
+      Set.of(86_400.0, 2_592_000.0, 31_536_000.0);
 
-  private static final Set<Double> ANY_TIME =
+  /**
+   * Seconds per hour, minutes per day, seconds per week and month, hours per year and month, and
+   * days per year.
+   */
+  private static final Set<Double> LIKELY_TIME_FACTORS =
       Set.of(3_600.0, 1_440.0, 604_800.0, 2_628_000.0, 8_760.0, 720.0, 730.0, 744.0, 365.0, 365.25);
-  private static final Set<Double> PREFIXES =
+
+  private static final Set<Double> SIZE_PREFIX_FACTORS =
       Set.of(1e3, 1e6, 1e9, 1e12, 1e15, 0x1p10, 0x1p20, 0x1p30, 0x1p40, 0x1p50);
 
   private final Plan plan;
@@ -60,7 +66,7 @@ final class UnitConversionChecker {
       }
       Optional<Conversion> found = conversions.in(value.entry());
       if (found.isPresent()
-          && CERTAIN.contains(found.get().constant())
+          && DEFINITE_TIME_FACTORS.contains(found.get().constant())
           && !value.entry().allowed().contains(Warnings.DOUBLE_CONVERSION)) {
         throw plan.error(value.entry(), found.get().describe());
       }
@@ -119,11 +125,11 @@ final class UnitConversionChecker {
         (factor.exponent() > 0 ? constants : divisors).add(constant);
       }
     }
-    return first(divisors, true, operands, result)
-        .or(() -> first(constants, false, operands, result));
+    return firstConversion(divisors, true, operands, result)
+        .or(() -> firstConversion(constants, false, operands, result));
   }
 
-  private Optional<Conversion> first(
+  private Optional<Conversion> firstConversion(
       List<Double> constants, boolean divides, List<Factor> operands, Dimension result) {
     List<Double> candidates = new ArrayList<>(constants);
     candidates.add(0, constants.stream().reduce(1.0, (left, right) -> left * right));
@@ -141,19 +147,22 @@ final class UnitConversionChecker {
     Dimension dimension = plan.evaluate(operand).dimension();
     String unit = unitOf(operand);
     if (dimension.hasTime()
-        && (CERTAIN.contains(constant)
-            || ANY_TIME.contains(constant)
+        && (DEFINITE_TIME_FACTORS.contains(constant)
+            || LIKELY_TIME_FACTORS.contains(constant)
             || convertsTime(constant, divides, unit))) {
       return true;
     }
     if (dimension.hasBytes()) {
-      return (PREFIXES.contains(constant) && (divides || constant == 1_024))
+      return (SIZE_PREFIX_FACTORS.contains(constant) && (divides || constant == 1_024))
           || (constant == 8 && (result.hasTime() || dimension.hasTime()));
     }
     return constant == 100 && divides && unit.equals("%");
   }
 
-  /** Small constants have other uses, so they must fit the very unit that is shown. */
+  /**
+   * Returns whether a constant converts this particular time unit. Small constants such as 60 have
+   * other uses, so they count only next to the unit that they would convert.
+   */
   private static boolean convertsTime(double constant, boolean divides, String unit) {
     return switch (unit.replaceFirst(".*(/|per )", "")) {
       case "ms" -> constant == 1_000 && divides;
@@ -190,7 +199,7 @@ final class UnitConversionChecker {
                 Value value = plan.value(reference.name());
                 return value.entry().isInput()
                     && value.quantity().dimension().equals(Dimension.NONE)
-                    && CERTAIN.contains(value.quantity().value());
+                    && DEFINITE_TIME_FACTORS.contains(value.quantity().value());
               }
               return part instanceof Literal literal
                   ? literal.unit().text().isEmpty()

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A number as people write it. This is the module's only parser of numbers: formulas, cells of load
  * tests and options all use it, so that a text has the same value everywhere.
  *
- * <p>A caller that reads a prefix with {@link #at} must account for the rest of the text.
+ * <p>{@link #at} reads only the start of a text, so its caller must check what follows.
  *
  * @param digits the value without the multiplier: 1.72 for {@code 1.72k}
  * @param multiplier 1,000 for {@code 1.72k}; 1 if there is none
@@ -66,11 +66,11 @@ public record Numeral(BigDecimal digits, BigDecimal multiplier, int end) {
     if (!word.lookingAt()) {
       return null;
     }
-    int zeros =
+    int exponent =
         word.group(1) != null
-            ? zeros(word.group(1))
-            : word.group(2).chars().map(Numeral::zeros).sum();
-    return new Numeral(BigDecimal.ONE, BigDecimal.TEN.pow(zeros), word.end());
+            ? powerOfTen(word.group(1))
+            : word.group(2).chars().map(Numeral::powerOfTen).sum();
+    return new Numeral(BigDecimal.ONE, BigDecimal.TEN.pow(exponent), word.end());
   }
 
   /** {@return the exact value} */
@@ -82,22 +82,23 @@ public record Numeral(BigDecimal digits, BigDecimal multiplier, int end) {
     return multiplier.compareTo(BigDecimal.ONE) != 0;
   }
 
-  private static int zeros(String word) {
+  private static int powerOfTen(String word) {
     return switch (word.toLowerCase(Locale.ROOT)) {
       case "k", "thousand" -> 3;
       case "m", "million" -> 6;
       case "g", "bn", "billion" -> 9;
-      default -> 12;
+      default -> 12; // T, trillion
     };
   }
 
-  private static int zeros(int character) {
+  /** Returns the power of ten of a Chinese or Japanese numeral. */
+  private static int powerOfTen(int character) {
     return switch (character) {
       case '十' -> 1;
       case '百' -> 2;
       case '千' -> 3;
       case '万', '萬' -> 4;
-      default -> 8;
+      default -> 8; // 亿, 億
     };
   }
 }

@@ -57,12 +57,13 @@ public final class TextFile {
     PushbackInputStream in = new PushbackInputStream(Files.newInputStream(file), 3);
     try {
       byte[] head = in.readNBytes(3);
-      String mark = HexFormat.of().formatHex(head);
-      if (!mark.equals("efbbbf")) {
+      String byteOrderMark = HexFormat.of().formatHex(head);
+      // Skip the byte order mark of UTF-8. The UTF-16 decoder reads its own mark (FFFE or FEFF).
+      if (!byteOrderMark.equals("efbbbf")) {
         in.unread(head);
       }
-      boolean isWide = mark.startsWith("fffe") || mark.startsWith("feff");
-      Charset charset = isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+      boolean isUtf16 = byteOrderMark.startsWith("fffe") || byteOrderMark.startsWith("feff");
+      Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
       return new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
     } catch (IOException e) {
       in.close();

@@ -66,7 +66,7 @@ public final class YamlValue {
               .orElseThrow(() -> new InputFileException(file, 1, 1, "the file is empty"));
       return new YamlValue(file, root);
     } catch (MarkedYamlEngineException e) {
-      // Some problems are the second half of a sentence.
+      // Some of SnakeYAML's messages begin with "but", and only make sense after their context.
       String problem =
           e.getProblem().startsWith("but ")
               ? e.getContext() + ", " + e.getProblem()
@@ -80,7 +80,7 @@ public final class YamlValue {
           index - text.lastIndexOf('\n', index),
           String.format(Locale.ROOT, "the character U+%04X is not allowed", e.getCodePoint()));
     } catch (YamlEngineException | IllegalArgumentException | IndexOutOfBoundsException e) {
-      // The library lets the last two escape for malformed escapes and surrogates.
+      // SnakeYAML throws the last two types for malformed escape sequences and surrogates.
       throw new InputFileException(file, 1, 1, "the file is not valid YAML: " + e.getMessage());
     }
   }
@@ -191,6 +191,7 @@ public final class YamlValue {
     for (NodeTuple tuple : mapping.getValue()) {
       YamlValue key = new YamlValue(file, tuple.getKeyNode());
       YamlValue value = new YamlValue(file, tuple.getValueNode());
+      // YAML reads "{size: 1,000}" as "size: 1" followed by a key "000" without a value.
       if (key.text().matches("\\d{3}\\b.*") && value.isText() && value.text().isEmpty()) {
         throw key.error(
             "within braces a comma ends the value: write 1_000 or put \"1,000\" in quotation marks");

@@ -113,7 +113,7 @@ class NotationsTest {
                 .get(0)
                 .limit()
                 .baseValue());
-    places.put("count option", CapacityApp::count);
+    places.put("count option", CapacityApp::parseCount);
     return places;
   }
 
