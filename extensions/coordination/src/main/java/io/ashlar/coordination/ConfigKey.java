@@ -73,7 +73,7 @@ public final class ConfigKey<T> {
   }
 
   /**
-   * {@return a key with a string}
+   * {@return a key whose value is a string}
    *
    * @param name the name
    * @param defaultValue the value while the key is absent
@@ -182,6 +182,7 @@ public final class ConfigKey<T> {
     return name;
   }
 
+  /** Parses a stored string, or returns the default value for null. */
   T read(@Nullable String text) {
     try {
       return text == null
@@ -192,6 +193,7 @@ public final class ConfigKey<T> {
     }
   }
 
+  /** Formats a value, and validates it by parsing the result. */
   String write(T value) {
     String text = formatter.apply(Objects.requireNonNull(value, "value"));
     read(text);

@@ -13,8 +13,8 @@ public final class ConfigOptions {
   }
 
   /**
-   * {@return options that validate some keys in each version} Other keys are kept unchecked, so
-   * releases that know different keys can share a configuration.
+   * {@return options that validate the given keys in each version} Other keys are kept unchecked,
+   * so releases that know different keys can share a configuration.
    *
    * @param keys the keys that this process reads
    */

@@ -38,7 +38,7 @@ public record ConfigSnapshot(long version, Map<String, String> values) {
   }
 
   /**
-   * {@return a copy with a typed value}
+   * {@return a copy in which a key has the given value}
    *
    * @param key the key
    * @param value its new value
@@ -50,7 +50,7 @@ public record ConfigSnapshot(long version, Map<String, String> values) {
   }
 
   /**
-   * {@return a copy with a string}
+   * {@return a copy in which a key has the given unparsed value}
    *
    * @param name the name of the key
    * @param value its new value

@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 /**
  * A named set of settings that processes share and change at run time. Thread-safe.
  *
- * <p>Each change creates a new version of the whole set, so readers never see a part of a change. A
+ * <p>Each change creates a new version of the whole set, so readers never see a partial change. A
  * version that fails validation is not applied: the previous one stays, and the rejection is
  * reported. The last valid version also stays while the backend is unreachable or has lost its
  * data.

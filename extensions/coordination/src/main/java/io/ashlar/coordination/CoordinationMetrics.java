@@ -59,7 +59,9 @@ public final class CoordinationMetrics implements MeterBinder {
     meters.add(
         PREFIX + name,
         tags,
-        Gauge.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats())).tags(tags)
+        Gauge.builder(
+                    PREFIX + name, source, coordinator -> value.applyAsDouble(coordinator.stats()))
+                .tags(tags)
             ::register);
   }
 
@@ -67,7 +69,8 @@ public final class CoordinationMetrics implements MeterBinder {
     meters.add(
         PREFIX + name,
         tags,
-        FunctionCounter.builder(PREFIX + name, source, open -> value.applyAsDouble(open.stats()))
+        FunctionCounter.builder(
+                    PREFIX + name, source, coordinator -> value.applyAsDouble(coordinator.stats()))
                 .tags(tags)
             ::register);
   }

@@ -32,8 +32,9 @@ public interface DistributedLock {
   Hold acquire();
 
   /**
-   * Waits for the lock for a limited time. The backend gets a tenth of the {@linkplain
-   * CoordinationOptions#withTimeout timeout} beyond that to respond, by default one second.
+   * Waits for the lock for a limited time. After that time, the backend has a grace period in which
+   * to respond: a tenth of the {@linkplain CoordinationOptions#withTimeout timeout}, by default one
+   * second.
    *
    * @param maxWait zero for a single attempt; a shorter {@link Deadline} ends the wait with a
    *     {@link DeadlineExceededException}
@@ -55,8 +56,9 @@ public interface DistributedLock {
     long token();
 
     /**
-     * {@return whether the lease is still valid} Once false, it stays false. Any amount of time can
-     * pass before the use of a resource, so this does not replace the token.
+     * {@return whether the lease is still valid} Once false, it stays false. The lease can expire
+     * between this check and the use of a resource, so the check does not replace the fencing
+     * token.
      */
     boolean isHeld();
 

@@ -8,8 +8,8 @@ package io.ashlar.coordination;
  */
 public interface IdGenerator extends AutoCloseable {
   /**
-   * {@return a new id} Contacts the backend only if the lease has run out. Beyond 4,096 ids in a
-   * millisecond, it waits for the next one.
+   * {@return a new id} Contacts the backend only if the lease has run out. After 4,096 ids in one
+   * millisecond, it waits for the next millisecond.
    *
    * @throws IdUnavailableException if the clock is behind by more than {@link IdOptions#maxWait},
    *     or no worker number is free

@@ -49,8 +49,8 @@ public final class IdOptions {
   }
 
   /**
-   * {@return a copy that leases only some worker numbers} Regions with separate backends need
-   * disjoint ranges. Default: all 1,024.
+   * {@return a copy that leases only worker numbers in the given range} Regions with separate
+   * backends need disjoint ranges. Default: all 1,024.
    *
    * @param min the first number, from 0
    * @param max the last number, up to 1,023

@@ -4,8 +4,8 @@ package io.ashlar.coordination;
 public interface Registration extends AutoCloseable {
   /**
    * Reports the health of the instance. Clients do not get unhealthy instances. A report that does
-   * not reach the backend is retried in the background. The call first waits for a heartbeat that
-   * is under way, which can take several timeouts if the backend hangs, whatever the current
+   * not reach the backend is retried in the background. This method first waits for any heartbeat
+   * in flight. If the backend hangs, that can take several timeouts, regardless of the current
    * deadline.
    *
    * @param isHealthy whether the instance accepts calls

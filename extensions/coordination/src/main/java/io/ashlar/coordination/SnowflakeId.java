@@ -17,6 +17,7 @@ public record SnowflakeId(Instant time, int worker, int sequence) {
   /** The highest sequence number. */
   public static final int MAX_SEQUENCE = 4095;
 
+  // The sequence occupies bits 0 to 11, the worker bits 12 to 21, and the time the bits above.
   private static final int WORKER_SHIFT = 12;
   private static final int TIME_SHIFT = 22;
 

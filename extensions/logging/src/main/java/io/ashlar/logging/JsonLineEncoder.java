@@ -75,7 +75,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
           "error.stack_trace");
   private static final String ECS_VERSION = "8.11";
 
-  private final List<String> furtherSecrets = new ArrayList<>();
+  private final List<String> additionalSecrets = new ArrayList<>();
   private volatile Secrets secrets = new Secrets(List.of());
   private volatile String service = "";
 
@@ -92,7 +92,8 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
   }
 
   /**
-   * Masks the values whose names contain a further word. In XML: {@code <secret>iban</secret>}.
+   * Masks the values whose names contain the given word, in addition to the default words. In XML:
+   * {@code <secret>iban</secret>}.
    *
    * @param word matches whole words of a name in any spelling: {@code card_number} also matches
    *     {@code newCardNumber}, and {@code pin} does not match {@code shipping}
@@ -102,8 +103,8 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     if (word.isBlank()) {
       throw new IllegalArgumentException("secret is blank, which would mask every value");
     }
-    furtherSecrets.add(word.strip());
-    secrets = new Secrets(furtherSecrets);
+    additionalSecrets.add(word.strip());
+    secrets = new Secrets(additionalSecrets);
   }
 
   @Override

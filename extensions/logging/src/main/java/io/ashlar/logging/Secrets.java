@@ -17,16 +17,16 @@ final class Secrets {
       "pass(?:word|wd|phrase)|pwd|secret|(?<!fencing[ _-]?)token|credential|(?:api|access|private)[-_.]?key"
           + "|session[-_.]?id|authorization|cookie";
 
-  /** The edge of a word, also inside a name in camel case. */
-  private static final String EDGE =
+  /** Matches a word boundary, including one inside a camel-case name. */
+  private static final String WORD_BOUNDARY =
       "(?-i:(?<![A-Za-z])|(?![A-Za-z])|(?<=[a-z])(?=[A-Z])|(?=[A-Z][a-z]))";
 
   private final Pattern name;
 
-  /** Creates a list of the usual words and some further ones. */
-  Secrets(List<String> furtherNames) {
+  /** Creates a list of the default words and the given additional ones. */
+  Secrets(List<String> additionalNames) {
     String names =
-        Stream.concat(Stream.of(NAMES), furtherNames.stream().map(Secrets::inAnySpelling))
+        Stream.concat(Stream.of(NAMES), additionalNames.stream().map(Secrets::inAnySpelling))
             .collect(Collectors.joining("|", "(?:", ")"));
     name = Pattern.compile(names, CASE_INSENSITIVE | Pattern.UNICODE_CASE);
   }
@@ -38,12 +38,12 @@ final class Secrets {
   private static String inAnySpelling(String name) {
     return Stream.of(name.split("(?<=\\w)[-_. ](?=\\w)|(?<=[a-z])(?=[A-Z])", -1))
         .map(word -> Pattern.quote(word.toLowerCase(Locale.ROOT)))
-        .collect(Collectors.joining("[-_. ]?", EDGE, "s?" + EDGE));
+        .collect(Collectors.joining("[-_. ]?", WORD_BOUNDARY, "s?" + WORD_BOUNDARY));
   }
 
   /** Returns whether the whole value of a field with this name is a secret. */
   boolean isSecret(String key, @Nullable Object value) {
-    // A number of tokens, as a rate limiter or a language model reports it, is no secret.
+    // A number of tokens, as a rate limiter or a language model reports it, is not a secret.
     boolean isCount = value instanceof Number && key.toLowerCase(Locale.ROOT).endsWith("tokens");
     return !isCount && name.matcher(key).find();
   }

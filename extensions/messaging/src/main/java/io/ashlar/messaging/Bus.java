@@ -32,8 +32,9 @@ public interface Bus extends Sender, AutoCloseable {
   Subscription subscribe(String topic, String group);
 
   /**
-   * Joins a consumer group that stores its own positions. Commits then only serve {@link #lag}. If
-   * a position is no longer in the log, the subscription stops that partition and reports it.
+   * Joins a consumer group that stores its own positions. Commits to the broker are then used only
+   * to compute {@link #lag}. If a position is no longer in the log, the subscription stops that
+   * partition and reports it.
    *
    * @param topic the topic
    * @param group the group, named like a topic

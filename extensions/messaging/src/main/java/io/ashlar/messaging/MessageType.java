@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Sets the type name under which a class travels in messages and tasks. Without this annotation,
- * the name is the fully qualified class name. Use it if each service has its own copy of the class,
- * or if the class may be renamed.
+ * Sets the type name that identifies a class in messages and tasks. Without this annotation, the
+ * name is the fully qualified class name. Use it if each service has its own copy of the class, or
+ * if the class may be renamed.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -31,8 +31,9 @@ public interface Sender {
    * Opens a session, and fences all earlier sessions of the same writer: once this method has
    * returned, they can no longer deliver anything.
    *
-   * <p>Both buses fence. The default implementation only calls {@link #send}, which suffices for a
-   * destination that ignores duplicates and does not depend on their order.
+   * <p>{@code KafkaBus} and {@code MemoryBus} implement this fencing. The default implementation
+   * only calls {@link #send}, which suffices for a destination that ignores duplicates and does not
+   * depend on their order.
    *
    * @param topic the topic
    * @param writerId shared by the processes that take turns sending the same messages

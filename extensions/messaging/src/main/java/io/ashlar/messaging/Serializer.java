@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 /**
  * Converts payloads to bytes and back. Thread-safe.
  *
- * <p>The application supplies the two functions, and answers for what they write and read. For
- * JSON, use {@code Serializer.of(mapper::writeValueAsBytes, mapper::readValue)} with a Jackson
+ * <p>The application supplies the two functions, and is responsible for what they write and read.
+ * For JSON, use {@code Serializer.of(mapper::writeValueAsBytes, mapper::readValue)} with a Jackson
  * mapper.
  *
  * <p>Every serializer passes a {@code byte[]} unchanged and a {@code String} as UTF-8. Malformed

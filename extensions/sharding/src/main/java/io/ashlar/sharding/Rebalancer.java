@@ -70,9 +70,9 @@ public final class Rebalancer {
   }
 
   /**
-   * Gives each configured shard the same number of the buckets that keys can have, and moves as few
-   * as possible. A new shard needs the schema of the others, which {@link ShardedDatabase#migrate}
-   * gives it.
+   * Distributes the buckets evenly over the configured shards, and moves as few as possible.
+   * Buckets to which no key can map are distributed separately. A new shard needs the schema of the
+   * others, which {@link ShardedDatabase#migrate} gives it.
    *
    * @return a summary of the moves
    * @throws SQLException if a group fails; that group is undone, and earlier ones stay
@@ -91,23 +91,29 @@ public final class Rebalancer {
    */
   public MoveReport remove(String shard) throws SQLException {
     return exclusively(job -> {
-      List<String> rest = new ArrayList<>(cluster.map().shards());
-      if (!rest.remove(shard) || rest.isEmpty()) {
+      List<String> remainingShards = new ArrayList<>(cluster.map().shards());
+      if (!remainingShards.remove(shard) || remainingShards.isEmpty()) {
         throw Errors.invalid(
             "Cannot remove %s: it must be one of %s, and not the only one."
                 .formatted(shard, cluster.map().shards()),
             SqlStates.INVALID_PARAMETER_VALUE);
       }
       MoveReport report =
-          cluster.map().bucketsOf(shard).isEmpty() ? MoveReport.NONE : distribute(job, rest);
-      ShardMap next = new ShardMap(cluster.map().version() + 1, rest, cluster.map().owners(), null);
+          cluster.map().bucketsOf(shard).isEmpty()
+              ? MoveReport.NONE
+              : distribute(job, remainingShards);
+      ShardMap next =
+          new ShardMap(cluster.map().version() + 1, remainingShards, cluster.map().owners(), null);
       job.recovery().publish(next);
       job.recovery().write(shard, next);
       return report;
     });
   }
 
-  /** The buckets that no key can have are spread separately, so that they displace no others. */
+  /**
+   * Distributes the used and the unused buckets separately. With modulo or range partitioning, many
+   * buckets are unused, and must not count toward a shard's share of the used ones.
+   */
   private MoveReport distribute(Job job, List<String> shards) throws SQLException {
     int used = cluster.usedBuckets();
     return distribute(job, shards, 0, used)
@@ -120,6 +126,7 @@ public final class Rebalancer {
     List<String> fullestFirst = new ArrayList<>(shards);
     fullestFirst.sort(Comparator.comparingInt(shard -> -bucketsOf(shard, from, to).cardinality()));
     for (int i = 0; i < shards.size(); i++) {
+      // An even share. If it does not divide evenly, the fullest shards keep the extra buckets.
       quotas.put(fullestFirst.get(i), (to - from + shards.size() - 1 - i) / shards.size());
     }
     Deque<Integer> surplus = new ArrayDeque<>();
@@ -163,7 +170,9 @@ public final class Rebalancer {
     exclusively(job -> MoveReport.NONE);
   }
 
-  /** The schema at the start of a call, which must not change until its end. */
+  /**
+   * The state of one call, including the schema at its start, which must not change until its end.
+   */
   private record Job(Catalog catalog, SchemaDigest schema, MoveRecovery recovery) {}
 
   private interface Operation {
@@ -199,17 +208,17 @@ public final class Rebalancer {
       return MoveReport.NONE;
     }
     List<String> sources = cluster.map().ownersOf(wanted);
-    TargetShard owner = new TargetShard(cluster, job.catalog(), target);
-    owner.check(sources, job.schema());
-    owner.join(job.recovery());
+    TargetShard targetShard = new TargetShard(cluster, job.catalog(), target);
+    targetShard.check(sources, job.schema());
+    targetShard.join(job.recovery());
     MoveReport report = MoveReport.NONE;
     for (String source : sources) {
-      BitSet left = cluster.map().bucketsOf(source);
-      left.and(wanted);
-      while (!left.isEmpty()) {
+      BitSet remaining = cluster.map().bucketsOf(source);
+      remaining.and(wanted);
+      while (!remaining.isEmpty()) {
         BitSet group = new BitSet();
-        left.stream().limit(settings.bucketsPerGroup()).forEach(group::set);
-        left.andNot(group);
+        remaining.stream().limit(settings.bucketsPerGroup()).forEach(group::set);
+        remaining.andNot(group);
         BucketMove move =
             new BucketMove(cluster, job.recovery(), job.schema(), settings, group, target);
         MoveReport moved = new MoveReport(group.cardinality(), move.run(), move.longestPause());

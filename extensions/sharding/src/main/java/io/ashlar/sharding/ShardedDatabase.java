@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The shard keys of all tables have the same type. Pass a {@code Long}, {@code Integer} or
  * {@code Short} for an integer column, a {@code String} for text, and a {@code UUID} for a UUID. A
- * value that is no key of that type is rejected with SQLSTATE 22023.
+ * value that is not a key of that type is rejected with SQLSTATE 22023.
  */
 public final class ShardedDatabase implements AutoCloseable {
   private final Cluster cluster;
@@ -186,8 +186,8 @@ public final class ShardedDatabase implements AutoCloseable {
   }
 
   /**
-   * Keeps a key on the connection's shard until the current transaction ends, with the promises of
-   * {@link #transaction}. Call it before the transaction's first statement or savepoint.
+   * Keeps a key on the connection's shard until the current transaction ends, with the guarantees
+   * of {@link #transaction}. Call it before the transaction's first statement or savepoint.
    *
    * @param connection a connection from {@link #poolOf}, with auto-commit off
    * @param key a value of the shard key

@@ -49,9 +49,9 @@ public final class ShardedDatabaseBuilder {
   }
 
   /**
-   * Adds a shard. The first build deals the buckets to the shards in the order in which they were
-   * added, so instances that start together must agree on that order. A shard that is added later
-   * stays unused until a {@link Rebalancer} fills it.
+   * Adds a shard. The first build assigns the buckets to the shards round-robin, in the order in
+   * which they were added, so instances that start together must agree on that order. A shard that
+   * is added later stays unused until a {@link Rebalancer} fills it.
    *
    * @param shard a name that never changes
    * @param pool connects to the shard's primary, and is never closed by Ashlar
@@ -98,8 +98,8 @@ public final class ShardedDatabaseBuilder {
   }
 
   /**
-   * Makes the remainder of an integer key its bucket. Bucket {@code b} begins on shard {@code b %
-   * shards}.
+   * Partitions by modulo: the bucket of an integer key is the key modulo the given number. Bucket
+   * {@code b} begins on shard {@code b % shards}.
    *
    * @param modulus 1 to 1,024; a large one leaves more freedom to move buckets later
    * @return this builder
@@ -113,8 +113,8 @@ public final class ShardedDatabaseBuilder {
   }
 
   /**
-   * Makes the range of an integer key its bucket. Keys below the first bound are in bucket 0, keys
-   * from there to below the second bound in bucket 1, and so on.
+   * Partitions by range: each range of integer keys is one bucket. Keys below the first bound are
+   * in bucket 0, keys from there to below the second bound in bucket 1, and so on.
    *
    * @param bounds 1 to 1,023 ascending values
    * @return this builder

@@ -39,16 +39,16 @@ public @interface Guarded {
    * {@return the name of a method of the same class that supplies the result after a failure} It
    * has the same parameters, optionally followed by an exception; the most specific overload is
    * called. An overload handles every exception of the class that it declares, except for the
-   * guard's {@code ignore-exceptions}. One without that parameter handles rejections, timeouts and
-   * failures, but not a 4xx or another mistake of the caller.
+   * guard's {@code ignore-exceptions}. An overload without an exception parameter handles
+   * rejections, timeouts and failures, but not a 4xx or another mistake of the caller.
    */
   String fallback() default "";
 
   /**
    * {@return whether it is harmless to run this method again, to interrupt it, or to start it in
-   * another thread} The application does not start without this declaration if the guard has a
-   * retry or a time limit, or if the method is asynchronous and the guard has a {@code max-wait}.
-   * The guard does not watch transactions: it also retries after a commit, and inside the caller's
+   * another thread} It must be true if the guard has a retry or a time limit, or if the method is
+   * asynchronous and the guard has a {@code max-wait}. Otherwise the application fails to start.
+   * The guard is unaware of transactions: it also retries after a commit, and inside the caller's
    * transaction.
    */
   boolean idempotent() default false;

@@ -16,7 +16,7 @@ import java.lang.annotation.Target;
  * a thread of its own. It is configured by {@code ashlar.messaging.inboxes.GROUP}.
  *
  * <p>{@code @Transactional} may choose the isolation level. Annotations that cannot take effect
- * inside the inbox's transaction, such as {@code @Async}, stop the start.
+ * inside the inbox's transaction, such as {@code @Async}, make the application fail at startup.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

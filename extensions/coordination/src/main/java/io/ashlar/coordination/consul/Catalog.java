@@ -22,13 +22,16 @@ import org.slf4j.LoggerFactory;
 record Catalog(ConsulApi api, CoordinationOptions options) implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
-  /** An instance looks itself up in the catalog once in this many health reports. */
+  /** The number of health reports between two checks that the catalog still lists an instance. */
   private static final int REPORTS_PER_LOOKUP = 3;
 
   /** The prefix of this client's own metadata and checks. */
   private static final String OWN_PREFIX = "ashlar-";
 
-  /** The output of a check that the instance has set to critical; otherwise it has expired. */
+  /**
+   * The output of a check that the instance itself has set to critical. A critical check with any
+   * other output has expired.
+   */
   private static final String UNHEALTHY = "the instance reports that it is unhealthy";
 
   @Override
@@ -68,7 +71,10 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
         .toList();
   }
 
-  /** Returns whether a critical check means that the instance or its node has fallen silent. */
+  /**
+   * Returns whether a critical check means that the instance or its node has stopped sending
+   * heartbeats.
+   */
   private static boolean hasExpired(Json check) {
     String id = check.get("CheckID").text();
     return id.equals("serfHealth")
@@ -162,9 +168,9 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
 
     /**
      * Counts a health report, and periodically looks the instance up in the catalog. Returns true
-     * if that lookup shows that it has disappeared. After a restore of the servers, the agent
-     * notices only a minute later. An instance that was never seen in the catalog may be hidden by
-     * the ACL.
+     * if that lookup shows that it has disappeared. That happens when the Consul servers are
+     * restored from a snapshot, which the agent would notice only a minute later. An instance that
+     * was never seen in the catalog does not count as lost, because the ACL may hide it.
      */
     private boolean pollForCatalogLoss() {
       if (reports++ % REPORTS_PER_LOOKUP != 0) {
@@ -199,7 +205,8 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
       metadata.put(OWN_PREFIX + "id", instance.id());
       metadata.put(OWN_PREFIX + "prefix", options.prefix());
       metadata.put(OWN_PREFIX + "owner", owner);
-      // The agent sends only changed services and checks to the servers.
+      // The agent syncs only changed services and checks to the servers, so the counter forces a
+      // sync.
       metadata.put(OWN_PREFIX + "report", Integer.toString(reports));
       metadata.put(OWN_PREFIX + "zone", instance.zone());
       metadata.put(OWN_PREFIX + "priority", Integer.toString(instance.priority()));

@@ -21,11 +21,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to one agent, with their failures as this module's exceptions. Thread-safe. */
+/**
+ * Sends requests to one Consul agent, and translates failures to this module's exceptions.
+ * Thread-safe.
+ */
 final class ConsulApi {
   private static final int MAX_ERROR_LENGTH = 300;
 
-  /** An agent resets all connections of a host beyond 200, including those of renewals. */
+  /**
+   * Limits concurrent requests other than blocking queries. By default, an agent allows 200
+   * connections per host and resets any further ones, including those of lease renewals.
+   */
   private static final int MAX_SHORT_REQUESTS = 32;
 
   private final Semaphore shortRequests = new Semaphore(MAX_SHORT_REQUESTS, true);
@@ -151,7 +157,10 @@ final class ConsulApi {
     }
   }
 
-  /** The exceptions of the JDK's client often have no message, and the reason is a cause. */
+  /**
+   * Describes a failure. The JDK client's exceptions often have no message, so the reason is taken
+   * from their cause.
+   */
   private static String reason(Throwable failure) {
     Throwable cause = failure.getCause();
     if (cause != null && failure.getMessage() == null) {
@@ -198,7 +207,10 @@ final class ConsulApi {
     return body;
   }
 
-  /** Returns the responses of a blocking query, by the rules of Consul's documentation. */
+  /**
+   * Returns the responses of a blocking query, handling its index as Consul's documentation
+   * recommends.
+   */
   Feed<Response> follow(String path) {
     return new Feed<>() {
       private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -211,7 +223,7 @@ final class ConsulApi {
         long previous = index;
         index = response.index();
         if (index == previous) {
-          Waits.sleep(PAUSE_NANOS); // in case something between here and the agent does not block
+          Waits.sleep(PAUSE_NANOS); // avoids a busy loop if a proxy responds without blocking
         }
         // An index that goes backward means that Consul was restored, so this response is skipped.
         return index < previous ? null : response;

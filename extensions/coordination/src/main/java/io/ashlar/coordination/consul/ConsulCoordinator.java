@@ -11,8 +11,8 @@ import java.net.URI;
  * front of several: a registration belongs to one agent. Consul restricts the names in metadata to
  * letters, digits, {@code _} and {@code -}.
  *
- * <p>Locks have fencing tokens, and are granted in no particular order. Consul ends the lock of a
- * dead process after up to two and a half times the time to live.
+ * <p>Locks have fencing tokens, and are granted in no particular order. Consul releases the lock of
+ * a dead process after up to two and a half times the time to live.
  */
 public final class ConsulCoordinator {
   private ConsulCoordinator() {}

@@ -85,7 +85,10 @@ public final class ConsulCoordinatorBuilder {
     return coordinator;
   }
 
-  /** Before JDK 21, a client ends only when it is garbage-collected. */
+  /**
+   * Shuts the client down on JDK 21 and newer. On older JDKs, a client stops only when it is
+   * garbage-collected.
+   */
   private static void shutDown(HttpClient http) {
     try {
       HttpClient.class.getMethod("shutdown").invoke(http);

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Consul's key-value store. The revision of a key is its {@code ModifyIndex}. */
 record KvStore(ConsulApi api) implements Store {
-  /** Returns the entries of a read. A 404 without an index does not come from Consul. */
+  /**
+   * Returns the entries of a read. A 404 means that there are none, unless it lacks the index
+   * header: such a response does not come from Consul, and is an error.
+   */
   static List<Json> entries(ConsulApi.Response response) {
     response.index(); // throws if the header is missing
     return response.status() == 404 ? List.of() : response.json().items();

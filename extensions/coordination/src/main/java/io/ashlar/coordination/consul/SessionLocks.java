@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that is locked by a session of its own. An expiry of the session deletes the key. The token
- * is the Raft index at which the key was locked.
+ * Implements each lock as a key that a dedicated Consul session holds. When the session expires,
+ * Consul deletes the key. The fencing token is the Raft index at which the key was locked.
  */
 record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockingQueries)
     implements LockBackend {
@@ -24,6 +24,8 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
   private static final int MAX_QUERIES = 32;
 
   private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  /** The longest lock delay that Consul accepts. */
   private static final long MAX_LOCK_DELAY_MILLIS = 60_000;
 
   SessionLocks(Scope scope, ConsulApi api, KvStore store) {
@@ -83,8 +85,9 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
   }
 
   /**
-   * Without node checks, normally only the lease ends a session, and the holder knows when. If an
-   * operator ends it, the lock delay gives the holder the time to notice that at its next renewal.
+   * Creates a session without health checks, so that normally only its TTL ends it, at a time that
+   * the holder can predict. If an operator destroys the session, the lock delay keeps other clients
+   * out until the holder has noticed the loss at its next renewal.
    */
   private String createSession(String key) {
     Duration timeToLive = scope.options().timeToLive();
@@ -117,7 +120,10 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
   }
 
   private record Session(ConsulApi api, String key, String id) implements RenewedGrant.Requests {
-    /** An operator may have deleted the key although the session lives. */
+    /**
+     * Renews the session, and verifies that it still holds the key, because an operator may have
+     * deleted the key.
+     */
     @Override
     public boolean renew() {
       ConsulApi.Response response = api.put("session/renew/" + id, Map.of());
@@ -126,7 +132,10 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
           && holder(api.get("kv/" + key + "?consistent")).equals(id);
     }
 
-    /** Deletes the key first, because ending a session that has it starts the lock delay. */
+    /**
+     * Deletes the key first, because destroying a session that still holds the key starts the lock
+     * delay.
+     */
     @Override
     public void release() {
       Object delete =

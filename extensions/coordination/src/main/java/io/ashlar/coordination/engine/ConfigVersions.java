@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The versions of one configuration in a {@link Store}. Thread-safe.
  *
- * <p>One key has all values as one document, so a change of several is atomic on any backend. The
- * key's revision is the version.
+ * <p>All values are stored as one document under a single key, so a change to several values is
+ * atomic on any backend. The key's revision is the version.
  */
 final class ConfigVersions {
   /** In Base64, this stays well below the 512 KiB of a transaction in Consul. */

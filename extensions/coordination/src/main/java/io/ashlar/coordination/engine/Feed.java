@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The successive states of something in the backend. Used by one thread. */
+/** The successive states of a watched key or service in the backend. Used by one thread. */
 public interface Feed<T> extends AutoCloseable {
-  /** The longest wait for a change. The next request then proves that the backend responds. */
+  /**
+   * The longest wait for a change. After this time a new request is sent, which verifies that the
+   * backend still responds.
+   */
   Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /**
@@ -18,7 +21,7 @@ public interface Feed<T> extends AutoCloseable {
   @Override
   default void close() {}
 
-  /** Returns a view of this feed with other states. */
+  /** Returns a view of this feed that converts each state. */
   default <R> Feed<R> map(Function<T, R> conversion) {
     Feed<T> source = this;
     return new Feed<>() {

@@ -25,7 +25,8 @@ final class Follower<T> {
     /**
      * Handles a state, which may equal the previous one.
      *
-     * @param isAfterGap whether it is the first one of a feed
+     * @param isAfterGap whether this is the first state of a new feed, before which changes may
+     *     have been missed
      */
     void accept(T state, boolean isAfterGap);
   }

@@ -22,7 +22,7 @@ final class Heartbeat implements Registration {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Future<?> beats;
 
-  /** Orders the requests, so that no report follows the departure. */
+  /** Serializes the requests, so that no report is sent after the deregistration. */
   private final ReentrantLock requestLock = new ReentrantLock();
 
   /** Guarded by {@link #requestLock}. */

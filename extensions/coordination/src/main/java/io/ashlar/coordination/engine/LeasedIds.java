@@ -40,6 +40,7 @@ public final class LeasedIds implements IdGenerator {
     if (options.epoch().isAfter(now)) {
       throw new IllegalArgumentException("epoch=" + options.epoch() + ", must be before " + now);
     }
+    // Throws if the epoch is so old that the current time does not fit into an id.
     SnowflakeId.compose(Duration.between(options.epoch(), now).toMillis(), 0, 0);
     String prefix = scope.key("ids", Names.require("name", name), "");
     WorkerLease lease = new WorkerLease(registers, prefix, options, scope.options().timeToLive());

@@ -5,10 +5,12 @@ import org.jspecify.annotations.Nullable;
 /** The backend of locks. Thread-safe. */
 public interface LockBackend {
   /**
-   * Makes one attempt. An attempt that fails leaves nothing behind that outlives a lease.
+   * Makes one attempt. Any state that a failed attempt leaves in the backend expires with its
+   * lease.
    *
    * @param waitNanos the longest wait, from 0 to {@link Long#MAX_VALUE}
-   * @return null only if a response has shown that the lock is taken; the wait need not be over
+   * @return null only if a response has shown that the lock is taken; this may happen before the
+   *     wait is over
    */
   @Nullable Grant acquire(String name, long waitNanos);
 

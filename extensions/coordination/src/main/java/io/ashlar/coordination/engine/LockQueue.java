@@ -80,7 +80,7 @@ final class LockQueue {
     }
   }
 
-  /** One call. It ignores the probes and failures that preceded it. */
+  /** One thread's attempt to acquire the lock. It ignores earlier probes and failures. */
   private final class Waiter {
     private final String thread = Thread.currentThread().getName();
     private final long begin = System.nanoTime();

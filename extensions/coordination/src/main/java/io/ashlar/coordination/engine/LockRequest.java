@@ -97,6 +97,7 @@ final class LockRequest {
       throw Waits.interrupted("acquire a lock", e);
     } catch (TimeoutException e) {
       abandon(requests);
+      // A result of zero means that the caller's deadline has passed.
       if (Waits.withinDeadline(1) == 0) {
         throw new DeadlineExceededException("the lock " + name + " of " + scope);
       }
@@ -135,7 +136,8 @@ final class LockRequest {
     long failingSince = begin;
     for (int retries = 0; !result.isDone(); ) {
       try {
-        // An unlimited wait must stay recognizable, or raft would keep a timer for each one.
+        // An unlimited wait is passed on unchanged. Otherwise the Raft backend would not recognize
+        // it, and would keep a timer for it.
         long elapsed = waitNanos == Waits.UNLIMITED ? 0 : System.nanoTime() - begin;
         LockBackend.Grant grant = backend.acquire(name, Math.max(0, waitNanos - elapsed));
         if (grant != null && !grant.isValid()) {
@@ -172,7 +174,7 @@ final class LockRequest {
   }
 
   /**
-   * Releases a grant, also in an interrupted thread. After a failure, retries in the background.
+   * Releases a grant, even in an interrupted thread. After a failure, retries in the background.
    */
   static void release(Scope scope, String name, LockBackend.Grant grant) {
     boolean wasInterrupted = Thread.interrupted();

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLEncoder;
 import java.util.regex.Pattern;
 
-/** The names that applications choose, as parts of keys. */
+/** Validates and escapes the names that applications choose, for use in keys. */
 public final class Names {
   private static final Pattern SIMPLE = Pattern.compile("\\w[\\w.-]{0,199}");
 
@@ -31,7 +31,10 @@ public final class Names {
     return name;
   }
 
-  /** Returns any text as one segment that is valid in a URL. */
+  /**
+   * Escapes a string as one URL path segment, by percent-encoding with a tilde in place of the
+   * percent sign.
+   */
   public static String escape(String text) {
     String encoded =
         URLEncoder.encode(requireUnicode(text), UTF_8).replace("+", "%20").replace("*", "%2A");

@@ -10,7 +10,7 @@ public interface Registers {
   /**
    * Sets a value if the key has not changed.
    *
-   * @param revision that of the entry that was read, or 0 if the key must be absent
+   * @param revision the revision of the entry that was read, or 0 if the key must be absent
    */
   boolean compareAndSet(String key, long revision, byte[] value);
 }

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 final class Registry implements ServiceRegistry {
   private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
   private static final Duration FIRST_LIST_WAIT = Duration.ofSeconds(5);
+
+  /** Matches the IPv4 and IPv6 wildcard addresses, and a blank host. */
   private static final Pattern WILDCARD = Pattern.compile("0\\.0\\.0\\.0|[\\[\\]0:]*:[\\]0]*|\\s*");
 
   private final Scope scope;

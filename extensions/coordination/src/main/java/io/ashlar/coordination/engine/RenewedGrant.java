@@ -6,10 +6,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A grant whose lease this process renews after a third of its time.
+ * A grant whose lease this process renews after a third of the lease duration.
  *
  * <p>The lease counts from the moment when the last successful request was <i>sent</i>, and the
- * backend counts from when it arrived. So the holder gives up first, also if a renewal hangs.
+ * backend counts from when it arrived. So the holder considers the lease expired before the backend
+ * does, even if a renewal hangs.
  */
 public final class RenewedGrant implements LockBackend.Grant {
   private static final int CHECKS_PER_LEASE = 20;
@@ -19,7 +20,7 @@ public final class RenewedGrant implements LockBackend.Grant {
   private final long leaseNanos;
   private final Requests requests;
   private final CompletableFuture<Boolean> isLost = new CompletableFuture<>();
-  private final AtomicInteger openRenewals = new AtomicInteger();
+  private final AtomicInteger renewalsInFlight = new AtomicInteger();
   private final Outage outage;
 
   /** Guarded by this. */
@@ -39,7 +40,7 @@ public final class RenewedGrant implements LockBackend.Grant {
     this.scope = scope;
     this.token = token;
     this.renewedAt = sentAt;
-    // A tenth covers the interval of the checks and the drift between the two clocks.
+    // The holder gives up 10% early, to allow for the interval between checks and for clock drift.
     this.leaseNanos = lease.toNanos() / 10 * 9;
     this.requests = requests;
     this.outage = new Outage(scope, "the renewal of the lock " + name);
@@ -69,9 +70,9 @@ public final class RenewedGrant implements LockBackend.Grant {
   private void check() {
     if (!isValid()) {
       isLost.complete(true);
-    } else if (age() >= leaseNanos / 3 * (1 + openRenewals.get())) {
+    } else if (age() >= leaseNanos / 3 * (1 + renewalsInFlight.get())) {
       // A renewal may hang on a dead connection, so another one follows after two thirds.
-      openRenewals.incrementAndGet();
+      renewalsInFlight.incrementAndGet();
       scope.workers().run(this::renew);
     }
   }
@@ -86,11 +87,14 @@ public final class RenewedGrant implements LockBackend.Grant {
     } catch (Throwable e) {
       outage.record(e);
     } finally {
-      openRenewals.decrementAndGet();
+      renewalsInFlight.decrementAndGet();
     }
   }
 
-  /** Never revives a lease that the holder may have seen expired. */
+  /**
+   * Restarts the lease at the given time. Returns false if the lease has already expired, because
+   * the holder may have seen the expiry, which must then be final.
+   */
   private synchronized boolean extend(long sentAt) {
     boolean isInTime = isValid();
     renewedAt = isInTime && sentAt - renewedAt > 0 ? sentAt : renewedAt;

@@ -13,18 +13,18 @@ import java.util.TreeMap;
  * instances. Not thread-safe.
  */
 final class Roster {
-  /** Longer than three heartbeats. */
+  /** How long missing instances are kept after an outage. It covers more than three heartbeats. */
   static final Duration GRACE = Duration.ofSeconds(10);
 
   private List<Endpoint> endpoints = List.of();
-  private long gapAt;
+  private long reconnectedAtNanos;
 
   /** Returns the list for a state of the backend, sorted by id. */
   List<Endpoint> update(List<Directory.Instance> instances, boolean isAfterGap, long nowNanos) {
-    gapAt = isAfterGap ? nowNanos : gapAt;
+    reconnectedAtNanos = isAfterGap ? nowNanos : reconnectedAtNanos;
     SortedMap<String, Endpoint> next = new TreeMap<>();
     if (instances.stream().noneMatch(Directory.Instance::isHealthy)
-        || nowNanos - gapAt < GRACE.toNanos()) {
+        || nowNanos - reconnectedAtNanos < GRACE.toNanos()) {
       endpoints.forEach(endpoint -> next.put(endpoint.id(), endpoint));
       instances.forEach(instance -> next.remove(instance.endpoint().id()));
     }

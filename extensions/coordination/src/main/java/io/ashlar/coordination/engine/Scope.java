@@ -26,7 +26,10 @@ public final class Scope {
   private final String backend;
   private final Workers workers;
 
-  /** What is open, and how to close it. Each key describes itself by {@code toString}. */
+  /**
+   * Maps each open resource to the action that closes it. Each key describes itself by {@code
+   * toString}.
+   */
   private final Map<Object, Runnable> open = new ConcurrentHashMap<>();
 
   private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -57,7 +60,7 @@ public final class Scope {
     return workers;
   }
 
-  /** Returns the key of some segments below the prefix. */
+  /** Returns the key that consists of the prefix and the given segments. */
   public String key(String... segments) {
     return options.prefix() + "/" + String.join("/", segments);
   }

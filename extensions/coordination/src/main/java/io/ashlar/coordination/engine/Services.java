@@ -9,7 +9,7 @@ import io.ashlar.coordination.IdGenerator;
 import io.ashlar.coordination.IdOptions;
 import io.ashlar.coordination.ServiceRegistry;
 
-/** All four services on one backend. */
+/** A coordinator that provides the registry, configuration, locks and ids on one backend. */
 public final class Services implements Coordinator {
   private final Scope scope;
   private final Locks locks;

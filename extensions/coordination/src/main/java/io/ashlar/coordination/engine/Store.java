@@ -2,7 +2,7 @@ package io.ashlar.coordination.engine;
 
 import java.util.Optional;
 
-/** Registers with watches. Revisions increase over all keys. */
+/** {@link Registers} that can be watched. Revisions increase monotonically across all keys. */
 public interface Store extends Registers {
   /**
    * Sets a value if the key has not changed.

@@ -84,7 +84,10 @@ public final class TextFormat {
         .strip();
   }
 
-  /** Properties accepts nearly any text, and would flatten YAML. */
+  /**
+   * Rejects lines without an equals sign. {@link Properties} accepts nearly any text, and would
+   * silently read a YAML document as flat keys.
+   */
   private static void requireEqualsSigns(List<String> lines) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();

@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A configuration that follows its versions, and applies those that are valid. */
+/**
+ * A configuration that watches its key in the backend. Each new version that is valid becomes the
+ * current one. An invalid version is rejected, and the last valid version stays in effect.
+ */
 final class WatchedConfig implements ConfigStore {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedConfig.class);
   private static final ConfigSnapshot EMPTY = new ConfigSnapshot(0, Map.of());
+
+  /** The pause after a conflicting update is the backoff after a failure, divided by this. */
+  private static final int CONFLICT_BACKOFF_DIVISOR = 10;
 
   private final Scope scope;
   private final ConfigVersions versions;
@@ -31,7 +37,7 @@ final class WatchedConfig implements ConfigStore {
   private final Follower<Optional<Versioned>> follower;
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  /** Orders the versions from the watch and from updates. */
+  /** Held while an entry is applied, because both the watch and {@link #update} deliver entries. */
   private final ReentrantLock applyLock = new ReentrantLock();
 
   /** The last entry that was applied or rejected. Written under {@link #applyLock}. */
@@ -176,11 +182,11 @@ final class WatchedConfig implements ConfigStore {
                 + " attempts",
             null);
       }
-      Waits.sleep(Workers.backoffNanos(conflicts) / 10);
+      Waits.sleep(Workers.backoffNanos(conflicts) / CONFLICT_BACKOFF_DIVISOR);
     }
   }
 
-  /** Returns null after a concurrent change. */
+  /** Applies a change and returns the stored entry, or null if another writer came first. */
   private @Nullable Versioned tryUpdate(UnaryOperator<ConfigSnapshot> change) {
     Versioned entry = versions.read();
     // A document that this release cannot read is not replaced, because its values would be lost.
@@ -196,11 +202,17 @@ final class WatchedConfig implements ConfigStore {
         : versions.replace(entry, next);
   }
 
+  /**
+   * Applies the entry that an update has returned, unless a newer entry has arrived meanwhile.
+   *
+   * @param seenBefore the revision that had been seen when the update began
+   */
   private void adopt(Versioned entry, long seenBefore) {
     applyLock.lock();
     try {
-      // An update is newer than anything seen before it, even if the backend has lost its
-      // revisions.
+      // A higher revision normally means a newer entry. But a backend that has lost data may issue
+      // low revisions again. So if nothing has arrived since the update began, its entry is applied
+      // whatever its revision is.
       if (entry.revision() > seenRevision() || seenRevision() == seenBefore) {
         apply(entry);
       }

@@ -77,16 +77,18 @@ final class WorkerLease {
 
   /** Requires all generators to use one epoch, or two different times could yield the same id. */
   void checkEpoch() {
-    String own = options.epoch().toString();
+    String ownEpoch = options.epoch().toString();
     Versioned entry = registers.get(prefix + EPOCH);
     if (entry == null
-        && !registers.compareAndSet(prefix + EPOCH, 0, TextFormat.encode(Map.of(EPOCH, own)))) {
+        && !registers.compareAndSet(
+            prefix + EPOCH, 0, TextFormat.encode(Map.of(EPOCH, ownEpoch)))) {
       entry = registers.get(prefix + EPOCH);
     }
-    String stored = entry == null ? own : TextFormat.field(TextFormat.decode(entry.value()), EPOCH);
-    if (!stored.equals(own)) {
+    String stored =
+        entry == null ? ownEpoch : TextFormat.field(TextFormat.decode(entry.value()), EPOCH);
+    if (!stored.equals(ownEpoch)) {
       throw new IllegalArgumentException(
-          "epoch=" + own + ", but the ids of " + prefix + " have the epoch " + stored);
+          "epoch=" + ownEpoch + ", but the ids of " + prefix + " have the epoch " + stored);
     }
   }
 
@@ -143,7 +145,10 @@ final class WorkerLease {
     return false;
   }
 
-  /** Starts at a random number, so that generators that start together do not compete. */
+  /**
+   * Claims a free worker number. The search starts at a random number, so that generators that
+   * start together do not compete.
+   */
   private void claim() {
     int count = options.maxWorker() - options.minWorker() + 1;
     int start = ThreadLocalRandom.current().nextInt(count);

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of one coordinator: a timer that never blocks, and a thread for each task that does.
- * So a hanging request or listener delays no other renewal. Thread-safe.
+ * The threads of one coordinator: a timer that never blocks, and a thread for each task that may
+ * block. A hanging request or listener therefore delays no other renewal. Thread-safe.
  */
 final class Workers {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);

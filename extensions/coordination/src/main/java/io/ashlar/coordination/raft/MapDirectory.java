@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A key with a lease for each instance. */
+/** Stores each instance in the replicated map, as a key with a lease. */
 record MapDirectory(Scope scope, ReplicatedMap map) implements Directory {
   @Override
   public Feed<List<Instance>> watch(String service) {
@@ -86,7 +86,8 @@ record MapDirectory(Scope scope, ReplicatedMap map) implements Directory {
     public void leave() {
       if (lease != null) {
         try (Lease ending = lease) {
-          // Watchers see both changes of the first branch, and so know that the instance has left.
+          // Mark a healthy instance as unhealthy before deleting it. Watchers see both changes, and
+          // can therefore tell a deregistration from an expired lease.
           map.transact(
               Transaction.when(Condition.valueIs(key, healthy))
                   .then(Operation.put(key, unhealthy, ending), Operation.delete(key)));

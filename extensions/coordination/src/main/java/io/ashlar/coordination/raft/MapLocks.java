@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The locks of the map, which renews their lease itself. */
+/** Implements locks with the replicated map's own locks, whose leases the map renews. */
 record MapLocks(Scope scope, ReplicatedMap map) implements LockBackend {
   @Override
   public @Nullable Grant acquire(String name, long waitNanos) {

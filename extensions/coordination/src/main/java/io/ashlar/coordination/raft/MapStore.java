@@ -20,14 +20,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Store} on a replicated map. */
 record MapStore(ReplicatedMap map) implements Store {
-  /** Makes a call whose outcome does not matter if it fails, and translates raft's exceptions. */
+  /**
+   * Makes a call and translates Raft's exceptions. Use it only if the caller does not need to know
+   * whether a failed call took effect.
+   */
   static <T extends @Nullable Object> T call(Supplier<T> request) {
     try {
       return request.get();
     } catch (RaftException e) {
       throw new BackendUnavailableException(String.valueOf(e.getMessage()), e);
     } catch (DeadlineExceededException e) {
-      // Without a deadline of the caller, a slow grant of a lease has used up the client's timeout.
+      // If the caller has no deadline, the client's own timeout expired while it waited for a
+      // lease.
       throw Deadline.current() != null
           ? e
           : new BackendUnavailableException("no lease was granted in time", e);

@@ -15,7 +15,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The decoded entries with a prefix: a listing, and then the changes after its revision. */
+/**
+ * A feed of the decoded entries below a key prefix. It first lists them, and then watches for
+ * changes after the listing's revision.
+ */
 final class PrefixFeed<T> implements Feed<List<T>> {
   private final ReplicatedMap map;
   private final String prefix;
@@ -58,7 +61,8 @@ final class PrefixFeed<T> implements Feed<List<T>> {
 
   private List<T> apply(List<WatchEvent> events) {
     if (events.isEmpty()) {
-      // A watch outlasts any outage silently. A read fails, so that the outage is reported.
+      // A watch does not fail during an outage, but a read does. Read an arbitrary key, so that an
+      // outage is reported.
       MapStore.call(() -> Optional.ofNullable(map.entry(prefix + "?")));
     }
     Map<String, T> state = new TreeMap<>();

@@ -13,15 +13,16 @@ import org.apache.kafka.streams.state.internals.PositionSerde;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in a store how far it reflects its changelog (KIP-1035). Used by one thread at a time.
+ * Records in a store the changelog offsets up to which it has applied all records (KIP-1035). Used
+ * by one thread at a time.
  *
  * <p><b>An offset is never durable before its data.</b> It is an ordinary write, and after a crash
  * the LSM store has a prefix of its writes. A commit therefore needs no flush.
  *
  * <p><b>Data can be durable before its offset,</b> and may belong to a transaction that is aborted
- * later. A mark is therefore made durable before the first write. Closing removes it only if all
- * writes were committed, because Kafka also closes the stores of a failed task, and the process may
- * die before it has deleted them.
+ * later. The marker key {@code IN_USE} is therefore made durable before the first write. Closing
+ * removes the marker only if all writes were committed, because Kafka also closes the stores of a
+ * failed task, and the process may die before it has deleted them.
  */
 final class CommitState {
   private final LsmStore files;

@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A key-value store in an {@link LsmStore}. A prefix separates its keys from the reserved ones. */
 class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byte[]> {
-  /** Fewer entries are counted, because an estimate is only precise to a block of a table. */
-  private static final int COUNTED_ENTRIES = 1000;
+  /**
+   * Below this estimate, entries are counted exactly, because an estimate can be off by a whole
+   * block of a table.
+   */
+  private static final int EXACT_COUNT_LIMIT = 1000;
 
   /** Makes Kafka store the timestamp of each record in its value. */
   static final class Timestamped extends LsmKeyValueStore implements TimestampedBytesStore {
@@ -47,7 +50,7 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
   }
 
   @Override
-  void initialized(StateStoreContext opener) {
+  void initialized(StateStoreContext storeContext) {
     files();
   }
 
@@ -149,18 +152,19 @@ class LsmKeyValueStore extends LsmStateStore implements KeyValueStore<Bytes, byt
   @Override
   public long approximateNumEntries() {
     long estimate = call(store -> store.estimate(new byte[0], ReservedKey.endOfData()).entries());
-    if (estimate >= COUNTED_ENTRIES) {
+    if (estimate >= EXACT_COUNT_LIMIT) {
       return estimate;
     }
     try (KeyValueIterator<Bytes, byte[]> entries = all()) {
       long count = 0;
-      for (; count < COUNTED_ENTRIES && entries.hasNext(); entries.next()) {
+      for (; count < EXACT_COUNT_LIMIT && entries.hasNext(); entries.next()) {
         count++;
       }
       return count;
     }
   }
 
+  /** Prefixes a key with a zero byte, so that it sorts before the reserved keys. */
   private static byte[] storedKey(byte[] key) {
     byte[] stored = new byte[1 + key.length];
     System.arraycopy(key, 0, stored, 1, key.length);

@@ -105,14 +105,14 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   }
 
   @Override
-  final void initialized(StateStoreContext opener) {
+  final void initialized(StateStoreContext storeContext) {
     streamTime = -1;
     firstLiveSegment = Long.MIN_VALUE;
     droppedRecords =
         TaskMetrics.droppedRecordsSensor(
             Thread.currentThread().getName(),
-            opener.taskId().toString(),
-            ProcessorContextUtils.metricsImpl(opener));
+            storeContext.taskId().toString(),
+            ProcessorContextUtils.metricsImpl(storeContext));
   }
 
   @Override
@@ -175,8 +175,8 @@ abstract class LsmSegmentedStore extends LsmStateStore implements WithRetentionP
   }
 
   /**
-   * Observes the time of a key, and adds the deletion of the segments that then expire to a batch.
-   * Returns whether the key's own segment is live.
+   * Advances the stream time to a key's timestamp. If segments expire as a result, their deletion
+   * is added to the batch. Returns whether the key's own segment is live.
    */
   private boolean advanceStreamTime(Bytes binaryKey, WriteBatch batch) {
     long time = schema.segmentTimestamp(binaryKey);

@@ -65,7 +65,7 @@ abstract class LsmStateStore implements StateStore {
 
   private static final WriteOptions UNLOGGED = WriteOptions.ofDefaults().with(Durability.NONE);
 
-  /** Larger batches would need memory that the budget does not count while they are built. */
+  /** Keeps batches small, because the memory budget does not count a batch that is being built. */
   static final int MAX_BATCH_BYTES = 16 << 10;
 
   private final String name;
@@ -91,7 +91,7 @@ abstract class LsmStateStore implements StateStore {
   abstract Path rocksDbDirectory(Path taskDirectory);
 
   /** Completes {@link #init}, before the store is restored. */
-  abstract void initialized(StateStoreContext opener);
+  abstract void initialized(StateStoreContext storeContext);
 
   /** Adds the options that this kind of store needs. */
   void configure(LsmOptionsBuilder options) {}
@@ -106,20 +106,20 @@ abstract class LsmStateStore implements StateStore {
   abstract void restore(Bytes key, byte @Nullable [] value, WriteBatch batch);
 
   @Override
-  public final void init(StateStoreContext opener, StateStore root) {
-    SupportedSetup.requireSettings(opener.appConfigs());
+  public final void init(StateStoreContext storeContext, StateStore root) {
+    SupportedSetup.requireSettings(storeContext.appConfigs());
     close();
-    Path taskDirectory = opener.stateDir().toPath();
+    Path taskDirectory = storeContext.stateDir().toPath();
     claim(rocksDbDirectory(taskDirectory));
-    context = opener;
+    context = storeContext;
     position = Position.emptyPosition();
-    budget = ProcessBudget.acquire(opener.appConfigs());
+    budget = ProcessBudget.acquire(storeContext.appConfigs());
     try {
-      initialized(opener);
+      initialized(storeContext);
       if (mustDiscardUncommittedWrites()) {
-        files(); // Kafka expects the report of a corrupted task now.
+        files(); // Kafka expects a TaskCorruptedException during init, not later.
       }
-      opener.register(root, (RecordBatchingStateRestoreCallback) this::restoreAll);
+      storeContext.register(root, (RecordBatchingStateRestoreCallback) this::restoreAll);
     } catch (RuntimeException | Error e) {
       close(); // Kafka closes only the stores that it has registered.
       throw e;
@@ -166,7 +166,11 @@ abstract class LsmStateStore implements StateStore {
     return this instanceof TimestampedBytesStore ? "timestamped values" : "plain values";
   }
 
-  /** A global store, whose task has no partition, receives only committed records. */
+  /**
+   * Returns whether uncommitted writes make the store invalid, as they do with exactly-once
+   * processing. A global store, whose task has no partition, is exempt, because it receives only
+   * committed records.
+   */
   private boolean mustDiscardUncommittedWrites() {
     Object guarantee = context().appConfigs().get(StreamsConfig.PROCESSING_GUARANTEE_CONFIG);
     return String.valueOf(guarantee).trim().equals(StreamsConfig.EXACTLY_ONCE_V2)

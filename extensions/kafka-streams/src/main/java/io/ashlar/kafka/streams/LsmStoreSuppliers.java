@@ -103,8 +103,9 @@ public final class LsmStoreSuppliers implements DslStoreSuppliers {
   }
 
   /**
-   * Kafka emits final results in the order of a scan. These stores scan by key, so time would go
-   * backward, and a following window would drop results as late.
+   * Returns whether the store must scan in time order. Kafka emits final results in the order of a
+   * scan. These stores scan by key, so time would go backward, and a following window would drop
+   * results as late.
    */
   private static boolean needsTimeOrder(EmitStrategy strategy) {
     return strategy.type() == EmitStrategy.StrategyType.ON_WINDOW_CLOSE;

@@ -3,8 +3,8 @@ package io.ashlar.kafka.streams;
 import java.nio.ByteBuffer;
 
 /**
- * The keys under which a store describes itself. They sort after all data, next to the newest
- * windows. If they sorted first, each new table would span all keys, and overlap all old tables.
+ * The keys that hold a store's own metadata. They sort after all data, next to the newest windows.
+ * If they sorted first, each new table would span all keys, and overlap all old tables.
  */
 enum ReservedKey {
   IN_USE('u'),
@@ -18,7 +18,7 @@ enum ReservedKey {
     this.suffix = (byte) suffix;
   }
 
-  /** Returns the exclusive upper bound of the keys with data. */
+  /** Returns the exclusive upper bound of all data keys: eight bytes of 0xFF. */
   static byte[] endOfData() {
     return ByteBuffer.allocate(Long.BYTES).putLong(-1).array();
   }

@@ -40,7 +40,10 @@ final class SupportedSetup {
     }
   }
 
-  /** With this setting, Kafka expects a store to keep uncommitted writes off the disk. */
+  /**
+   * Rejects transactional state stores, with which Kafka expects a store to keep uncommitted writes
+   * off the disk.
+   */
   static void requireSettings(Map<String, ?> configuration) {
     if (Boolean.parseBoolean(String.valueOf(configuration.get(TRANSACTIONAL_STORES)).trim())) {
       throw new ConfigException(

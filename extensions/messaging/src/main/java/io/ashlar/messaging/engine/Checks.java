@@ -26,7 +26,10 @@ public final class Checks {
     return name;
   }
 
-  /** Runs for each message, where a regular expression took a tenth of the time of a send. */
+  /**
+   * Returns whether a string is a valid name. This runs for each message, so it avoids a regular
+   * expression, which took a tenth of the time of a send.
+   */
   private static boolean isName(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
@@ -64,6 +67,7 @@ public final class Checks {
     return value;
   }
 
+  /** Checks that a duration is from 1 millisecond to 100 years. */
   public static Duration time(String what, Duration time) {
     if (requireNonNull(time, what).compareTo(MIN_TIME) < 0 || time.compareTo(MAX_TIME) > 0) {
       throw new IllegalArgumentException(what + "=" + time + ", must be from 1 ms to 100 years");
@@ -86,6 +90,7 @@ public final class Checks {
     }
   }
 
+  /** Throws an {@link IllegalStateException} if the owner is closed. */
   public static void open(boolean isClosed, Object owner) {
     if (isClosed) {
       throw new IllegalStateException(owner + " is closed");

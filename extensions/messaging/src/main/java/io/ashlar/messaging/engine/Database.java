@@ -24,7 +24,7 @@ public record Database(DataSource source) {
   }
 
   /**
-   * Runs statements that need no common transaction.
+   * Runs statements that need not be in the same transaction.
    *
    * @param action completes the sentence "cannot ..."
    */

@@ -52,7 +52,10 @@ public final class Failures {
     return text.substring(0, Math.min(text.length(), MAX_LENGTH)).replace('\0', '?');
   }
 
-  /** Returns a line of a diagnosis, or why it is not available. */
+  /**
+   * Returns one line for {@code describe()}: the subject with its value, or with the failure that
+   * prevented reading the value.
+   */
   public static String orUnknown(String subject, Supplier<String> line) {
     try {
       return subject + ": " + line.get();

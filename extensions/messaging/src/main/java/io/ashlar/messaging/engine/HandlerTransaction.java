@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandlerTransaction {
   /**
-   * The server notices neither an aborted connection during a statement nor a frozen client, so it
-   * gets time limits of its own.
+   * Sets PostgreSQL's own timeouts for this transaction, unless they are already configured. The
+   * server needs them because it notices neither a connection that is aborted during a statement
+   * nor a frozen client.
    */
-  private static final String LIMIT_TIME =
+  private static final String SET_SERVER_TIMEOUTS =
 """
 SELECT CASE current_setting('%1$s') WHEN '0' THEN set_config('%1$s', millis, true) END,
        CASE current_setting('%2$s') WHEN '0' THEN set_config('%2$s', millis, true) END
@@ -69,7 +70,8 @@ FROM (SELECT ?::text) time_limit (millis)
   /** Runs a query and {@link #lend} in one round trip, and returns the query's only value. */
   public String lendAfter(String query, @Nullable Object... parameters) throws SQLException {
     long limit = watchdog.timeout().toMillis() + STATEMENT_GRACE_MILLIS;
-    try (PreparedStatement statement = connection.prepareStatement(query + ";" + LIMIT_TIME)) {
+    try (PreparedStatement statement =
+        connection.prepareStatement(query + ";" + SET_SERVER_TIMEOUTS)) {
       Sql.bind(statement, parameters);
       statement.setString(parameters.length + 1, Long.toString(Math.min(limit, Integer.MAX_VALUE)));
       statement.execute();
@@ -102,10 +104,10 @@ FROM (SELECT ?::text) time_limit (millis)
       return;
     }
     Handler commit =
-        own -> {
+        ownConnection -> {
           // Fails if the handler has swallowed an SQL error. The commit would silently roll back.
-          Sql.update(own, "SELECT 1");
-          own.commit();
+          Sql.update(ownConnection, "SELECT 1");
+          ownConnection.commit();
         };
     callInTime(subject, commit, connection);
   }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Decides whether and when a failed handler is called again. */
 public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable> retryIf) {
-  /** The delay after a final failure. */
+  /** The special delay that means that there is no further attempt. */
   public static final long NEVER = -1;
 
   /** About an hour in total, which outlasts a deployment or a failover. */
@@ -47,7 +47,7 @@ public record RetryPolicy(int maxAttempts, Backoff backoff, Predicate<Throwable>
         return NEVER;
       }
       // Some backoffs compute a wait from the previous one, which is not stored. So the last few
-      // waits are drawn again.
+      // waits are recomputed.
       long nanos = 0;
       for (int i = Math.max(1, attempt - REPLAYED_WAITS); i <= attempt; i++) {
         nanos = backoff.nanos(i, nanos, ThreadLocalRandom.current());

@@ -32,7 +32,7 @@ public final class TraceParent {
     }
   }
 
-  /** Returns the current context, or that of a new trace named after the message. */
+  /** Returns the current context, or else the context of a new trace whose id is the message id. */
   public static String currentOrNew(UUID id) {
     return current()
         .orElseGet(() -> {
@@ -46,6 +46,7 @@ public final class TraceParent {
         });
   }
 
+  /** Builds a traceparent, {@code version-trace-span-flags}, with the "sampled" flag 01. */
   private static Optional<String> ofSpan(String traceKey, String spanKey) {
     return Optional.ofNullable(MDC.get(traceKey))
         .map(trace -> "00-" + trace + "-" + MDC.get(spanKey) + "-01")

@@ -95,8 +95,8 @@ public record TypeRegistry<H>(Map<String, Registration<H>> byName) {
   }
 
   /**
-   * Also understands a foreign producer that gives a class name or no type, if only one
-   * registration fits.
+   * Returns the type name of a message. If a foreign producer sends a class name or no type at all,
+   * and exactly one registration matches, this method returns that registration's name.
    */
   private String nameIn(Map<String, String> headers) {
     String given =
@@ -104,19 +104,20 @@ public record TypeRegistry<H>(Map<String, Registration<H>> byName) {
     if (byName.containsKey(given)) {
       return given;
     }
-    // A declared type is never taken for a class, whose name may have stayed across versions.
+    // A ce_type header is never matched against class names, because a class may keep its name
+    // while its message type changes between versions.
     boolean mayNameAClass = !headers.containsKey(Envelope.TYPE);
-    List<String> fitting = new ArrayList<>();
+    List<String> matching = new ArrayList<>();
     byName.forEach((name, registration) -> {
       Class<?> type = registration.type();
       if (given.isEmpty()
           || (mayNameAClass
               && !isUntyped(type)
               && List.of(type.getName(), type.getSimpleName()).contains(given))) {
-        fitting.add(name);
+        matching.add(name);
       }
     });
-    fitting.removeAll(Set.of(TOMBSTONE, FALLBACK));
-    return fitting.size() == 1 ? fitting.get(0) : given;
+    matching.removeAll(Set.of(TOMBSTONE, FALLBACK));
+    return matching.size() == 1 ? matching.get(0) : given;
   }
 }

@@ -33,7 +33,10 @@ public final class Watchdog {
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
   private final LongAdder timeouts = new LongAdder();
 
-  /** A running handler. Its monitor keeps an interrupt from reaching the thread's next work. */
+  /**
+   * A running handler. Its monitor ensures that an interrupt cannot arrive after the handler has
+   * finished.
+   */
   final class Call {
     private final Thread thread = Thread.currentThread();
     private final long startNanos = System.nanoTime();

@@ -11,9 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes of an envelope in the database . */
+/**
+ * Encodes an envelope for the database: a version byte, the key, the number of headers, their names
+ * and values, and the payload. Each string and the payload are preceded by their length.
+ */
 public final class EnvelopeFormat {
   private static final byte VERSION = 1;
+
+  /** The length that represents a null key, or the missing payload of a tombstone. */
   private static final int ABSENT = -1;
 
   private EnvelopeFormat() {}

@@ -17,7 +17,7 @@ public final class MessageIds {
 
   private MessageIds() {}
 
-  /** Returns a random id that begins with the time in milliseconds. */
+  /** Returns a version 7 UUID: 48 bits of Unix time in milliseconds, followed by random bits. */
   public static UUID next(Instant now) {
     UUID random = UUID.randomUUID();
     long high =
@@ -27,7 +27,7 @@ public final class MessageIds {
     return new UUID(high, random.getLeastSignificantBits());
   }
 
-  /** Returns an id that depends only on a name. */
+  /** Returns a version 8 UUID that depends only on the given name. */
   public static UUID derive(String name) {
     UUID hash = hash(name);
     return new UUID(
@@ -36,7 +36,8 @@ public final class MessageIds {
   }
 
   /**
-   * Returns 128 bits of the SHA-256 of a string, which index better than a string of any length.
+   * Returns the first 128 bits of a string's SHA-256 hash. A fixed-size value makes a better index
+   * key than a string of arbitrary length.
    */
   public static UUID hash(String string) {
     try {

@@ -39,6 +39,7 @@ public final class OutboxHeaders {
       return id;
     }
     String foreignId = headers.getOrDefault(foreignIdHeader, "");
+    // An id that was issued for another topic has been copied, and may not be unique here.
     return issuedFor.endsWith("/" + foreignId) ? "" : foreignId;
   }
 }

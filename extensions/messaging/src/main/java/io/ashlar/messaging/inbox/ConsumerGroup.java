@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A consumer group of one topic, as the database knows it.
+ * A consumer group of one topic, with the operations on its database rows.
  *
  * @param id the key of its rows
  */
@@ -35,7 +35,10 @@ record ConsumerGroup(Database database, UUID id, String topic, String name) {
     return group;
   }
 
-  /** An id or a failure that the encoding cannot store would block its partition forever. */
+  /**
+   * Rejects a database whose encoding cannot store all of Unicode. A message id or a failure
+   * description that could not be stored would block its partition indefinitely.
+   */
   private static void requireUnicode(Database database) {
     String encoding =
         database.query("read the encoding", "SHOW server_encoding", row -> row.getString(1)).get(0);

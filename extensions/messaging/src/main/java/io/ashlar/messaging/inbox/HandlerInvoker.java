@@ -23,7 +23,10 @@ import org.slf4j.MDC;
 final class HandlerInvoker {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerInvoker.class);
 
-  /** The deadlocks and lost connections that an attempt may suffer before it counts as failed. */
+  /**
+   * The number of transient failures, such as deadlocks and lost connections, that are
+   * <i>excused</i>: the handler runs again, and they do not count as a failed attempt.
+   */
   private static final int MAX_EXCUSED_FAILURES = 3;
 
   private static final int MAX_EXCUSED_MESSAGES = 10_000;
@@ -37,7 +40,7 @@ final class HandlerInvoker {
   private final Runnable onRetry;
   private final Watchdog watchdog;
 
-  /** The number of excused failures of the messages that failed last, by the hash of their id. */
+  /** The number of excused failures of each message that failed recently, by the hash of its id. */
   private final Map<UUID, Integer> excused = new ConcurrentHashMap<>();
 
   private final LongAdder handled = new LongAdder();
@@ -77,7 +80,7 @@ final class HandlerInvoker {
     return watchdog;
   }
 
-  /** Calls the handler in a lent transaction. */
+  /** Calls the handler in a transaction that {@link HandlerTransaction#lend} has prepared. */
   void call(HandlerTransaction transaction, ReceivedMessage message, int attempt) throws Exception {
     Tracing.Span span =
         settings.tracing().process(system, group.topic(), message.id, message.envelope.headers());

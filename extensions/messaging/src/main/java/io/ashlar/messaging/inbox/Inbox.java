@@ -45,8 +45,8 @@ import javax.sql.DataSource;
  * JVM alive until {@link #close}.
  */
 public final class Inbox implements DeadLetterQueue, AutoCloseable {
-  private static final int DESCRIBED = 5;
-  private static final int RETRIERS = 3;
+  private static final int MAX_DESCRIBED_FAILURES = 5;
+  private static final int RETRY_THREADS = 3;
 
   private final CloseActions closeActions = new CloseActions();
   private final ConsumerGroup group;
@@ -68,8 +68,9 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
     parkedKeys = new ParkedKeys(group);
     positions = new PositionTable(group);
     purger = new Loop("inbox " + group + " retention", () -> group.purge(settings.retention()));
-    for (int i = 0; i < RETRIERS; i++) {
-      // The first thread polls. The others mostly wait until they are woken.
+    for (int i = 0; i < RETRY_THREADS; i++) {
+      // The first thread polls at the configured interval. The others poll 100 times less often,
+      // and normally run only when they are woken.
       Duration interval = settings.pollInterval().multipliedBy(i == 0 ? 1 : 100);
       var worker =
           new RetryWorker(parkedKeys, invoker, interval, this::wakeRetriers, this::isClosed);
@@ -115,17 +116,17 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
 
   @Override
   public boolean retry(String id) {
-    return repairing(parkedKeys.retry(requireNonNull(id, "id")));
+    return wakeAllAndReturn(parkedKeys.retry(requireNonNull(id, "id")));
   }
 
   @Override
   public long retryAll() {
-    return repairing(parkedKeys.retryAll());
+    return wakeAllAndReturn(parkedKeys.retryAll());
   }
 
   @Override
   public boolean discard(String id) {
-    return repairing(parkedKeys.discard(requireNonNull(id, "id")));
+    return wakeAllAndReturn(parkedKeys.discard(requireNonNull(id, "id")));
   }
 
   /** {@return the partitions that wait for an operator because messages may have been lost} */
@@ -162,10 +163,10 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
    * @return false if that partition is not stopped
    */
   public boolean resume(int partition) {
-    return repairing(positions.resume(partition));
+    return wakeAllAndReturn(positions.resume(partition));
   }
 
-  private <R> R repairing(R result) {
+  private <R> R wakeAllAndReturn(R result) {
     wakeAll();
     return result;
   }
@@ -235,7 +236,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
     if (isPaused()) {
       lines.add("the group is paused");
     }
-    parkedKeys.latestFailures(DESCRIBED).forEach(lines::add);
+    parkedKeys.latestFailures(MAX_DESCRIBED_FAILURES).forEach(lines::add);
     stoppedPartitions()
         .forEach(stopped -> lines.add(stopped + ": see Outbox.replay and Inbox.resume"));
     return lines.toString();

@@ -69,7 +69,8 @@ public final class InboxBuilder {
 
   /**
    * Sets the number of receiving threads. Each is a member of the group with its own partitions.
-   * Four more threads work on stored messages. Each needs a connection while it works.
+   * Four more threads retry stored messages and delete expired ids. Each thread needs a connection
+   * while it works.
    *
    * @param threads from 1 to 64; 1 by default
    * @return this builder

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The positions that one member expects to find in the database. Confined to the member's thread.
  *
- * <p>The database is the authority. If it holds something else, then another member has advanced
- * the partition, an operator has resumed it, or a restore or failover has moved it back. In each
- * case the member discards what it has fetched and seeks to the stored position.
+ * <p>The database is the source of truth. If it holds something else, then another member has
+ * advanced the partition, an operator has resumed it, or a restore or failover has moved it back.
+ * In each case the member discards what it has fetched and seeks to the stored position.
  */
 final class MemberPositions implements PositionStore {
   private static final Logger LOG = LoggerFactory.getLogger(MemberPositions.class);

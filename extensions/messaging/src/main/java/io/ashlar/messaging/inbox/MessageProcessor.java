@@ -7,13 +7,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one member's received messages into the database. Confined to that member's thread.
+ * Handles the messages that one group member has received, and records them in the database.
+ * Confined to that member's thread.
  *
  * <p>Each message has a transaction with these steps:
  *
  * <ol>
  *   <li>Advance the partition's position by compare-and-set. After a rebalance, the new owner waits
- *       here for the old one, and then sees what that has committed.
+ *       here for the old one, and then sees what the old owner has committed.
  *   <li>Record the message id. The position cannot replace it, because a message that is sent again
  *       has a new offset.
  *   <li>Drop a duplicate, store a message whose key is parked, and otherwise call the handler.
@@ -51,10 +52,10 @@ final class MessageProcessor {
         invoker.inTransaction(attempt);
       } catch (Throwable e) {
         if (!attempt.hasCalledHandler) {
-          throw e; // The message is not to blame.
+          throw e; // The failure was not caused by this message.
         }
-        // Continues at once, because a pause would hold up all other keys. If the database is down,
-        // the next transaction fails before the handler, and the loop backs off then.
+        // Continues immediately, because a pause would hold up all other keys. If the database is
+        // down, the next transaction fails before the handler, and the loop backs off then.
         if (!invoker.tryExcuse(first.message(), e)) {
           first.message().failure = e;
         }

@@ -24,16 +24,18 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ParkedKeys {
   /** Joins a key {@code p} with its first message {@code h}. */
-  private static final String WITH_FIRST =
+  private static final String JOIN_FIRST_MESSAGE =
       """
       ashlar_inbox_parked p, LATERAL (
         SELECT * FROM ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash
         ORDER BY seq LIMIT 1) h
       """;
 
+  /** The SQL for the time of the next retry, which is NULL for a dead letter. */
   private static final String DUE_AT =
       "clock_timestamp() + nullif(?, " + RetryPolicy.NEVER + ") * interval '1 millisecond'";
-  private static final String OF_KEY = " WHERE inbox = ? AND key_hash = ?";
+
+  private static final String WHERE_KEY = " WHERE inbox = ? AND key_hash = ?";
 
   private final ConsumerGroup group;
   private final Database database;
@@ -101,14 +103,17 @@ final class ParkedKeys {
   private Optional<First> lockDeadLetter(Connection connection, String id) throws SQLException {
     String key =
         "SELECT p.key_hash FROM "
-            + WITH_FIRST
+            + JOIN_FIRST_MESSAGE
             + " WHERE p.inbox = ? AND p.due_at IS NULL AND letter_id = ? ORDER BY p.failed_at LIMIT 1";
     String condition = "due_at IS NULL AND key_hash = (" + key + ") FOR NO KEY UPDATE";
     return lockFirst(connection, condition, group.id(), group.id(), id)
         .filter(first -> first.message().letterId().equals(id));
   }
 
-  /** Uses two statements, because the second must see what the lock's last holder committed. */
+  /**
+   * Locks a key and returns its first message. This takes two statements, because the read must see
+   * what the lock's previous holder committed.
+   */
   private Optional<First> lockFirst(Connection connection, String condition, Object... parameters)
       throws SQLException {
     Optional<UUID> key = lock(connection, condition, parameters);
@@ -130,7 +135,7 @@ final class ParkedKeys {
     String sql =
         "SELECT h.*, attempts, greatest(0, ceil(1000 * extract(epoch FROM due_at - now())))::bigint"
             + " AS wait_millis FROM "
-            + WITH_FIRST
+            + JOIN_FIRST_MESSAGE
             + " WHERE p.inbox = ? AND p.key_hash = ?";
     return Sql.first(connection, sql, first, group.id(), key);
   }
@@ -138,7 +143,7 @@ final class ParkedKeys {
   /** Removes the first message of a locked key. The key becomes due again. */
   void remove(Connection connection, First first) throws SQLException {
     UUID key = first.message().keyHash();
-    String sql = "DELETE FROM ashlar_inbox_held" + OF_KEY + " AND seq = ?";
+    String sql = "DELETE FROM ashlar_inbox_held" + WHERE_KEY + " AND seq = ?";
     Sql.update(connection, sql, group.id(), key, first.seq());
     makeNextDue(connection, key);
   }
@@ -147,12 +152,12 @@ final class ParkedKeys {
   void unparkIfEmpty(Connection connection, UUID key) throws SQLException {
     lock(connection, "key_hash = ? FOR UPDATE", group.id(), key);
     if (first(connection, key).isEmpty()) {
-      Sql.update(connection, "DELETE FROM ashlar_inbox_parked" + OF_KEY, group.id(), key);
+      Sql.update(connection, "DELETE FROM ashlar_inbox_parked" + WHERE_KEY, group.id(), key);
     }
   }
 
   private boolean makeNextDue(Connection connection, UUID key) throws SQLException {
-    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now()" + OF_KEY;
+    String sql = "UPDATE ashlar_inbox_parked SET attempts = 0, due_at = now()" + WHERE_KEY;
     return Sql.update(connection, sql, group.id(), key) > 0;
   }
 
@@ -162,19 +167,22 @@ final class ParkedKeys {
     return Sql.first(connection, sql, row -> Sql.uuid(row, "key_hash"), parameters);
   }
 
-  /** Records a failed retry, unless another instance has moved on since. */
+  /**
+   * Records a failed retry, unless another instance has retried or removed the message meanwhile.
+   */
   boolean recordFailure(First first, HandlerInvoker.Failure failure) {
     String sql =
         "UPDATE ashlar_inbox_parked SET attempts = attempts + 1, due_at = "
             + DUE_AT
             + ", failure = ?, failed_at = clock_timestamp()"
-            + OF_KEY;
+            + WHERE_KEY;
     UUID key = first.message().keyHash();
     return database.transaction(
         "record a failure of " + group,
         connection ->
             lockFirst(connection, "key_hash = ? FOR NO KEY UPDATE", group.id(), key)
-                    .filter(now -> now.seq() == first.seq() && now.attempts() == first.attempts())
+                    .filter(
+                        head -> head.seq() == first.seq() && head.attempts() == first.attempts())
                     .isPresent()
                 && Sql.update(
                         connection,
@@ -217,7 +225,7 @@ final class ParkedKeys {
     String sql =
         "SELECT letter_id AS id, envelope, attempts, failure, failed_at, (SELECT count(*) - 1 FROM"
             + " ashlar_inbox_held WHERE inbox = p.inbox AND key_hash = p.key_hash) AS waiting FROM "
-            + WITH_FIRST
+            + JOIN_FIRST_MESSAGE
             + " WHERE p.inbox = ? AND due_at IS NULL ORDER BY failed_at LIMIT ?";
     return database.query("list dead letters", sql, Sql::deadLetter, group.id(), limit);
   }
@@ -227,7 +235,7 @@ final class ParkedKeys {
     String sql =
         "SELECT format('message %s has failed %s times and %s: %s', id, attempts,"
             + " coalesce('is retried at ' || due_at, 'is a dead letter'), failure) FROM "
-            + WITH_FIRST
+            + JOIN_FIRST_MESSAGE
             + " WHERE p.inbox = ? AND attempts > 0 ORDER BY failed_at DESC LIMIT ?";
     return database.query("list failures", sql, row -> row.getString(1), group.id(), limit);
   }

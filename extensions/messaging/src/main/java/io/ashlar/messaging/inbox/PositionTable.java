@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The group's position in each partition, which commits with the handler's writes. Thread-safe. */
 final class PositionTable {
-  private static final String OF_PARTITION = " WHERE inbox = ? AND partition = ?";
+  private static final String WHERE_PARTITION = " WHERE inbox = ? AND partition = ?";
   private static final String ADVANCE =
       "SELECT ashlar_inbox_advance(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
   private static final String READABLE =
@@ -52,7 +52,8 @@ final class PositionTable {
     return database.call(
         "load a position of " + group,
         connection -> {
-          // Looks first, because even a skipped insert would wait for the previous owner's handler.
+          // Reads before inserting, because even a skipped insert would wait for the previous
+          // owner's handler.
           Optional<Position> stored =
               Sql.first(connection, select, PositionTable::read, group.id(), partition);
           if (stored.isPresent()) {
@@ -128,7 +129,7 @@ final class PositionTable {
   boolean stopIfAt(int partition, Position at, String reason) {
     String sql =
         "UPDATE ashlar_inbox_position SET stop_reason = ?"
-            + OF_PARTITION
+            + WHERE_PARTITION
             + " AND (topic_id, leader_epoch, next_offset) = (?, ?, ?) AND stop_reason IS NULL";
     Object[] arguments = {reason, group.id(), partition, at.topicId(), at.epoch(), at.offset()};
     return database.update("stop a partition of " + group, sql, arguments) > 0;
@@ -138,7 +139,7 @@ final class PositionTable {
     String sql =
         "UPDATE ashlar_inbox_position SET topic_id = DEFAULT, leader_epoch = DEFAULT,"
             + " next_offset = DEFAULT, scanned_offset = DEFAULT, stop_reason = NULL"
-            + OF_PARTITION
+            + WHERE_PARTITION
             + " AND stop_reason IS NOT NULL";
     return database.update("resume a partition of " + group, sql, group.id(), partition) > 0;
   }

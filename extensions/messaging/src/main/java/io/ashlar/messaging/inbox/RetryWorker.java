@@ -81,7 +81,8 @@ final class RetryWorker implements Loop.Step {
     } else if (pauseNanos == 0 && parkedKeys.reserve(next)) {
       called = next;
       // The message is removed first, because the handler may change settings such as search_path.
-      // Those must last until the commit, at which JPA flushes.
+      // We cannot reset them afterwards, because JPA still needs them when it flushes at the
+      // commit.
       parkedKeys.remove(connection, next);
       transaction.lend();
       onBusy.run();

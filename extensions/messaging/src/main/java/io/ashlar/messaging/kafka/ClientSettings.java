@@ -40,7 +40,7 @@ record ClientSettings(
           "value.deserializer",
           ByteArrayDeserializer.class);
 
-  /** Set for each call, or incompatible with the guarantees. */
+  /** Properties that the bus sets itself, or that would break its guarantees. */
   private static final Set<String> RESERVED =
       Set.of(
           "bootstrap.servers",

@@ -52,7 +52,10 @@ public final class KafkaBus implements Bus {
   /** Bounds the time for which a relay that cannot reach the broker keeps its lease. */
   private static final Duration SESSION_SEND_TIMEOUT = Duration.ofSeconds(30);
 
-  /** What Kafka adds to a message in a batch of its own, allowing for some tens of headers. */
+  /**
+   * The bytes that Kafka adds to a message that is alone in its batch, with an allowance for a few
+   * dozen headers.
+   */
   private static final int RECORD_OVERHEAD_BYTES = 512;
 
   private final String bootstrapServers;
@@ -115,7 +118,8 @@ public final class KafkaBus implements Bus {
     check(topic);
     Map<String, Object> properties = new HashMap<>(settings.producer());
     properties.put("transactional.id", "ashlar-" + writerId);
-    // The producer would split a batch above the topic's limit into batches of the same size again.
+    // Keep batches within the topic's size limit. The producer splits a rejected batch by
+    // batch.size, so with a larger value the new batches would be rejected again.
     int limit = topics.limit(topic);
     properties.computeIfPresent(
         "batch.size", (name, size) -> Math.min(limit, Integer.parseInt(size.toString().strip())));
@@ -155,7 +159,10 @@ public final class KafkaBus implements Bus {
     };
   }
 
-  /** An open transaction would hold up all consumers of its partitions until it times out. */
+  /**
+   * Aborts the transaction. An open transaction would hold up all consumers of its partitions until
+   * it times out.
+   */
   private static void abort(Producer<byte[], byte[]> client, InvalidMessageException reason) {
     try {
       client.abortTransaction();

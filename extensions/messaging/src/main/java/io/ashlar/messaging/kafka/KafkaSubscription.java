@@ -53,7 +53,10 @@ final class KafkaSubscription implements Subscription {
   private static final Duration TOPIC_ID_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration TOPIC_ID_INTERVAL = Duration.ofSeconds(5);
 
-  /** Marks a commit that may be ahead of the position store, which has the true position. */
+  /**
+   * The metadata of a commit that is made only to report the lag. Such an offset may be ahead of
+   * the position store, which holds the true position.
+   */
   private static final String LAG_ONLY = "ashlar-lag-only";
 
   private static final int NO_EPOCH = -1;
@@ -154,7 +157,7 @@ final class KafkaSubscription implements Subscription {
     Set<TopicPartition> partitions = Set.copyOf(unpositioned);
     Map<TopicPartition, Long> firstOffsets = consumer.beginningOffsets(partitions);
     Map<TopicPartition, Long> initialOffsets = new HashMap<>(firstOffsets);
-    // A group that had another kind of consumer until now continues where that one stopped.
+    // If an ordinary Kafka consumer has served this group until now, continue at its offsets.
     consumer
         .committed(partitions)
         .forEach((partition, commit) -> {
@@ -199,7 +202,7 @@ final class KafkaSubscription implements Subscription {
   private void pause(TopicPartition partition) {
     positions.remove(partition.partition());
     consumer.pause(List.of(partition));
-    consumer.seek(partition, 0); // The consumer insists on a position, even if it does not fetch.
+    consumer.seek(partition, 0); // The consumer requires a position even while it is paused.
   }
 
   private void positionLost(TopicPartition partition, String reason) {

@@ -36,7 +36,7 @@ final class Topics {
   private final String bus;
   private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 
-  /** A topic's limit, and when to ask for it again. */
+  /** A topic's {@code max.message.bytes}, and the time at which to fetch it again. */
   private record Limit(AtomicInteger bytes, Deadline refresh) {}
 
   Topics(LazyClient<Admin> admin, String bus) {
@@ -58,7 +58,10 @@ final class Topics {
     }
   }
 
-  /** Returns the last known {@code max.message.bytes} of a topic; the largest int if none is. */
+  /**
+   * Returns the last known {@code max.message.bytes} of a topic; {@link Integer#MAX_VALUE} if it is
+   * unknown.
+   */
   int limit(String topic) {
     Limit known = limits.get(topic);
     if (known != null && !known.refresh().hasPassed()) {
@@ -67,7 +70,7 @@ final class Topics {
     AtomicInteger bytes = known != null ? known.bytes() : new AtomicInteger(Integer.MAX_VALUE);
     limits.put(topic, new Limit(bytes, Waits.after(LIMIT_LIFETIME)));
     try {
-      Future<Integer> reply = askLimit(topic, bytes);
+      Future<Integer> reply = requestLimit(topic, bytes);
       if (known == null) {
         Futures.await(reply, Waits.within(LIMIT_TIMEOUT), "read the limit of " + topic);
       }
@@ -77,7 +80,7 @@ final class Topics {
     return bytes.get();
   }
 
-  private Future<Integer> askLimit(String topic, AtomicInteger bytes) {
+  private Future<Integer> requestLimit(String topic, AtomicInteger bytes) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     return admin
         .get()

@@ -181,7 +181,10 @@ public final class MemoryBus implements Bus {
       }
     }
 
-    /** Deals the partitions out among the members, and returns the commits of this one's share. */
+    /**
+     * Assigns the partitions to the members in round-robin order, and returns the committed offsets
+     * of this member's partitions.
+     */
     private Map<Integer, Long> assignedCommits() {
       synchronized (MemoryBus.this) {
         int index = group.members().indexOf(this);

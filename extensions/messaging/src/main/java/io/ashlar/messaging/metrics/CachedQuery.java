@@ -12,7 +12,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * The result of a query, shared by the gauges of one scrape. The query runs in a thread of its own,
- * because a scrape must not hang with the server whose failure it should reveal. Thread-safe.
+ * so that a scrape still completes when the queried server hangs. Thread-safe.
  */
 final class CachedQuery<T> {
   private final Supplier<T> query;
@@ -22,7 +22,7 @@ final class CachedQuery<T> {
   // Guarded by this.
   private CompletableFuture<T> result = CompletableFuture.failedFuture(new IllegalStateException());
   private Deadline expiry = Waits.passed();
-  private Deadline patience = expiry;
+  private Deadline waitDeadline = expiry;
 
   CachedQuery(Supplier<T> query, Duration maxWait, Duration lifetime) {
     this.query = query;
@@ -37,11 +37,11 @@ final class CachedQuery<T> {
     synchronized (this) {
       if (result.isDone() && expiry.hasPassed()) {
         expiry = Waits.after(lifetime);
-        patience = Waits.after(maxWait);
+        waitDeadline = Waits.after(maxWait);
         result = CompletableFuture.supplyAsync(query, CachedQuery::startThread);
       }
       current = result;
-      deadline = patience;
+      deadline = waitDeadline;
     }
     try {
       return value.applyAsDouble(Futures.await(current, deadline, "read a gauge"));

@@ -102,7 +102,7 @@ public final class MessagingMetrics implements MeterBinder {
    * @param outbox the outbox
    */
   public static MessagingMetrics of(Outbox outbox) {
-    CachedQuery<OutboxBacklog> backlog = sample(outbox::backlog);
+    CachedQuery<OutboxBacklog> backlog = cached(outbox::backlog);
     return new MessagingMetrics(
         Tags.of("name", outbox.name()),
         outbox::onClose,
@@ -120,8 +120,8 @@ public final class MessagingMetrics implements MeterBinder {
    * @param inbox the inbox
    */
   public static MessagingMetrics of(Inbox inbox) {
-    CachedQuery<Long> lag = sample(inbox::lag);
-    CachedQuery<InboxBacklog> backlog = sample(inbox::backlog);
+    CachedQuery<Long> lag = cached(inbox::lag);
+    CachedQuery<InboxBacklog> backlog = cached(inbox::backlog);
     return new MessagingMetrics(
         Tags.of("name", inbox.name()),
         inbox::onClose,
@@ -145,7 +145,7 @@ public final class MessagingMetrics implements MeterBinder {
    * @param queue the queue
    */
   public static MessagingMetrics of(TaskQueue<?> queue) {
-    CachedQuery<TaskBacklog> backlog = sample(queue::backlog);
+    CachedQuery<TaskBacklog> backlog = cached(queue::backlog);
     return new MessagingMetrics(
         Tags.of("name", queue.name()),
         queue::onClose,
@@ -179,7 +179,10 @@ public final class MessagingMetrics implements MeterBinder {
     onClose.accept(meters::remove);
   }
 
-  /** The function captures the definition, which the registry alone would hold only weakly. */
+  /**
+   * Registers one meter. Its function captures the definition, which would otherwise be
+   * garbage-collected, because the registry holds only a weak reference to it.
+   */
   private Meter register(MeterRegistry registry, Definition definition) {
     String name = PREFIX + definition.name();
     ToDoubleFunction<Definition> value = unused -> definition.value().getAsDouble();
@@ -194,7 +197,7 @@ public final class MessagingMetrics implements MeterBinder {
             .register(registry);
   }
 
-  private static <T> CachedQuery<T> sample(Supplier<T> query) {
+  private static <T> CachedQuery<T> cached(Supplier<T> query) {
     return new CachedQuery<>(query, Duration.ofSeconds(2), Duration.ofSeconds(1));
   }
 

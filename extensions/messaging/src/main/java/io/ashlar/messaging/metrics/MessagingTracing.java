@@ -69,7 +69,10 @@ public final class MessagingTracing implements Tracing {
         .lowCardinalityKeyValue("messaging.destination.name", destination);
   }
 
-  /** A broken handler must neither fail a message nor repeat one that has succeeded. */
+  /**
+   * Starts a span. Failures of an observation handler are only logged, because they must neither
+   * fail a message nor cause a successful one to be handled again.
+   */
   private static Span start(Observation observation) {
     try {
       Observation.Scope scope = observation.start().openScope();

@@ -61,10 +61,10 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   public static final String ROUTED_PREFIX = "ashlar.";
 
   /**
-   * An optional header that names the fact that a message reports, such as {@code reorder-17}.
-   * Messages with equal topic, type, key and idempotency key get the same id, so an inbox handles
-   * only the first of those from outboxes with the same name. The value has 1 to 500 characters.
-   * The header itself is not sent.
+   * An optional header that identifies the business event behind a message, such as {@code
+   * reorder-17}. Messages with equal topic, type, key and idempotency key get the same id, so an
+   * inbox handles only the first of them, provided that they come from outboxes with the same name.
+   * The value has 1 to 500 characters. The header itself is not sent.
    */
   public static final String IDEMPOTENCY_KEY = "ashlar-idempotency-key";
 
@@ -129,7 +129,7 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Writes a message in the caller's transaction. It is sent after that has committed.
+   * Writes a message in the caller's transaction. It is sent after the transaction has committed.
    *
    * <p>Unless the headers contain a {@code traceparent}, it comes from the {@linkplain
    * OutboxBuilder#tracing tracing}, or from SLF4J's MDC, where an inbox, Micrometer Tracing and
@@ -143,8 +143,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    * @param key messages with equal keys keep their order
    * @param payload the content, which is serialized immediately, or a {@link Tombstone}
    * @param headers additional headers; the id, the source and the time are always set by the
-   *     outbox. So is {@link Envelope#TYPE}, unless the payload is a string, bytes or a map and the
-   *     headers have no id of another message
+   *     outbox. The outbox also sets {@link Envelope#TYPE}. It keeps the caller's value only if the
+   *     payload is a string, bytes or a map, and the headers contain no message id
    * @return the id of the message
    * @throws InvalidMessageException if the payload cannot be serialized or the broker would reject
    *     its size; nothing was written
@@ -161,11 +161,11 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
     Checks.open(isClosed, this);
     Checks.name("topic", topic);
     requireNonNull(key, "key");
-    Map<String, String> all = new HashMap<>(headers);
-    Tracing.Span span = tracing.send("outbox", topic, all);
+    Map<String, String> allHeaders = new HashMap<>(headers);
+    Tracing.Span span = tracing.send("outbox", topic, allHeaders);
     UUID id;
     try {
-      id = write(connection, topic, key, payload, all);
+      id = write(connection, topic, key, payload, allHeaders);
     } catch (Throwable e) {
       span.end(e);
       throw e;
@@ -175,32 +175,38 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
   }
 
   private UUID write(
-      Connection connection, String topic, String key, Object payload, Map<String, String> all) {
+      Connection connection,
+      String topic,
+      String key,
+      Object payload,
+      Map<String, String> allHeaders) {
     Instant now = Instant.ofEpochMilli(clock.millis());
     Class<?> type = TypeRegistry.classOf(requireNonNull(payload, "payload"));
-    // A handler may pass on the headers of its own message, whose type must not stick.
+    // A handler may forward the headers of the message that it received. They contain an id, and
+    // their type must not be applied to the new payload.
     if (!TypeRegistry.isUntyped(type)
-        || !all.containsKey(Envelope.TYPE)
-        || all.containsKey(Envelope.ID)) {
-      all.put(Envelope.TYPE, TypeRegistry.nameOf(type));
+        || !allHeaders.containsKey(Envelope.TYPE)
+        || allHeaders.containsKey(Envelope.ID)) {
+      allHeaders.put(Envelope.TYPE, TypeRegistry.nameOf(type));
     }
-    String kind = topic + "/" + all.get(Envelope.TYPE) + "/" + key;
-    String idempotencyKey = all.remove(IDEMPOTENCY_KEY);
+    String idScope = topic + "/" + allHeaders.get(Envelope.TYPE) + "/" + key;
+    String idempotencyKey = allHeaders.remove(IDEMPOTENCY_KEY);
     UUID id =
         idempotencyKey != null
-            ? MessageIds.derive(kind + "\0" + Checks.id(IDEMPOTENCY_KEY, idempotencyKey))
+            ? MessageIds.derive(idScope + "\0" + Checks.id(IDEMPOTENCY_KEY, idempotencyKey))
             : MessageIds.next(now);
-    all.putAll(OutboxHeaders.of(name, topic, id, now));
-    all.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));
+    allHeaders.putAll(OutboxHeaders.of(name, topic, id, now));
+    allHeaders.computeIfAbsent(Envelope.TRACEPARENT, absent -> TraceParent.currentOrNew(id));
     Envelope envelope =
-        new Envelope(key, all, payload instanceof Tombstone ? null : serializer.serialize(payload));
+        new Envelope(
+            key, allHeaders, payload instanceof Tombstone ? null : serializer.serialize(payload));
     routes.checkSize(topic, envelope.sizeBytes());
 
     writer.insert(connection, id, now, topic, envelope);
-    return wakingRelay(id);
+    return wakeRelayAndReturn(id);
   }
 
-  private <R> R wakingRelay(R result) {
+  private <R> R wakeRelayAndReturn(R result) {
     relay.expectCommit();
     return result;
   }
@@ -212,17 +218,17 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
 
   @Override
   public boolean retry(String id) {
-    return wakingRelay(tables.retry(requireNonNull(id, "id")) > 0);
+    return wakeRelayAndReturn(tables.retry(requireNonNull(id, "id")) > 0);
   }
 
   @Override
   public long retryAll() {
-    return wakingRelay(tables.retry(null));
+    return wakeRelayAndReturn(tables.retry(null));
   }
 
   @Override
   public boolean discard(String id) {
-    return wakingRelay(tables.discard(requireNonNull(id, "id")));
+    return wakeRelayAndReturn(tables.discard(requireNonNull(id, "id")));
   }
 
   /**
@@ -249,7 +255,8 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    */
   public long replay(String topic, Instant since) {
     Checks.open(isClosed, this);
-    return wakingRelay(tables.replay(Checks.name("topic", topic), requireNonNull(since, "since")));
+    return wakeRelayAndReturn(
+        tables.replay(Checks.name("topic", topic), requireNonNull(since, "since")));
   }
 
   /**
@@ -270,7 +277,7 @@ public final class Outbox implements DeadLetterQueue, AutoCloseable {
    */
   public boolean drain(Duration maxWait) {
     Deadline deadline = Waits.within(maxWait);
-    long last = wakingRelay(tables.lastUnsent(Long.MAX_VALUE));
+    long last = wakeRelayAndReturn(tables.lastUnsent(Long.MAX_VALUE));
     while (tables.lastUnsent(last) > 0) {
       if (deadline.hasPassed()) {
         return false;

@@ -79,7 +79,7 @@ public final class OutboxBuilder {
   }
 
   /**
-   * Sets how long the relay waits before each look for messages. A longer wait delays each message,
+   * Sets how long the relay waits before each poll for messages. A longer wait delays each message,
    * but a busy outbox then needs fewer queries and fewer transactions at the broker.
    *
    * @param duration at least 1 ms; 2 ms by default. Keep it well below the {@link #lease}, or the

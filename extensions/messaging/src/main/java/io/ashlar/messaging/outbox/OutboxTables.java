@@ -88,7 +88,7 @@ final class OutboxTables {
 
   /** Records the name of the first outbox that uses these tables, and rejects any other. */
   void requireOwner(String name) {
-    // Looks first, so that only the very first start has to write.
+    // Reads before inserting, so that only the very first start has to write.
     if (owner().isEmpty()) {
       String sql = "INSERT INTO ashlar_outbox_owner (name) VALUES (?) ON CONFLICT DO NOTHING";
       database.update("register the outbox " + name, sql, name);
@@ -149,7 +149,10 @@ final class OutboxTables {
         lease.token());
   }
 
-  /** Replaces a lease by its successor and returns the oldest messages, or none if it is lost. */
+  /**
+   * Replaces a lease with its successor, which has a new token, and returns the oldest unsent
+   * messages. Returns none if the lease is lost.
+   */
   List<Claimed> claim(Lease lease, Lease successor, int limit) {
     Sql.Row<Claimed> message =
         row -> {
@@ -231,7 +234,8 @@ final class OutboxTables {
   private int unblockKeys(@Nullable String id, @Nullable String discardedId) {
     String dead =
         " FROM ashlar_outbox_held WHERE failure IS NOT NULL AND id::text = coalesce(?, id::text)";
-    // Locks the leases. A concurrent claim could set a message aside behind a key that is now free.
+    // Locks all leases. Otherwise a concurrent claim could set a message aside behind a key that is
+    // now free.
     String lock = "UPDATE ashlar_outbox_lease SET token = token";
     // A waiting message can have the id of the discarded one, through its idempotency key.
     String requeue =

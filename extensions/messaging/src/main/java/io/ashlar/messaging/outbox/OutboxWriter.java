@@ -12,7 +12,10 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.UUID;
 
-/** Inserts a message in the caller's transaction, if the relay will read it. Thread-safe. */
+/**
+ * Inserts a message in the caller's transaction. It fails if the caller's connection leads to a
+ * table that the relay does not read. Thread-safe.
+ */
 final class OutboxWriter {
   private final TableIdentity identity;
   private final String insert;

@@ -40,7 +40,10 @@ final class Routes {
     return routed.getOrDefault(topic, bus);
   }
 
-  /** A route can be replaced at any time, so its destination is looked up for each send. */
+  /**
+   * Opens a session for a topic. A route can be replaced at any time, so its destination is looked
+   * up for each send.
+   */
   Sender.Session openSession(String topic, UUID writerId) {
     return routed.containsKey(topic)
         ? envelopes -> require(topic).send(topic, envelopes)

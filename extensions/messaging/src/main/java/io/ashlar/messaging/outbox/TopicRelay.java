@@ -57,7 +57,7 @@ final class TopicRelay {
   private volatile Sender.@Nullable Session session;
   private volatile Deadline nextRenewal = Waits.passed();
 
-  /** The most messages in the next batch. */
+  /** The maximum number of messages in the next batch. */
   private int batchLimit = MAX_BATCH;
 
   TopicRelay(

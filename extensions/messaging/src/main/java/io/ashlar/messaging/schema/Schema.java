@@ -20,7 +20,7 @@ public final class Schema {
   private Schema() {}
 
   /**
-   * Creates what is missing, in the current schema of the connection. Idempotent, also if several
+   * Creates what is missing, in the current schema of the connection. Idempotent, even if several
    * instances start at the same time.
    *
    * @param dataSource connects as a user who may create tables

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * whenever a request ends without a reply, or the server has become a replica. Thread-safe.
  */
 final class QueueScript {
-  /** The name in spans. */
+  /** The name of the messaging system in tracing spans. */
   static final String SYSTEM = "redis";
 
   private static final String SOURCE = Resources.read(QueueScript.class, "queue.lua");
@@ -120,7 +120,8 @@ final class QueueScript {
         reply.cancel(false); // Otherwise Lettuce would send it when it has reconnected.
       }
     } catch (MessagingException | RedisException | CancellationException e) {
-      // An attempt to connect has the timeouts of the client, which allow for a handshake.
+      // A connection attempt that is still in progress is kept. It has the Redis client's own
+      // timeouts, which leave enough time for a handshake.
       if (connection.isDone() && needsNewConnection(e)) {
         discard(connection);
       }
@@ -130,7 +131,11 @@ final class QueueScript {
     }
   }
 
-  /** Other error replies concern one request, and must not abort the remaining ones. */
+  /**
+   * Returns true if the request got no reply, or the server has become a read-only replica. Any
+   * other error reply concerns only its own request, and must not abort the others on the
+   * connection.
+   */
   private static boolean needsNewConnection(RuntimeException failure) {
     return !(failure.getCause() instanceof RedisCommandExecutionException)
         || failure.toString().contains("READONLY You");

@@ -37,8 +37,8 @@ public final class Schedule {
   }
 
   /**
-   * Lets a run start although the previous one is unfinished. By default it waits, and only the
-   * latest of the times that pass meanwhile runs.
+   * Lets a run start even if the previous one is unfinished. By default the new run waits, and if
+   * several runs become due meanwhile, only the latest one is submitted.
    *
    * @return a copy that allows overlapping runs
    */

@@ -72,7 +72,7 @@ final class Submitter implements Sender {
     }
   }
 
-  /** Returns what the function {@code submit} of the script reads. */
+  /** Returns one task's arguments for the script's {@code submit} function. */
   List<Object> arguments(String id, byte[] payload, TaskOptions options) {
     Map<String, String> values = options.values();
     Duration idRetention =

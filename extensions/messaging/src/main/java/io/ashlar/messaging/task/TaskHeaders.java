@@ -9,7 +9,7 @@ import java.util.StringJoiner;
 
 /** Stores a task's type and its trace context in one field. */
 final class TaskHeaders {
-  private static final Set<String> OTHERS =
+  private static final Set<String> EXCLUDED_HEADERS =
       Set.of(
           Envelope.ID,
           Envelope.PRODUCED_AT,
@@ -26,7 +26,7 @@ final class TaskHeaders {
   static String encode(Map<String, String> headers) {
     StringJoiner lines = new StringJoiner("\n");
     headers.forEach((name, value) -> {
-      if (!OTHERS.contains(name)) {
+      if (!EXCLUDED_HEADERS.contains(name)) {
         lines.add((name + ":" + value).replace('\n', ' '));
       }
     });

@@ -48,6 +48,7 @@ public final class TaskOptions {
    * @return the new options
    */
   public TaskOptions withDelay(Duration delay) {
+    // Checks.time rejects zero, so one millisecond is added for the check and then subtracted.
     return with(
         DELAY, delay.isNegative() ? 0 : Checks.time("delay", delay.plusMillis(1)).toMillis() - 1);
   }

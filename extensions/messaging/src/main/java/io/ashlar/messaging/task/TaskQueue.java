@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * holds a lease on the task and renews it while the handler runs. If the worker dies, the lease
  * expires and another one takes over. Each lease has a fencing token, so a worker that was only
  * suspended cannot complete or fail the task afterwards. All times are read from Redis's clock, so
- * those of the workers may differ.
+ * the workers' clocks need not be synchronized.
  *
  * <p>A queue has one type of payload and one handler. Use a queue for each kind of work, or a
  * sealed interface. Thread-safe. Calls that wait for Redis end at the current {@link Deadline}, or
@@ -170,17 +170,18 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Submits a task at each time of a schedule. Every instance makes this call at its start, and
-   * each time is enqueued once. A run waits until the previous one has succeeded or is dead, unless
-   * you {@linkplain Schedule#withOverlap allow overlap}. A schedule that no running instance has
-   * registered does not fire.
+   * Submits a task whenever a schedule is due. Every instance should make this call at startup;
+   * each run is still submitted only once. A run waits until the previous one has succeeded or is
+   * dead, unless you {@linkplain Schedule#withOverlap allow overlap}. A schedule that no running
+   * instance has registered does not fire.
    *
    * <p>If instances have different descriptions for one schedule, only the one that was registered
    * last fires. About 30 seconds after its last instance has stopped, the other takes over.
    *
-   * @param schedule a name that is unique in this queue. A second call replaces the schedule. A
-   *     changed description begins at that moment
-   * @param times the times at which the task runs. After an outage, only the latest missed one runs
+   * @param schedule a name that is unique in this queue. A second call replaces the schedule. If
+   *     its description differs, the new schedule starts at that moment
+   * @param times the times at which the task runs. After an outage, only the latest missed run is
+   *     submitted
    * @param payload the content of each task
    */
   public void schedule(String schedule, Schedule times, T payload) {
@@ -253,6 +254,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
         Duration.ofMillis(reply.number()));
   }
 
+  /** Returns warnings about Redis settings that can lose tasks. */
   private List<String> risks() {
     QueueScript.Reply reply = run("risks");
     List<String> risks = new ArrayList<>();

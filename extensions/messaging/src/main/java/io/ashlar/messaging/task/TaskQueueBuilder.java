@@ -84,8 +84,9 @@ public final class TaskQueueBuilder<T> {
 
   /**
    * Sets the number of failed attempts after which a task becomes a dead letter. An expired lease
-   * counts as one, so a task that crashes its process does not do so indefinitely. With a single
-   * attempt, a lease whose reply was lost ends a task that has never run.
+   * counts as one, so a task that crashes its process does not do so indefinitely. If only one
+   * attempt is allowed and Redis's reply to a claim is lost, the task becomes a dead letter without
+   * ever having run.
    *
    * @param attempts at least 1; 20 by default, which take about an hour
    * @return this builder

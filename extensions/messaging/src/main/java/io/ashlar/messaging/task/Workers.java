@@ -33,12 +33,13 @@ import org.slf4j.MDC;
 /**
  * The worker threads of one instance, and the dispatcher that talks to Redis for them.
  *
- * <p>The dispatcher makes one call for all that has accumulated: it reports outcomes, renews leases
- * and claims tasks. With {@code appendfsync always}, many tasks thus share an fsync.
+ * <p>The dispatcher batches all pending work into one call to Redis: it reports outcomes, renews
+ * leases and claims tasks. With {@code appendfsync always}, many tasks thus share an fsync.
  *
- * <p>It claims a task for each idle worker. Only if tasks are so short that the workers would wait
- * for Redis does it prefetch, and only what they finish in a few milliseconds. A prefetched task
- * that waits longer is returned, so slow tasks do not hold it back from other instances.
+ * <p>It claims a task for each idle worker. It prefetches more only if tasks are so short that the
+ * workers would otherwise wait for Redis, and then only as many as the workers can finish in a few
+ * milliseconds. A prefetched task that waits longer is returned, so slow tasks do not hold it back
+ * from other instances.
  */
 final class Workers<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
@@ -272,7 +273,7 @@ final class Workers<T> {
 
     /**
      * Sends the reports and claims tasks in one call. If it fails, the outcomes stay in {@link
-     * #unreported}. Their tokens make a repetition safe.
+     * #unreported}. The lease tokens make it safe to send them again.
      */
     private void exchange(List<Report> reports, int wanted) {
       List<Object> arguments =

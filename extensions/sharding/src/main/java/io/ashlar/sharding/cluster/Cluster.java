@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * version that it expects with the one that its shard stores, as part of the work (see {@link
  * Fence}). If they differ, {@link #reconcile} reads the shard's map. A newer map is adopted,
  * together with the shard's tables, because a migration also raises the version. An older map is
- * normal while a new version is being published, or after that was interrupted. The shard then
- * stays in use if both maps give it the same buckets.
+ * normal while a new version is being published, or after the publication was interrupted. The
+ * shard then stays in use if both maps give it the same buckets.
  */
 public final class Cluster {
-  /** Limits the attempts of one operation. Each retry needs a change of the map. */
+  /** Limits the attempts of one operation. An operation is retried only if the map has changed. */
   public static final int MAX_ATTEMPTS = 20;
 
   public final String name;
@@ -60,10 +60,10 @@ public final class Cluster {
    */
   public record View(long version, BitSet copies) {}
 
-  /** The view of a shard that has not received some version of the map yet. */
+  /** The view to use for a shard that has not yet received the given version of the map. */
   private record Lag(long missingVersion, View view) {}
 
-  /** A catalog that was read while the map had at least some version. */
+  /** A catalog, and a version that the map had already reached when the catalog was read. */
   private record Schema(long version, Catalog catalog) {}
 
   private Cluster(
@@ -118,12 +118,12 @@ public final class Cluster {
       int bucket, Jdbc.Work<T, X> work) throws SQLException, X {
     routed.increment();
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      ShardMap used = map();
-      String shard = used.owners().get(bucket);
+      ShardMap usedMap = map();
+      String shard = usedMap.owners().get(bucket);
       Connection connection = borrow(shard);
       try {
         connection.setAutoCommit(false);
-        if (tryHold(connection, bucket, used)) {
+        if (tryHold(connection, bucket, usedMap)) {
           T result = work.run(connection);
           Fence.commit(connection, shard);
           return result;
@@ -149,10 +149,10 @@ public final class Cluster {
     }
   }
 
-  private boolean tryHold(Connection connection, int bucket, ShardMap used) throws SQLException {
+  private boolean tryHold(Connection connection, int bucket, ShardMap usedMap) throws SQLException {
     Fence.Hold hold;
     try {
-      hold = Fence.hold(connection, bucket, used);
+      hold = Fence.hold(connection, bucket, usedMap);
     } catch (SQLException e) {
       if (!Errors.state(e).equals(SqlStates.SERIALIZATION_FAILURE)) {
         throw e;
@@ -163,8 +163,8 @@ public final class Cluster {
       adopt(ShardMap.read(connection), connection);
       return false;
     }
-    if (hold.version() != viewOf(hold.shard(), used).version()) {
-      reconcile(hold.shard(), used, connection);
+    if (hold.version() != viewOf(hold.shard(), usedMap).version()) {
+      reconcile(hold.shard(), usedMap, connection);
     }
     return hold.isHeld();
   }
@@ -178,34 +178,39 @@ public final class Cluster {
     return requireNonNull(map.get());
   }
 
-  /** Adopts a map unless a newer one is known. The caller knows that the catalog is current. */
+  /**
+   * Adopts a map unless a newer one is known. The caller must ensure that the catalog is current.
+   */
   public void learn(ShardMap next) {
     map.accumulateAndGet(next, (old, given) -> given.version() > old.version() ? given : old);
   }
 
-  public View viewOf(String shard, ShardMap used) {
+  public View viewOf(String shard, ShardMap usedMap) {
     Lag lag = lags.get(shard);
-    return lag != null && lag.missingVersion() == used.version()
+    return lag != null && lag.missingVersion() == usedMap.version()
         ? lag.view()
-        : new View(used.version(), used.copiesOn(shard));
+        : new View(usedMap.version(), usedMap.copiesOn(shard));
   }
 
-  /** Finds out why a shard does not store the version that was expected for a map. */
-  public void reconcile(String shard, ShardMap used, Connection connection) throws SQLException {
+  /**
+   * Handles a shard whose stored map version is not the expected one. A newer map is adopted. An
+   * older one is tolerated if it gives the shard the same buckets; otherwise this method throws.
+   */
+  public void reconcile(String shard, ShardMap usedMap, Connection connection) throws SQLException {
     ShardMap stored = ShardMap.read(connection);
-    if (stored.version() >= used.version()) {
+    if (stored.version() >= usedMap.version()) {
       lags.remove(shard);
       adopt(stored, connection);
       return;
     }
-    ShardMap actual = used.actual(shard, stored, connection);
-    if (!used.agreesOn(shard, actual)) {
+    ShardMap actual = usedMap.actual(shard, stored, connection);
+    if (!usedMap.agreesOn(shard, actual)) {
       throw Errors.conflict(
           "Shard %s is behind: it has version %s of the shard map, and buckets have moved by version %s."
-                  .formatted(shard, stored.version(), used.version())
+                  .formatted(shard, stored.version(), usedMap.version())
               + " After a restore or failover, call Rebalancer.recover().");
     }
-    lags.put(shard, new Lag(used.version(), new View(stored.version(), actual.copiesOn(shard))));
+    lags.put(shard, new Lag(usedMap.version(), new View(stored.version(), actual.copiesOn(shard))));
   }
 
   /** Adopts the newest map of all shards, including shards that only a newer map lists. */
@@ -221,7 +226,10 @@ public final class Cluster {
     } while (map().version() > known.version());
   }
 
-  /** The catalog comes first, so that a thread that sees the new map also sees the new tables. */
+  /**
+   * Adopts a shard's map if it is newer. The catalog is loaded first, so that a thread that sees
+   * the new map also sees the new tables.
+   */
   private void adopt(ShardMap stored, Connection connection) throws SQLException {
     if (stored.version() > map().version()) {
       loadCatalog(stored.version(), connection);
@@ -282,12 +290,15 @@ public final class Cluster {
     return bucket;
   }
 
-  /** Returns how many buckets keys can have. */
+  /** Returns the number of buckets to which keys can map. */
   public int usedBuckets() {
     return declarations.partitioning().usedBuckets();
   }
 
-  /** Checks the declared tables of a shard, and if it is in the map, fences those that are new. */
+  /**
+   * Checks the declared tables of a shard, and installs the {@link Fence} trigger on new tables if
+   * the shard is in the map.
+   */
   public void checkAndFence(String shard) throws SQLException {
     Jdbc.transaction(
         pool(shard),
@@ -312,7 +323,10 @@ public final class Cluster {
     }
   }
 
-  /** Rejects a migration unless each row is on its owner and nowhere else. Needs the lock. */
+  /**
+   * Rejects a migration unless each row is on its owner and nowhere else. The caller must hold the
+   * {@link ClusterLock}.
+   */
   public void requireSettled() throws SQLException {
     ShardMap current = map();
     if (current.move() != null) {
@@ -327,7 +341,10 @@ public final class Cluster {
     }
   }
 
-  /** Raises the map's version, so that every process reads the tables again. Needs the lock. */
+  /**
+   * Raises the map's version, so that every process reads the tables again. The caller must hold
+   * the {@link ClusterLock}.
+   */
   public void announceSchema() throws SQLException {
     ShardMap next = map().with(null);
     for (String shard : next.shards()) {

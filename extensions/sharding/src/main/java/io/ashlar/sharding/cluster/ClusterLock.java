@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Keeps migrations and rebalancers apart, in all processes. It is an advisory lock on every shard,
- * so no shard is special, and it is released when its process dies. Not thread-safe.
+ * Ensures that only one migration or rebalancer runs at a time, across all processes. It is an
+ * advisory lock on every shard, so no shard is special, and it is released when its process dies.
+ * Not thread-safe.
  */
 public final class ClusterLock implements AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final List<Connection> connections = new ArrayList<>();
 
@@ -41,7 +42,10 @@ public final class ClusterLock implements AutoCloseable {
     }
   }
 
-  /** Polls, because a waiting statement would block the holder's CREATE INDEX CONCURRENTLY. */
+  /**
+   * Takes the lock on one shard. It polls, because a waiting statement would block the holder's
+   * CREATE INDEX CONCURRENTLY.
+   */
   private void take(Connection connection, Deadline deadline) throws SQLException {
     connections.add(connection);
     while (!Jdbc.exists(connection, "SELECT WHERE pg_try_advisory_lock(?)", Jdbc.CLUSTER_LOCK)) {
@@ -50,7 +54,7 @@ public final class ClusterLock implements AutoCloseable {
         throw Errors.unavailable(
             "Another rebalancer or migration is running. Retry when it has ended.", null);
       }
-      SqlWaits.sleep(POLL);
+      SqlWaits.sleep(POLL_INTERVAL);
     }
   }
 

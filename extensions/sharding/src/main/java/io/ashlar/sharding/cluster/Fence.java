@@ -13,15 +13,18 @@ import java.util.BitSet;
  * contains them.
  *
  * <p>A transaction holds a shared lock on its bucket, and checks the ownership under that lock. For
- * the rows of all other buckets, a trigger does the same. A switch takes these locks exclusively,
- * so no transaction sees the owner change. A query takes no lock. Instead, it checks the version of
- * the shard's map in its own snapshot.
+ * the rows of all other buckets, a trigger does the same. The switch that ends a bucket move takes
+ * these locks exclusively, so no transaction sees the owner change. A query takes no lock. Instead,
+ * it checks the version of the shard's map in its own snapshot.
  */
 public final class Fence {
   /** A condition that fails the query unless the shard's map has the version in its parameter. */
   public static final String VERSION_GUARD = "(SELECT ashlar_sharding.require_version(?))";
 
-  /** Makes a query fail rather than overlook rows that a policy hides. An empty table has none. */
+  /**
+   * Turns {@code row_security} off, which makes a query fail rather than skip rows that a row-level
+   * security policy hides. An empty table is exempt, because it has no rows to hide.
+   */
   private static final String SEE_ALL_ROWS =
       """
       SELECT set_config('row_security', (sum(pg_relation_size(relid)) = 0)::text, true)
@@ -45,8 +48,9 @@ public final class Fence {
   }
 
   /**
-   * Commits a transaction that holds a bucket. The check travels with the commit, because the
-   * driver's {@code commit()} reports success for a transaction that an error has aborted.
+   * Commits a transaction that holds a bucket. The hold is checked in the same round trip as the
+   * commit, because the driver's {@code commit()} reports success for a transaction that an error
+   * has aborted.
    */
   static void commit(Connection connection, String shard) throws SQLException {
     try {
@@ -67,8 +71,8 @@ public final class Fence {
   }
 
   /**
-   * Makes all connections compile the triggers again. Each remembers the type of the key, and would
-   * fail after a migration has widened it.
+   * Makes all connections compile the triggers again. Each connection caches the type of the key,
+   * and would fail after a migration has widened it.
    */
   public static boolean recompile(Connection connection) throws SQLException {
     String changes =

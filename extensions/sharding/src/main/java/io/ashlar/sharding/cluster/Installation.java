@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 
-/** Writes the map to new shards, and checks that known ones are what they were. */
+/** Writes the map to new shards, and verifies the name and the cluster id of existing ones. */
 public final class Installation {
   private static final int FORMAT = 1;
   private static final String LOCALE =
@@ -69,7 +69,10 @@ public final class Installation {
     return map;
   }
 
-  /** Returns the cluster of a database, or nothing if it is no shard yet. */
+  /**
+   * Returns the cluster id of a database as a one-element list, or an empty list if the database is
+   * not a shard yet.
+   */
   private static List<String> identity(String shard, Connection connection) throws SQLException {
     if (!Jdbc.exists(connection, "SELECT WHERE to_regclass('ashlar_sharding.shard') IS NOT NULL")) {
       return List.of();
@@ -90,7 +93,7 @@ public final class Installation {
         });
   }
 
-  /** Makes a database a shard in the cluster of another one, without buckets. */
+  /** Makes a database a shard without buckets, in the cluster to which {@code member} belongs. */
   public static void enroll(String shard, DataSource pool, DataSource member) throws SQLException {
     String expected = Jdbc.with(member, connection -> Jdbc.string(connection, LOCALE));
     String actual = Jdbc.with(pool, connection -> Jdbc.string(connection, LOCALE));
@@ -109,11 +112,11 @@ public final class Installation {
         pool,
         connection -> {
           Jdbc.update(connection, "SELECT pg_advisory_xact_lock(" + Jdbc.INSTALL_LOCK + ")");
-          List<String> own = identity(shard, connection);
-          if (own.isEmpty()) {
+          List<String> storedCluster = identity(shard, connection);
+          if (storedCluster.isEmpty()) {
             String insert = "INSERT INTO ashlar_sharding.shard VALUES (?, ?::uuid, ?, 0, '{}')";
             Jdbc.update(connection, insert, shard, cluster, FORMAT);
-          } else if (!known.isEmpty() && !own.equals(known)) {
+          } else if (!known.isEmpty() && !storedCluster.equals(known)) {
             throw mismatch("The database given as " + shard + " belongs to another cluster");
           }
           return true;
@@ -126,8 +129,8 @@ public final class Installation {
   }
 
   /**
-   * Creates the table of the saga barrier. A row that a transaction on a key writes moves with its
-   * bucket.
+   * Creates the table of the saga barrier. If a transaction on a shard key writes a barrier row,
+   * the row moves with that key's bucket.
    */
   public static void installBarrier(DataSource database) throws SQLException {
     Jdbc.install(
@@ -141,12 +144,15 @@ public final class Installation {
         """);
   }
 
-  /** Rejects the pool of a shard for durable work, whose rows could move away. */
-  public static void requireUnsharded(DataSource database, String wayOut) throws SQLException {
+  /**
+   * Rejects a pool that leads to a shard, because rows written directly to it could move to another
+   * database.
+   */
+  public static void requireUnsharded(DataSource database, String remedy) throws SQLException {
     String find = "SELECT WHERE to_regclass('ashlar_sharding.shard') IS NOT NULL";
     if (Jdbc.with(database, connection -> Jdbc.exists(connection, find))) {
       throw Errors.rejected(
-          database + " is sharded, so its rows can move to another database", wayOut);
+          database + " is sharded, so its rows can move to another database", remedy);
     }
   }
 

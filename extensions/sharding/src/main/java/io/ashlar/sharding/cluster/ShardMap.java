@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param version grows with each change, and with each migration; 0 while the first map is being
  *     written
  * @param shards the shards that own buckets, or are about to
- * @param owners by bucket
+ * @param owners the name of the owning shard, indexed by bucket
  * @param move null unless some buckets have rows on two shards
  */
 public record ShardMap(
     long version, List<String> shards, List<String> owners, @Nullable Move move) {
   /**
-   * Buckets of one owner that have a second copy.
+   * A move in progress: buckets of one owner whose rows also exist on a second shard.
    *
    * @param copy the shard that holds their rows without owning them
    * @param incoming whether that copy is being filled, rather than deleted
@@ -51,7 +51,7 @@ public record ShardMap(
       ON CONFLICT (bucket) DO UPDATE SET owner = excluded.owner, copy = excluded.copy, incoming = excluded.incoming\
       """;
 
-  /** Deals the buckets round-robin, so that a modulus or a list of ranges uses all shards. */
+  /** Assigns the buckets round-robin, so that a modulus or a list of ranges uses all shards. */
   static ShardMap initial(List<String> shards) {
     return new ShardMap(
         0,
@@ -62,7 +62,7 @@ public record ShardMap(
         null);
   }
 
-  /** Reads the copy of a shard in one snapshot. */
+  /** Reads the map that a shard stores, in one snapshot. */
   public static ShardMap read(Connection connection) throws SQLException {
     return Jdbc.list(
             connection,
@@ -79,7 +79,10 @@ public record ShardMap(
         .get(0);
   }
 
-  /** Replaces an older copy within the caller's transaction, and returns whether it was older. */
+  /**
+   * Stores this map on a shard within the caller's transaction, if the shard's map is older.
+   * Returns whether it did.
+   */
   public boolean write(Connection connection) throws SQLException {
     String update = "UPDATE ashlar_sharding.shard SET version = ?, shards = ? WHERE version < ?";
     if (Jdbc.update(connection, update, version, shards, version) == 0) {

@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The exceptions of this module. They are the JDK's types with PostgreSQL's SQLSTATEs, so that
- * frameworks translate them. Their cause tells a retry or a circuit breaker what they mean.
+ * frameworks translate them. Their cause is a {@link ResilienceException} that classifies them for
+ * retries and circuit breakers.
  */
 public final class Errors {
   private Errors() {}
 
   /** Returns the rejection of a statement, schema or move that is outside the contract. */
-  public static SQLException rejected(String reason, String wayOut) {
-    String message = reason + ". " + wayOut + ".";
+  public static SQLException rejected(String reason, String remedy) {
+    String message = reason + ". " + remedy + ".";
     return new SQLFeatureNotSupportedException(
         message,
         SqlStates.FEATURE_NOT_SUPPORTED,
@@ -43,7 +44,7 @@ public final class Errors {
         .contains(state(failure));
   }
 
-  /** Returns an error that a retry does not cure. */
+  /** Returns an error that is not retryable. */
   public static SQLException invalid(String message, String state) {
     return new SQLNonTransientException(
         message, state, new Classified(message, FailureKind.REJECTED, null));

@@ -23,7 +23,7 @@ public final class Jdbc {
   /** Held during a migration or a rebalancing. */
   public static final long CLUSTER_LOCK = 0x6173686c61720004L;
 
-  /** Makes the current transaction's commit wait for the disk, whatever the server's default is. */
+  /** Makes the current transaction's commit wait for an fsync, whatever the server's default is. */
   public static final String DURABLE =
       "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'";
 
@@ -55,7 +55,9 @@ public final class Jdbc {
     }
   }
 
-  /** Returns the converted rows of a query, which other statements may follow. */
+  /**
+   * Returns the converted rows of a query. The SQL may contain further statements after the query.
+   */
   public static <T> List<T> list(
       Connection connection, String sql, RowMapper<T> mapper, @Nullable Object... values)
       throws SQLException {

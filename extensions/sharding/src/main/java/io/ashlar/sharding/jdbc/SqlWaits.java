@@ -26,7 +26,7 @@ public final class SqlWaits {
     return new SQLException("Interrupted while waiting", SqlStates.QUERY_CANCELED, cause);
   }
 
-  /** Waits some seconds for a thread to end. */
+  /** Waits up to five seconds for a thread to end. */
   public static void join(Thread thread) {
     try {
       thread.join(5_000);
@@ -35,7 +35,7 @@ public final class SqlWaits {
     }
   }
 
-  /** Returns an option that must be at least a millisecond. */
+  /** Checks that a duration is from 1 millisecond to 100 years, and returns it. */
   public static Duration positive(String option, Duration value) {
     if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(option + "=" + value + ", must be 1 ms to 100 years");

@@ -18,29 +18,24 @@ import java.util.function.LongSupplier;
  * Publishes the statistics of a database or a saga to Micrometer. Each meter has the tag {@code
  * name}. Closing the measured object removes them.
  *
- * <table>
- *   <caption>Meters; the names begin with {@code ashlar.sharding.}</caption>
- *   <tr><th>name</th><th>type</th><th>what it is</th></tr>
- *   <tr><td>{@code statements.routed},
- *   {@code statements.scattered}</td><td>counters</td><td>transactions, inserts and queries on one
- *   shard, and queries across shards</td></tr>
- *   <tr><td>{@code statements.rejected}</td><td>counter</td><td>statements outside the grammar, and
- *   queries above {@code maxMergeRows}</td></tr>
- *   <tr><td>{@code map.version}</td><td>gauge</td><td>the version of the shard map in use</td></tr>
- *   <tr><td>{@code reads.replica}, {@code reads.primary}</td><td>counters</td><td>connections from
- *   {@code replica(position)}, by the node that served them</td></tr>
- *   <tr><td>{@code replicas.healthy}</td><td>gauge</td><td>replicas that are reachable and within
- *   {@code maxLag}</td></tr>
- *   <tr><td>{@code failovers}</td><td>counter</td><td>changes of the primary</td></tr>
- *   <tr><td>{@code commits.lost}</td><td>counter</td><td>reads that failed because the commit at
- *   their position may have been lost</td></tr>
- *   <tr><td>{@code sagas.completed}, {@code sagas.compensated}</td><td>counters</td><td>sagas that
- *   have ended</td></tr>
- *   <tr><td>{@code sagas.overdue}</td><td>gauge</td><td>unfinished sagas of all instances that are
- *   too old, or whose release no longer runs</td></tr>
- *   <tr><td>{@code sagas.stuck}</td><td>counter</td><td>sagas that wait for a person; alert on an
- *   increase</td></tr>
- * </table>
+ * <table> <caption>Meters; the names begin with {@code ashlar.sharding.}</caption>
+ * <tr><th>name</th><th>type</th><th>what it is</th></tr> <tr><td>{@code statements.routed},
+ * {@code statements.scattered}</td><td>counters</td><td>transactions, inserts and queries on one
+ * shard, and queries across shards</td></tr>
+ * <tr><td>{@code statements.rejected}</td><td>counter</td><td>statements outside the grammar, and
+ * queries above {@code maxMergeRows}</td></tr>
+ * <tr><td>{@code map.version}</td><td>gauge</td><td>the version of the shard map in use</td></tr>
+ * <tr><td>{@code reads.replica}, {@code reads.primary}</td><td>counters</td><td>connections from
+ * {@code replica(position)}, by the node that served them</td></tr>
+ * <tr><td>{@code replicas.healthy}</td><td>gauge</td><td>replicas that are reachable and within
+ * {@code maxLag}</td></tr> <tr><td>{@code failovers}</td><td>counter</td><td>changes of the
+ * primary</td></tr> <tr><td>{@code commits.lost}</td><td>counter</td><td>reads that failed because
+ * the commit at their position may have been lost</td></tr> <tr><td>{@code sagas.completed},
+ * {@code sagas.compensated}</td><td>counters</td><td>sagas that have ended</td></tr>
+ * <tr><td>{@code sagas.overdue}</td><td>gauge</td><td>unfinished sagas of all instances that are
+ * too old, or whose release no longer runs</td></tr>
+ * <tr><td>{@code sagas.stuck}</td><td>counter</td><td>sagas that wait for an operator; alert on an
+ * increase</td></tr> </table>
  */
 public final class ShardingMetrics implements MeterBinder {
   private static final String PREFIX = "ashlar.sharding.";

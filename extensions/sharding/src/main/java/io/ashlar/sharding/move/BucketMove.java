@@ -45,8 +45,8 @@ import java.util.concurrent.TimeoutException;
  * tried again later.
  */
 public final class BucketMove {
-  private static final Duration POLL = Duration.ofMillis(2);
-  private static final Duration SLOW_POLL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+  private static final Duration COPY_POLL_INTERVAL = Duration.ofMillis(20);
 
   /** A pause begins only if the target catches up within this time, so that the pause is short. */
   private static final Duration MAX_CATCH_UP = Duration.ofSeconds(1);
@@ -113,8 +113,9 @@ public final class BucketMove {
       boolean interrupted = Thread.interrupted();
       try {
         recovery.settle();
-      } catch (SQLException also) {
-        e.addSuppressed(new SQLException("Call recover() once all shards are reachable", also));
+      } catch (SQLException recoveryFailure) {
+        e.addSuppressed(
+            new SQLException("Call recover() once all shards are reachable", recoveryFailure));
       } finally {
         if (interrupted) {
           Thread.currentThread().interrupt();
@@ -160,7 +161,10 @@ public final class BucketMove {
     return true;
   }
 
-  /** Uses another thread, so that even a hook that ignores interrupts cannot prolong the pause. */
+  /**
+   * Runs the {@code beforeSwitch} hook. It uses another thread, so that even a hook that ignores
+   * interrupts cannot prolong the pause.
+   */
   private boolean runHook(Deadline end) throws SQLException {
     activity = "waiting for beforeSwitch to return true within maxPause";
     Future<Boolean> hook =
@@ -215,14 +219,16 @@ public final class BucketMove {
         requireReplication(to);
         activity = "copying to " + target + "; check its log and max_logical_replication_workers";
         requireTime();
-        SqlWaits.sleep(SLOW_POLL);
+        SqlWaits.sleep(COPY_POLL_INTERVAL);
         // A table is ready only when the stream has passed the end of its copy.
         Jdbc.with(cluster.pool(source), BucketMove::writeMarker);
       }
     }
   }
 
-  /** An error or a lost connection disables the subscription for good. */
+  /**
+   * Throws if the subscription is disabled, which an error or a lost connection does permanently.
+   */
   private void requireReplication(Connection to) throws SQLException {
     if (Jdbc.exists(to, MoveRecovery.SUBSCRIPTION + " AND NOT subenabled")) {
       throw Errors.invalid(
@@ -271,9 +277,9 @@ public final class BucketMove {
     try (Connection marker = Jdbc.open(cluster.pool(source));
         Connection to = Jdbc.open(cluster.pool(target))) {
       while (true) {
-        Deadline soon = Deadline.after(MAX_CATCH_UP);
-        if (awaitCatchUp(marker, to, soon)
-            && awaitReplicas(to, replicas, soon)
+        Deadline catchUpDeadline = Deadline.after(MAX_CATCH_UP);
+        if (awaitCatchUp(marker, to, catchUpDeadline)
+            && awaitReplicas(to, replicas, catchUpDeadline)
             && tryPause(marker, to, step)) {
           return;
         }
@@ -327,7 +333,7 @@ public final class BucketMove {
       if (end.hasPassed()) {
         return false;
       }
-      SqlWaits.sleep(POLL);
+      SqlWaits.sleep(POLL_INTERVAL);
     }
     return true;
   }

@@ -39,7 +39,10 @@ public final class MoveRecovery {
           KeyType.INTEGER,
           null);
 
-  /** A slot's name includes the database, because several shards may share one server. */
+  /**
+   * Queries the name of the replication slot. The name includes the database, because several
+   * shards may share one server.
+   */
   static final String SLOT =
       "SELECT 'ashlar_move_' || oid FROM pg_database WHERE datname = current_database()";
 
@@ -47,7 +50,7 @@ public final class MoveRecovery {
       "SELECT FROM pg_subscription s JOIN pg_database d ON d.oid = subdbid"
           + " WHERE datname = current_database() AND subname = 'ashlar_move'";
 
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final Cluster cluster;
   private final Duration maxWait;
@@ -66,7 +69,8 @@ public final class MoveRecovery {
     ShardMap map = learnNewest();
     ShardMap.Move move = map.move();
     if (move != null && move.incoming()) {
-      // The switch competes for the same version on the same shard, so only one of them happens.
+      // A concurrent switch would write the same version to the same shard, so either the switch or
+      // this undo succeeds, but never both.
       write(map.moveSource(), map.with(new ShardMap.Move(move.buckets(), move.copy(), false)));
       map = learnNewest();
       move = map.move();
@@ -113,7 +117,8 @@ public final class MoveRecovery {
         connection -> {
           Jdbc.update(
               connection, "SET LOCAL lock_timeout = " + SqlWaits.millisLeft(Waits.after(maxWait)));
-          // A rebalancer that wakes up late must not delete buckets that have come back.
+          // Skip an outdated map. A rebalancer that resumes after a long pause must not delete
+          // buckets that have since moved back to this shard.
           if (!Jdbc.exists(
               connection,
               "SELECT FROM ashlar_sharding.shard WHERE version < ? FOR UPDATE",
@@ -151,7 +156,10 @@ public final class MoveRecovery {
     }
   }
 
-  /** Detaches the slot first, so that the source need not be reachable at its old address. */
+  /**
+   * Drops the subscription. It detaches the slot first, so that the source need not be reachable at
+   * its old address.
+   */
   private static boolean unsubscribe(Connection connection) throws SQLException {
     if (!Jdbc.exists(connection, SUBSCRIPTION)) {
       return false;
@@ -166,7 +174,7 @@ public final class MoveRecovery {
     String slot = " FROM pg_replication_slots WHERE slot_name = (" + SLOT + ")";
     Deadline deadline = Waits.after(maxWait.plusSeconds(5));
     while (Jdbc.exists(connection, "SELECT" + slot + " AND active") && !deadline.hasPassed()) {
-      SqlWaits.sleep(POLL);
+      SqlWaits.sleep(POLL_INTERVAL);
     }
     Jdbc.update(connection, "SELECT pg_drop_replication_slot(slot_name)" + slot);
     Jdbc.update(

@@ -11,7 +11,10 @@ import java.util.Set;
 public record SchemaDigest(String shard, Set<String> lines) {
   private static final int REPORTED_LINES = 5;
 
-  /** Leaves out what may differ: Ashlar's own objects and the history tables of migration tools. */
+  /**
+   * Lists the schema, except for objects that may differ between shards: Ashlar's own objects and
+   * the history tables of migration tools. User-defined objects have OIDs of at least 16384.
+   */
   private static final String QUERY =
       """
       WITH foreign_object AS (SELECT objid FROM pg_depend WHERE deptype = 'e'),

@@ -10,7 +10,10 @@ import java.util.List;
 
 /** The physical replicas of one server, one of which may replace it at any time. */
 final class Standbys {
-  /** A replica that has a slot counts even while it is disconnected. */
+  /**
+   * Yields a row for each replica: whether it has replayed a given position. A replica that has a
+   * slot counts even while it is disconnected.
+   */
   private static final String POSITIONS =
       """
       SELECT coalesce(replay_lsn >= ?::pg_lsn, false) FROM pg_stat_replication JOIN pg_stat_activity a USING (pid)
@@ -18,7 +21,7 @@ final class Standbys {
       UNION ALL SELECT false FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT active
       """;
 
-  private static final Duration POLL = Duration.ofMillis(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private Standbys() {}
 
@@ -26,7 +29,10 @@ final class Standbys {
     return Jdbc.strings(primary, POSITIONS, "0/0").size();
   }
 
-  /** Waits until all replicas, and at least a number of them, have replayed all commits so far. */
+  /**
+   * Waits until there are at least {@code minimum} replicas, and all replicas have replayed every
+   * commit so far.
+   */
   static boolean awaitReplay(Connection primary, int minimum, Deadline deadline)
       throws SQLException {
     String position = Jdbc.string(primary, "SELECT pg_current_wal_flush_lsn()");
@@ -38,7 +44,7 @@ final class Standbys {
       if (deadline.hasPassed()) {
         return false;
       }
-      SqlWaits.sleep(POLL);
+      SqlWaits.sleep(POLL_INTERVAL);
     }
   }
 }

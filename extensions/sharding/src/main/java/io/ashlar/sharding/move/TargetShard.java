@@ -68,7 +68,8 @@ public final class TargetShard {
 
   private void check(Table table, Connection from, Connection to) throws SQLException {
     String name = table.qualifiedName();
-    // With such a row filter in a publication, PostgreSQL rejects every UPDATE and DELETE.
+    // The publication filters rows by the shard key. If that key is not part of the replica
+    // identity, PostgreSQL rejects every UPDATE and DELETE on the table.
     if (Jdbc.exists(from, UNMOVABLE_PARTS, table.key(), name)) {
       throw Errors.rejected(
           "The shard key of " + name + " is outside its replica identity, or the table is unlogged",

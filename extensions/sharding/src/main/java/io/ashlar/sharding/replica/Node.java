@@ -18,7 +18,10 @@ final class Node {
   /** The last timeline that it was seen on; a replica without a primary does not report one. */
   volatile int timeline;
 
-  /** When the primary had the last position that this replica is known to have replayed. */
+  /**
+   * The time at which we read the newest primary position that this replica is known to have
+   * replayed. The replica has all commits from before that time.
+   */
   volatile long freshAsOfNanos;
 
   volatile boolean hasCaughtUp;

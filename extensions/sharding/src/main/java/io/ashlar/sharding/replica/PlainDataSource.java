@@ -8,7 +8,10 @@ import java.sql.SQLFeatureNotSupportedException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of {@link DataSource} that belong to the pools below a routing data source. */
+/**
+ * A routing data source. It stubs out the {@link DataSource} methods for credentials, logging and
+ * timeouts, which must be configured on the underlying pools.
+ */
 interface PlainDataSource extends DataSource {
   @Override
   default Connection getConnection(String user, String password) throws SQLException {

@@ -58,8 +58,9 @@ public final class ReplicatedDatabase implements AutoCloseable {
    * healthy replicas that have replayed the position, or to the primary if there is none. If a
    * failover may have lost that commit, {@code getConnection} fails with SQLSTATE 08007.
    *
-   * <p>A position on a timeline that has not been seen yet waits for {@code maxWait}, so sign
-   * tokens that travel in cookies.
+   * <p>If the position is on a timeline that has not been seen yet, {@code getConnection} waits for
+   * up to {@code maxWait}. A forged position could cause that wait, so sign positions that you put
+   * in cookies.
    *
    * @param position a result of {@link #positionOf} in any process, or {@link WalPosition#NONE} to
    *     accept data that is up to {@code maxLag} old

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * been demoted, or lost its DNS name.
  */
 final class Router {
-  private static final Duration POLL = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   final Topology topology;
   final LongAdder replicaReads = new LongAdder();
@@ -33,14 +33,17 @@ final class Router {
   final LongAdder lostCommits = new LongAdder();
 
   private final Duration maxWait;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger roundRobinCursor = new AtomicInteger();
 
   Router(ReplicatedDatabaseBuilder options) {
     topology = new Topology(options);
     maxWait = options.maxWait;
   }
 
-  /** Returns a connection to the primary on some timeline or a later one, and waits for it. */
+  /**
+   * Returns a connection to the primary on the given timeline or a later one, waiting up to {@code
+   * maxWait} for such a primary.
+   */
   Connection primary(int minTimeline) throws SQLException {
     Deadline deadline = Waits.within(maxWait);
     while (true) {
@@ -59,7 +62,7 @@ final class Router {
                 .formatted(Math.max(topology.timeline(), minTimeline), topology.nodes()),
             known == null ? null : known.node().lastFailure);
       }
-      SqlWaits.sleep(POLL);
+      SqlWaits.sleep(POLL_INTERVAL);
     }
   }
 
@@ -67,7 +70,7 @@ final class Router {
   Connection reader(WalPosition position) throws SQLException {
     Connection replica = replica(position);
     Connection connection = replica != null ? replica : primary(position.timeline());
-    if (isLost(position)) { // Only now, because borrowing may have waited for a failover.
+    if (isLost(position)) { // Checked last, because borrowing may wait for a failover.
       Jdbc.closeQuietly(connection);
       lostCommits.increment();
       throw Errors.invalid(
@@ -79,10 +82,10 @@ final class Router {
     return connection;
   }
 
-  /** Tries the healthy replicas in turn. */
+  /** Tries the healthy replicas in round-robin order, and returns null if none is suitable. */
   private @Nullable Connection replica(WalPosition position) {
     List<Node> healthy = topology.nodes().stream().filter(topology::isHealthyReplica).toList();
-    long first = turn.getAndIncrement();
+    long first = roundRobinCursor.getAndIncrement();
     for (int i = 0; i < healthy.size(); i++) {
       Node node = healthy.get(Math.floorMod(first + i, healthy.size()));
       Connection connection = borrow(node, status -> hasReplayed(node, status, position));
@@ -120,8 +123,8 @@ final class Router {
       if (isSuitable.test(status)) {
         return connection;
       }
-      Status nominated = node.status;
-      if (nominated != null && !nominated.server().equals(status.server())) {
+      Status monitored = node.status;
+      if (monitored != null && !monitored.server().equals(status.server())) {
         connection.abort(Runnable::run); // It leads elsewhere, so the pool must not offer it again.
       }
     } catch (SQLException | RuntimeException e) {

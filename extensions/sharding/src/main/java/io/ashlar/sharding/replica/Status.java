@@ -12,7 +12,10 @@ import java.sql.SQLException;
  * @param server the start time, which identifies a server whatever name leads to it
  */
 record Status(boolean primary, int timeline, long lsn, String server) {
-  /** With asynchronous commit, the write position can be before a commit that has returned. */
+  /**
+   * Reads a primary's insert position rather than its write position, which can lag behind a commit
+   * that has already returned if commits are asynchronous.
+   */
   private static final String QUERY =
       """
       SELECT NOT r, CASE WHEN r THEN (SELECT received_tli FROM pg_stat_wal_receiver WHERE status = 'streaming')
@@ -40,7 +43,11 @@ record Status(boolean primary, int timeline, long lsn, String server) {
         .get(0);
   }
 
-  /** On a new page, the insert position is after the header, where replay never stops. */
+  /**
+   * Moves a position that is just after a WAL page header back to the start of the page. The
+   * primary reports the position after the header, but a replica that has replayed everything
+   * reports the start of the page.
+   */
   static long withoutHeader(long lsn) {
     long offset = lsn % PAGE_BYTES;
     return offset == PAGE_HEADER_BYTES || offset == SEGMENT_HEADER_BYTES ? lsn - offset : lsn;

@@ -171,7 +171,10 @@ final class Topology {
     return goal != null && goal.timeline() == timeline() ? goal : newest;
   }
 
-  /** Returns nothing if the history cannot be read; older positions then count as lost. */
+  /**
+   * Reads from the timeline's history file where it forked from each older timeline. Returns an
+   * empty map if the file cannot be read; older positions then count as lost.
+   */
   private Map<Integer, Long> forks(Connection connection, int timeline) {
     Map<Integer, Long> forks = new HashMap<>();
     try {
@@ -221,7 +224,7 @@ final class Topology {
     return known == null ? 0 : known.timeline();
   }
 
-  /** Returns whether a node with some status is the only primary of the highest timeline. */
+  /** Returns whether a node with the given status is the only primary of the highest timeline. */
   boolean isPrimary(Node node, @Nullable Status status) {
     Primary known = primary.get();
     if (status == null || known == null || !isSameServer(known, node, status)) {

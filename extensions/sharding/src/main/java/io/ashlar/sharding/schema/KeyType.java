@@ -89,6 +89,7 @@ public enum KeyType {
         ByteBuffer.wrap(Arrays.copyOf(key, key.length + 12)).order(ByteOrder.LITTLE_ENDIAN);
     int[] state = {seed(key.length), seed(key.length), seed(key.length)};
     int[] rotations = {4, 6, 8, 16, 19, 4};
+    // Each block of 12 bytes is added to the state, followed by lookup3's "mix" step.
     for (int left = key.length; left >= 12; left -= 12) {
       for (int i = 0; i < 3; i++) {
         state[i] += words.getInt();
@@ -103,10 +104,12 @@ public enum KeyType {
         state[0] + words.getInt(), state[1] + words.getInt(), state[2] + (words.getInt() << 8));
   }
 
+  /** Returns the initial hash state. Both constants are from PostgreSQL's {@code hash_bytes}. */
   private static int seed(int length) {
     return 0x9e3779b9 + length + 3923095;
   }
 
+  /** The {@code final} mixing step of lookup3, with its rotation distances. */
   private static int finish(int a, int b, int c) {
     c = (c ^ b) - Integer.rotateLeft(b, 14);
     a = (a ^ c) - Integer.rotateLeft(c, 11);

@@ -16,7 +16,7 @@ public sealed interface Partitioning {
   /** Returns the same function as an SQL expression. */
   String sql(String column, KeyType type);
 
-  /** Returns how many buckets keys can have. These are the first ones. */
+  /** Returns the number of buckets to which keys can map. They are numbered from 0. */
   int usedBuckets();
 
   /** Spreads keys of any type evenly. */
@@ -55,7 +55,7 @@ public sealed interface Partitioning {
     }
   }
 
-  /** Counts the ascending bounds that are at most as large as an integer. */
+  /** Partitions by range: the bucket of a key is the number of bounds that are at most the key. */
   record Range(List<Long> bounds) implements Partitioning {
     @Override
     public int usedBuckets() {

@@ -7,10 +7,20 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rejects tables that would not behave as in one database, or whose rows could not be found. */
+/**
+ * Rejects tables that would behave differently than in an unsharded database, or whose rows could
+ * not be found.
+ */
 public final class SchemaCheck {
-  /** Names a sharded table and its partitions as {@code part}, each with its key's number. */
-  private static final String PARTS =
+  /**
+   * The {@code WITH} clause that precedes several of the queries below. It defines the relation
+   * {@code part}, which has one row for each sharded table and for each of its PostgreSQL
+   * partitions. In each row, {@code root} is the declared table, and {@code key} is the column
+   * number of the shard key.
+   *
+   * <p>The two parameters are the names of the sharded tables and the names of their shard keys.
+   */
+  private static final String WITH_SHARDED_TABLES =
       """
       WITH part AS (
         SELECT c.oid, c.relispartition, root, k.attnum AS key
@@ -29,7 +39,14 @@ public final class SchemaCheck {
           WHERE x.conindid = i.indexrelid AND u.attnum = key AND o.oid = u.operator AND o.oprname = '=')
       """;
 
-  /** A fenced table that is not declared belongs to a newer release, which has checked it. */
+  /**
+   * Finds foreign keys that involve a sharded table, but do not link two shard keys.
+   *
+   * <p>Each sharded table has a <i>fence</i>: the trigger {@code ashlar_fence}, which rejects
+   * writes of rows that belong to another shard. If a table has this trigger although it is not
+   * declared here, a newer release of the application has declared and checked it. The query
+   * therefore ignores foreign keys from and to such a table.
+   */
   private static final String FOREIGN_KEY_WITHOUT_KEY =
       """
       SELECT format('%s has the foreign key %s, which could cross shards', conrelid::regclass, conname)
@@ -91,18 +108,25 @@ public final class SchemaCheck {
     for (Table table : tables) {
       checkKey(table, tables.get(0));
     }
-    Object[] parts = {
+    Object[] tablesAndKeys = {
       tables.stream().map(Table::qualifiedName).toList(), tables.stream().map(Table::key).toList()
     };
     requireNone(
-        PARTS + INHERITANCE, "Declare a partition's parent, and do not use INHERITS", parts);
-    requireNone(PARTS + UNIQUE_WITHOUT_KEY, "Add the key, or drop the constraint", parts);
+        WITH_SHARDED_TABLES + INHERITANCE,
+        "Declare a partition's parent, and do not use INHERITS",
+        tablesAndKeys);
     requireNone(
-        PARTS + FOREIGN_KEY_WITHOUT_KEY,
+        WITH_SHARDED_TABLES + UNIQUE_WITHOUT_KEY,
+        "Add the key, or drop the constraint",
+        tablesAndKeys);
+    requireNone(
+        WITH_SHARDED_TABLES + FOREIGN_KEY_WITHOUT_KEY,
         "Let it match the shard keys of two sharded tables, or drop it",
-        parts);
+        tablesAndKeys);
     requireNone(
-        PARTS + SEQUENCE, "Shards would repeat numbers, so use UUIDs or Snowflake ids", parts);
+        WITH_SHARDED_TABLES + SEQUENCE,
+        "Shards would repeat numbers, so use UUIDs or Snowflake ids",
+        tablesAndKeys);
     requireNone(SHARDED_AS_LOCAL, "Declare its key", List.copyOf(declarations.localTables()));
     return tables;
   }
@@ -133,14 +157,15 @@ public final class SchemaCheck {
     }
   }
 
-  private void requireNone(String query, String wayOut, Object... values) throws SQLException {
+  /** Runs a query whose rows describe problems, and throws for the first row, if there is one. */
+  private void requireNone(String query, String remedy, Object... values) throws SQLException {
     List<String> problems = Jdbc.strings(connection, query, values);
     if (!problems.isEmpty()) {
-      throw problem(problems.get(0), wayOut);
+      throw problem(problems.get(0), remedy);
     }
   }
 
-  private SQLException problem(String problem, String wayOut) {
-    return Errors.rejected("On shard " + shard + ", table " + problem, wayOut);
+  private SQLException problem(String problem, String remedy) {
+    return Errors.rejected("On shard " + shard + ", table " + problem, remedy);
   }
 }

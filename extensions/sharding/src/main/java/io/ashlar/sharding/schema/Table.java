@@ -11,7 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sharded table, as one shard has it.
+ * The definition of a sharded table on one shard.
  *
  * @param qualifiedName the quoted schema and name
  * @param keyType null if the key is missing or cannot be a shard key
@@ -30,7 +30,7 @@ public record Table(
    * A column.
    *
    * @param type its name in {@code pg_type}, with a schema unless it is built in
-   * @param collation its quoted collation, or null for that of the database
+   * @param collation its quoted collation, or null for the database's default collation
    */
   public record Column(String name, String type, @Nullable String collation) {}
 

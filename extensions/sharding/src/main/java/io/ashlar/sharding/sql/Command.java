@@ -28,8 +28,8 @@ final class Command {
   }
 
   /**
-   * Adds a value for a column of some type. A literal stays one, so that PostgreSQL infers its type
-   * as usual, and can match it with a partial index.
+   * Adds a value for a column of some type. A literal is written as a literal rather than a
+   * parameter, so that PostgreSQL infers its type as usual, and can match it with a partial index.
    */
   Command add(Value value, String columnType) {
     Object content = value.content();

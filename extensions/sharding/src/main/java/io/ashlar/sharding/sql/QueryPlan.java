@@ -47,13 +47,13 @@ final class QueryPlan {
   /** The distinct columns of the partial rows. */
   private final List<Partial> partials = new ArrayList<>();
 
-  /** The clauses of the last step, which refer to the partial columns. */
+  /** The clauses of the merge query, which refer to the partial columns. */
   private final String mergedItems;
 
   private final String mergedGroups;
   private final String mergedOrder;
 
-  /** An expression that each shard evaluates, and the type with which the last step reads it. */
+  /** An expression that each shard evaluates, and the type with which the merge query reads it. */
   private record Partial(String expression, String type) {}
 
   QueryPlan(Select select, Scope scope) {
@@ -71,18 +71,21 @@ final class QueryPlan {
     for (Test test : select.tests()) {
       List<?> keys = keysOf(test);
       if (keys != null) {
-        int[] named =
+        int[] keyBuckets =
             keys.stream().filter(Objects::nonNull).mapToInt(scope.table()::bucketOf).toArray();
         // If PostgreSQL might convert a value in its own way, the test excludes no bucket.
-        if (Arrays.stream(named).allMatch(bucket -> bucket >= 0)) {
-          buckets.and(Arrays.stream(named).collect(BitSet::new, BitSet::set, BitSet::or));
+        if (Arrays.stream(keyBuckets).allMatch(bucket -> bucket >= 0)) {
+          buckets.and(Arrays.stream(keyBuckets).collect(BitSet::new, BitSet::set, BitSet::or));
         }
       }
     }
     return buckets.isEmpty() ? map.shards().subList(0, 1) : map.ownersOf(buckets);
   }
 
-  /** Returns the only shard keys that pass a test, or null if it does not list them. */
+  /**
+   * Returns the shard keys to which a condition restricts the query, or null if it does not
+   * restrict them to a list.
+   */
   private @Nullable List<?> keysOf(Test test) {
     Value value = test.value();
     if (value == null || !test.column().text().equals(scope.table().key())) {
@@ -109,7 +112,7 @@ final class QueryPlan {
     return hasFirstRows ? addLimit(command.add(orderBy(QueryPlan::reference))) : command;
   }
 
-  /** Returns the last step, for the partial rows of all shards. */
+  /** Returns the merge query, which combines the partial rows of all shards. */
   Command merge(List<List<@Nullable String>> rows) {
     List<Integer> columns = IntStream.range(0, partials.size()).boxed().toList();
     Command command = new Command().add(mergedItems);
@@ -164,7 +167,10 @@ final class QueryPlan {
     return item.aggregate() == null ? argument : item.aggregate() + "(" + argument + ")";
   }
 
-  /** Returns an item of the last step, with the label and type that it has in one database. */
+  /**
+   * Returns an item of the merge query, with the label and type that an unsharded database would
+   * give it.
+   */
   private String merged(Item item) {
     String aggregate = item.aggregate();
     if (aggregate == null) {
@@ -208,7 +214,10 @@ final class QueryPlan {
     return column.type() + (column.collation() == null ? "" : " COLLATE " + column.collation());
   }
 
-  /** A qualified name means the table's column, and never a label of the select list. */
+  /**
+   * Returns a qualified column name, which always means the table's column, and never a label of
+   * the select list.
+   */
   private static String reference(Token column) {
     return "t." + Jdbc.identifier(column.text());
   }

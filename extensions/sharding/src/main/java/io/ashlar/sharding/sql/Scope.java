@@ -14,7 +14,8 @@ import java.util.Objects;
 record Scope(Table table) {
   /**
    * The types whose text form is exact and means the same on every shard, and whose aggregates do
-   * not depend on the order of the rows. A sum of floating-point numbers does.
+   * not depend on the order of the rows. Floating-point types are excluded, because their sums
+   * depend on that order.
    */
   private static final List<String> TYPES =
       List.of(

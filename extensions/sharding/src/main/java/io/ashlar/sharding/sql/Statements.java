@@ -32,7 +32,9 @@ public final class Statements {
   private final Cluster cluster;
   private final int maxMergeRows;
 
-  /** The shards of a query, the SQL for the first of them, and the last step or an empty string. */
+  /**
+   * The shards of a query, the SQL for the first of them, and the merge query or an empty string.
+   */
   public record Steps(List<String> shards, String statement, String merge) {}
 
   public Statements(Cluster cluster, int maxMergeRows) {

@@ -61,7 +61,7 @@ record Token(Kind kind, String text, int position) {
     };
   }
 
-  /** PostgreSQL folds only the letters of ASCII. */
+  /** Converts a word to lower case as PostgreSQL does, which changes only ASCII letters. */
   private static String fold(String word) {
     StringBuilder folded = new StringBuilder();
     word.chars().forEach(c -> folded.append((char) (c < 128 ? Character.toLowerCase(c) : c)));

@@ -106,7 +106,8 @@ public final class Saga implements AutoCloseable {
   void startRecovery(@Nullable Duration interval) {
     recovery.start(name, interval, this::recover);
     for (int i = 1; i < WORKERS; i++) {
-      // These only help while another worker is busy, so an idle instance polls once.
+      // The extra threads work only while another one is busy, so only one thread of an idle
+      // instance polls the log.
       recovery.start(name + "-" + i, interval, () -> recovering.isEmpty() ? 0 : recover());
     }
   }
@@ -332,13 +333,13 @@ public final class Saga implements AutoCloseable {
       Failures failures =
           row.failuresWith(text.substring(0, Math.min(text.length(), MAX_FAILURE_LENGTH)));
       int attempts = row.attempts() + 1;
-      boolean canTurnBack = !row.backward() && step.compensation() != null;
-      if (attempts < maxAttempts && (!canTurnBack || isTransient(e))) {
+      boolean canCompensate = !row.backward() && step.compensation() != null;
+      if (attempts < maxAttempts && (!canCompensate || isTransient(e))) {
         Duration wait = Duration.ofNanos(backoff.nanos(attempts, 0, ThreadLocalRandom.current()));
         return new Change(
             row.status().state(), row.step(), row.backward(), attempts, failures, wait);
       }
-      return canTurnBack
+      return canCompensate
           ? moveTo(row.step(), true, failures)
           : new Change(
               SagaState.STUCK, row.step(), row.backward(), attempts, failures, Duration.ZERO);

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Saga}. The steps run in the order in which they are added. Not thread-safe. */
 public final class SagaBuilder {
-  /** Lost connections, deadlocks, exhausted resources, lock timeouts, shutdowns, moved buckets. */
+  /**
+   * The SQLSTATEs of transient failures: lost connections, deadlocks, exhausted resources, lock
+   * timeouts, shutdowns, moved buckets.
+   */
   private static final Pattern TRANSIENT_STATE = Pattern.compile("(08|40|53|57).*|55P03|25P03");
 
   final DataSource log;

@@ -44,7 +44,7 @@ final class SagaLog {
       return new Failures(status.failure(), status.compensationFailure());
     }
 
-    /** Returns the failures after another one in the current direction. */
+    /** Returns the failures, with the one for the current direction replaced by a new failure. */
     Failures failuresWith(String failure) {
       return backward
           ? new Failures(status.failure(), failure)
@@ -55,7 +55,7 @@ final class SagaLog {
   /**
    * The next state of a row.
    *
-   * @param hold the time until the saga is due, during which no recovery claims it
+   * @param dueIn the time until the saga is due, during which no recovery claims it
    */
   record Change(
       SagaState state,
@@ -63,7 +63,7 @@ final class SagaLog {
       boolean backward,
       int attempts,
       Failures failures,
-      Duration hold) {}
+      Duration dueIn) {}
 
   /** The last failure in each direction, so that a compensation cannot hide why it was needed. */
   record Failures(String forward, String backward) {}
@@ -76,11 +76,11 @@ final class SagaLog {
   }
 
   /** Returns the new row, or nothing if the id exists. */
-  Optional<Row> insert(String id, String payload, Duration hold) throws SQLException {
-    return Jdbc.with(database, connection -> insert(connection, id, payload, hold));
+  Optional<Row> insert(String id, String payload, Duration dueIn) throws SQLException {
+    return Jdbc.with(database, connection -> insert(connection, id, payload, dueIn));
   }
 
-  Optional<Row> insert(Connection connection, String id, String payload, Duration hold)
+  Optional<Row> insert(Connection connection, String id, String payload, Duration dueIn)
       throws SQLException {
     String insert =
         "INSERT INTO ashlar_sharding.saga (name, id, payload, steps, due) VALUES (?, ?, ?, ?, %s) ON CONFLICT DO NOTHING RETURNING %s"
@@ -93,17 +93,17 @@ final class SagaLog {
             id,
             payload,
             steps,
-            hold.toMillis())
+            dueIn.toMillis())
         .stream()
         .findFirst();
   }
 
   /** Claims a saga that no instance has changed yet. */
-  Optional<Row> claimNew(String id, Duration hold) throws SQLException {
+  Optional<Row> claimNew(String id, Duration dueIn) throws SQLException {
     return one(
         "UPDATE ashlar_sharding.saga SET version = 1, due = %s WHERE name = ? AND id = ? AND version = 0 AND steps = ?::text[] RETURNING %s"
             .formatted(NOW_PLUS_MILLIS, COLUMNS),
-        hold.toMillis(),
+        dueIn.toMillis(),
         name,
         id,
         steps);
@@ -131,7 +131,7 @@ final class SagaLog {
         next.attempts(),
         next.failures().forward(),
         next.failures().backward(),
-        next.hold().toMillis(),
+        next.dueIn().toMillis(),
         name,
         row.status().id(),
         row.run(),
@@ -139,8 +139,11 @@ final class SagaLog {
         steps);
   }
 
-  /** Claims a saga that is due. One with other steps belongs to another release. */
-  Optional<Row> claim(Duration hold, List<String> skippedIds) throws SQLException {
+  /**
+   * Claims a saga that is due. It skips sagas with a different list of steps, which belong to
+   * another release of the application.
+   */
+  Optional<Row> claim(Duration dueIn, List<String> skippedIds) throws SQLException {
     return one(
         """
         UPDATE ashlar_sharding.saga SET version = version + 1, due = %s WHERE (name, id) = (
@@ -149,7 +152,7 @@ final class SagaLog {
           ORDER BY due LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING %s\
         """
             .formatted(NOW_PLUS_MILLIS, COLUMNS),
-        hold.toMillis(),
+        dueIn.toMillis(),
         name,
         steps,
         skippedIds);

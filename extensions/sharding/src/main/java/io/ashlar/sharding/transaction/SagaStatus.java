@@ -8,7 +8,7 @@ package io.ashlar.sharding.transaction;
  * @param state the current state
  * @param step the step that runs next; empty once it has ended
  * @param failure the last exception of an action or a confirm, with its step; empty if there was
- *     none. Once the saga has turned back, this remains the reason for that
+ *     none. Once compensation has begun, this remains the failure that caused it
  * @param compensationFailure the last exception of a compensation, with its step; empty if there
  *     was none
  */

@@ -27,9 +27,9 @@ record Step(
     @Nullable RemoteAction compensation,
     Duration interval) {
   /**
-   * The timeouts free the locks of work that hangs. The cursor catches work that ends its own
-   * transaction: PostgreSQL evaluates it at a commit, which therefore fails, and a rollback
-   * destroys it.
+   * Prepares a step's transaction. The timeouts release the locks of work that hangs. The cursor
+   * detects work that ends the transaction itself: a commit evaluates the cursor's invalid cast and
+   * therefore fails, and a rollback destroys the cursor, so that closing it fails.
    */
   private static final String BEFORE_WORK =
       """

@@ -38,17 +38,18 @@ class AshlarHealthAutoConfiguration {
 
     @Override
     protected T createInstance() {
-      return implementBy(none -> health(getObjectType()));
+      return implementBy(noArguments -> health(getObjectType()));
     }
 
+    /** Builds the Actuator's {@code Health} by reflection, because Spring Boot 4 has moved it. */
     private Object health(Class<?> indicator) {
       Map<String, Object> details = new TreeMap<>();
       boolean isUp = true;
       for (HealthCheck check : beans().getBeanProvider(HealthCheck.class)) {
         isUp &= check.isUp();
-        Map<String, ?> own = check.healthDetails();
-        if (!own.isEmpty()) {
-          details.put(check.name(), own);
+        Map<String, ?> checkDetails = check.healthDetails();
+        if (!checkDetails.isEmpty()) {
+          details.put(check.name(), checkDetails);
         }
       }
       try {

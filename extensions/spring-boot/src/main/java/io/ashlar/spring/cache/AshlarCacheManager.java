@@ -38,9 +38,9 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   private final Map<String, CacheAdapter> caches = new ConcurrentHashMap<>();
 
   /** Held while a cache is created, which may connect to Redis. */
-  private final ReentrantLock creating = new ReentrantLock();
+  private final ReentrantLock creationLock = new ReentrantLock();
 
-  /** Guarded by {@link #creating}. */
+  /** Guarded by {@link #creationLock}. */
   private final List<Consumer<CacheAdapter>> listeners = new ArrayList<>();
 
   /** Created with the first shared cache. */
@@ -82,7 +82,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   }
 
   private CacheAdapter add(String name) {
-    creating.lock();
+    creationLock.lock();
     try {
       CacheAdapter cache = caches.get(name);
       if (cache == null) {
@@ -95,11 +95,14 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
       }
       return cache;
     } finally {
-      creating.unlock();
+      creationLock.unlock();
     }
   }
 
-  /** Any name is a valid cache, so only its similarity to a configured one reveals a typo. */
+  /**
+   * Warns if the name is not configured but resembles a configured name. Every name is valid, so
+   * this resemblance is the only sign of a typo.
+   */
   private void warnIfMisspelt(String name) {
     Set<String> configured = properties.caches().keySet();
     if (configured.stream()
@@ -133,9 +136,9 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
         && one.charAt(one.length() - 1 - suffix) == other.charAt(other.length() - 1 - suffix)) {
       suffix++;
     }
-    int equal = prefix + suffix;
-    int different = Math.max(one.length(), other.length()) - equal;
-    return different <= 2 && different < equal;
+    int commonLength = prefix + suffix;
+    int differingLength = Math.max(one.length(), other.length()) - commonLength;
+    return differingLength <= 2 && differingLength < commonLength;
   }
 
   private CacheAdapter create(String name) {
@@ -156,18 +159,22 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
               true,
               "the name must not contain :: or end with a colon, because :: separates it from the key");
     }
-    CacheProperties.Settings own = options.own();
-    if (own != null && own.expireAfterAccess() != null) {
+    CacheProperties.Settings cacheSettings = options.own();
+    if (cacheSettings != null && cacheSettings.expireAfterAccess() != null) {
       throw options
           .section()
           .invalid(
-              "expire-after-access", own.expireAfterAccess(), "not possible for a shared cache");
+              "expire-after-access",
+              cacheSettings.expireAfterAccess(),
+              "not possible for a shared cache");
     }
-    if (own != null && own.refreshAfterWrite() != null) {
+    if (cacheSettings != null && cacheSettings.refreshAfterWrite() != null) {
       throw options
           .section()
           .invalid(
-              "refresh-after-write", own.refreshAfterWrite(), "not possible for a shared cache");
+              "refresh-after-write",
+              cacheSettings.refreshAfterWrite(),
+              "not possible for a shared cache");
     }
     SharedCaches shared =
         Objects.requireNonNullElseGet(
@@ -176,14 +183,14 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     return shared.create(options, serializer);
   }
 
-  /** Passes all present and future caches to a listener. */
+  /** Passes all current and future caches to a listener. */
   void follow(Consumer<CacheAdapter> listener) {
-    creating.lock();
+    creationLock.lock();
     try {
       listeners.add(listener);
       caches.values().forEach(listener);
     } finally {
-      creating.unlock();
+      creationLock.unlock();
     }
   }
 
@@ -202,8 +209,9 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     Map<String, String> details = new TreeMap<>();
     caches.forEach((name, cache) -> {
       if (cache instanceof SharedCacheAdapter shared) {
-        Duration lost = shared.getNativeCache().staleness();
-        details.put(name, lost.isZero() ? "connected to Redis" : "without Redis for " + lost);
+        Duration staleness = shared.getNativeCache().staleness();
+        details.put(
+            name, staleness.isZero() ? "connected to Redis" : "without Redis for " + staleness);
       } else {
         details.put(name, "local");
       }

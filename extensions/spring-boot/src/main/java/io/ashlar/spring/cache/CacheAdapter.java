@@ -23,15 +23,15 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
     return getNativeCache().name();
   }
 
-  /** Returns what is stored for a value, or null if nothing is. */
+  /** Returns the form in which a value is stored, or null if the value must not be cached. */
   final @Nullable Object stored(@Nullable Object value) {
     return value == null && !isAllowNullValues() ? null : toStoreValue(value);
   }
 
-  /** Replaces what is stored for a key, or removes it if the argument is null. */
+  /** Sets the stored value of a key, or removes the entry if {@code stored} is null. */
   abstract void store(Object key, @Nullable Object stored);
 
-  /** Returns what is stored for a key, and loads it once for all concurrent callers. */
+  /** Returns the stored value of a key. On a miss, concurrent callers share one load. */
   abstract @Nullable Object load(Object key, Callable<@Nullable Object> loader);
 
   @Override
@@ -49,7 +49,10 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
     }
   }
 
-  /** Spring expects a wrapper around every exception of the loader, but none around the cache's. */
+  /**
+   * Runs the loader and wraps its unchecked exceptions. Spring expects every exception of the
+   * loader to be wrapped, whereas the cache's own exceptions must pass through unchanged.
+   */
   private @Nullable Object storedResult(Object key, Callable<?> loader) throws Exception {
     try {
       return stored(loader.call());

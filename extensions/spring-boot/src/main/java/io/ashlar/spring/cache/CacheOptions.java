@@ -10,14 +10,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of one cache: its own ones, or else the defaults. */
+/** The settings of one cache: each has the cache's own value, or else the default value. */
 record CacheOptions(String name, CacheProperties properties) {
   static final Section ROOT = new Section("ashlar.cache");
-  private static final long DEFAULT_SIZE = 10_000;
+  private static final long DEFAULT_MAXIMUM_SIZE = 10_000;
 
   /**
-   * Returns the cache's own settings. Boot's binding drops characters from names and lowercases
-   * those of the environment, so {@code app:users} must find the settings of {@code appusers}.
+   * Returns the cache's own settings. Spring Boot's binding drops punctuation from names, and
+   * lowercases names that come from environment variables, so the cache {@code app:users} must find
+   * the settings of {@code appusers}.
    */
   @Nullable Settings own() {
     Settings exact = properties.caches().get(name);
@@ -30,6 +31,7 @@ record CacheOptions(String name, CacheProperties properties) {
             .orElse(null);
   }
 
+  /** Returns the name in lowercase, with only its letters and digits. */
   static String relaxed(String name) {
     return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
   }
@@ -52,17 +54,22 @@ record CacheOptions(String name, CacheProperties properties) {
         : Objects.requireNonNullElse(setting.apply(properties.defaults()), otherwise);
   }
 
+  /** Returns whether this cache or the defaults have a value for a setting. */
+  boolean isSet(Function<Settings, @Nullable Object> setting) {
+    return get(settings -> setting.apply(settings) == null ? null : true, false);
+  }
+
   Section section() {
     return ROOT.child("caches").child(name);
   }
 
-  /** Returns a builder of the level in this process, with its name and its bound. */
+  /** Returns a builder for the in-process cache, with the name and the maximum size set. */
   CacheBuilder<Object, Object> builder() {
     CacheBuilder<Object, Object> builder = io.ashlar.cache.Cache.builder().name(name);
-    if (get(settings -> settings.maximumSize() == null ? null : true, false)) {
+    if (isSet(Settings::maximumSize)) {
       apply("maximum-size", Settings::maximumSize, builder::maximumSize);
     } else {
-      builder.maximumSize(DEFAULT_SIZE);
+      builder.maximumSize(DEFAULT_MAXIMUM_SIZE);
     }
     return builder;
   }

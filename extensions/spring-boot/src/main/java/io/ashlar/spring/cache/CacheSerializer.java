@@ -18,7 +18,7 @@ public interface CacheSerializer {
 
   /**
    * {@return the deserialized value} If this method throws, for example because another release has
-   * written them, the value counts as absent.
+   * written the bytes, the value counts as absent.
    *
    * @param cache the name of the cache
    * @param bytes a result of {@link #serialize}

@@ -22,10 +22,11 @@ final class LocalCacheAdapter extends CacheAdapter {
     CacheBuilder<Object, Object> builder = options.builder();
     options.apply("expire-after-write", Settings::expireAfterWrite, builder::expireAfterWrite);
     options.apply("expire-after-access", Settings::expireAfterAccess, builder::expireAfterAccess);
-    // The method may depend on the locale, the tenant or the user of its thread.
+    // Refresh in the caller's thread, because the cached method may depend on thread-local state
+    // such as the locale, the tenant or the user.
     builder.executor(Runnable::run);
     options.apply("refresh-after-write", Settings::refreshAfterWrite, builder::refreshAfterWrite);
-    if (options.get(settings -> settings.expireAfterWrite() == null ? null : true, false)) {
+    if (options.isSet(Settings::expireAfterWrite)) {
       options.apply("jitter", Settings::jitter, builder::jitter);
     }
     cache = options.section().build(builder::build);

@@ -34,7 +34,7 @@ record RedisSettings(
     @DefaultValue Nodes masterreplica,
     @Nullable Sentinel sentinel) {
   private static final String PREFIX = "spring.data.redis";
-  private static final Section OWN = CacheOptions.ROOT.child("redis");
+  private static final Section ASHLAR_SECTION = CacheOptions.ROOT.child("redis");
 
   record Ssl(@Nullable Boolean enabled, @Nullable String bundle) {
     boolean isEnabled() {
@@ -51,24 +51,30 @@ record RedisSettings(
       @Nullable String password) {}
 
   /**
-   * Opens the connections that all shared caches use. The starter's own addresses take precedence.
+   * Opens the connections that all shared caches use. {@code ashlar.cache.redis.uris} takes
+   * precedence over {@code spring.data.redis}.
    */
   static RedisStore connect(
-      CacheProperties.Redis own, Environment environment, SslBundles bundles) {
+      CacheProperties.Redis ashlarProperties, Environment environment, SslBundles bundles) {
     RedisStoreBuilder builder;
-    if (own.uris().isEmpty()) {
+    if (ashlarProperties.uris().isEmpty()) {
       RedisSettings boot =
           Binder.get(environment)
               .bind(PREFIX, RedisSettings.class)
               .orElseThrow(() ->
-                  OWN.invalid("uris", null, "a shared cache needs this property or " + PREFIX));
+                  ASHLAR_SECTION.invalid(
+                      "uris", null, "a shared cache needs this property or " + PREFIX));
       builder = new Section(PREFIX).build(() -> boot.builder(bundles));
     } else {
       builder =
-          OWN.child("uris").build(() -> RedisStore.builder(own.uris().toArray(String[]::new)));
+          ASHLAR_SECTION
+              .child("uris")
+              .build(() -> RedisStore.builder(ashlarProperties.uris().toArray(String[]::new)));
     }
-    OWN.set("timeout", own.timeout(), builder::timeout);
-    return (own.cluster() ? builder.cluster() : builder).prefix(own.keyPrefix()).connect();
+    ASHLAR_SECTION.set("timeout", ashlarProperties.timeout(), builder::timeout);
+    return (ashlarProperties.cluster() ? builder.cluster() : builder)
+        .prefix(ashlarProperties.keyPrefix())
+        .connect();
   }
 
   RedisStoreBuilder builder(SslBundles bundles) {
@@ -83,7 +89,8 @@ record RedisSettings(
   }
 
   /**
-   * As in Spring Boot, sentinels precede a cluster, and the URL overrides the separate properties.
+   * Returns the addresses to connect to. As in Spring Boot, sentinels take precedence over a
+   * cluster, and the URL overrides the host, port and login properties.
    */
   List<RedisURI> uris() {
     if (!masterreplica.nodes.isEmpty()) {
@@ -113,7 +120,10 @@ record RedisSettings(
             .toList();
   }
 
-  /** The parser's exception quotes the address with its password, so it must not be the cause. */
+  /**
+   * Parses a URL. The parser's exception is deliberately not attached as the cause, because its
+   * message contains the password.
+   */
   private static RedisURI parseUri(String uri) {
     try {
       return RedisURI.create(uri);

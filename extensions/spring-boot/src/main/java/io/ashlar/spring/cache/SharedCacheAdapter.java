@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.cache.support.NullValue;
 
 /**
- * A cache in Redis with copies in this process. While Redis fails, reads are misses and the method
- * runs. A failed eviction throws, because the old value would come back.
+ * A cache in Redis with a near cache in this process. While Redis is unavailable, reads count as
+ * misses, so the cached method runs. A failed eviction throws, because the old value could be read
+ * again later.
  */
 @SuppressWarnings("NullAway") // loaders may return null
 final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
@@ -51,7 +52,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     }
   }
 
-  /** A cached null has no bytes. */
+  /** Encodes keys as UTF-8, and a cached null as an empty array. */
   private record Codec(String name, CacheSerializer serializer)
       implements CacheCodec<String, Object> {
     @Override
@@ -86,7 +87,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
       String text = Keys.text(key);
       return stale.contains(text) ? null : cache.get(text);
     } catch (RemoteStoreException e) {
-      complain(e);
+      logFailure(e);
       return null;
     }
   }
@@ -113,7 +114,10 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
             .formatted(getName()));
   }
 
-  /** The inherited method would let several concurrent callers succeed. */
+  /**
+   * Always throws, because the inherited method is not atomic: several concurrent callers could
+   * succeed.
+   */
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     throw new UnsupportedOperationException(
@@ -121,7 +125,10 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
             .formatted(getName()));
   }
 
-  /** Makes a change that a guard's time limit must not stop, because it may follow a commit. */
+  /**
+   * Applies a change, and retries it if an interrupt makes it fail. The change may follow a
+   * database commit, so the interrupt from a guard's time limit must not stop it.
+   */
   private static void uninterruptibly(Runnable change, Runnable onFailure) {
     boolean wasInterrupted = Thread.interrupted();
     try {
@@ -152,12 +159,12 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
           stored == null ? () -> cache.invalidate(text) : () -> cache.put(text, stored),
           () -> stale.add(text));
     } catch (RemoteStoreException e) {
-      complain(e);
+      logFailure(e);
     }
   }
 
   /** Logs the 1st, 2nd, 4th, 8th... failure, so that an outage does not flood the log. */
-  private void complain(RemoteStoreException failure) {
+  private void logFailure(RemoteStoreException failure) {
     long count = failures.incrementAndGet();
     if (Long.bitCount(count) == 1) {
       LOG.warn("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());

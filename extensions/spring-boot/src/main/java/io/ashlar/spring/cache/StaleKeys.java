@@ -11,17 +11,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The keys whose put or eviction has failed, so that Redis may still have their previous values.
- * This process bypasses them, and keeps trying to remove them for the other instances. Throwing
- * instead would fail every {@code @Cacheable} call during an outage, because Spring uses the same
- * put for it. Thread-safe.
+ * This process bypasses them, and keeps trying to remove them from Redis, where other instances
+ * would read them. Throwing instead would fail every {@code @Cacheable} call during an outage,
+ * because Spring also calls {@code put} after each miss. Thread-safe.
  */
 final class StaleKeys implements AutoCloseable {
   /** Beyond this number, the whole cache counts as stale. */
   private static final int MAX_KEYS = 10_000;
 
+  /** The key in {@link #tokens} that marks the whole cache as stale. */
   private static final Object ALL = new Object();
 
-  private static final Executor LATER =
+  /** Runs each task after one second, on a new daemon thread. */
+  private static final Executor RETRY_EXECUTOR =
       CompletableFuture.delayedExecutor(
           1,
           TimeUnit.SECONDS,
@@ -34,7 +36,8 @@ final class StaleKeys implements AutoCloseable {
   private final TieredCache<String, Object> cache;
 
   /**
-   * Each failure has a token of its own, so that a removal that began earlier does not clear it.
+   * Maps each stale key to a token that is unique to its latest failure. A removal that began
+   * before that failure holds an older token, and therefore leaves the key marked as stale.
    */
   private final Map<Object, Object> tokens = new ConcurrentHashMap<>();
 
@@ -61,15 +64,15 @@ final class StaleKeys implements AutoCloseable {
 
   private void schedule() {
     if (!isClosed && !tokens.isEmpty() && isScheduled.compareAndSet(false, true)) {
-      LATER.execute(this::repair);
+      RETRY_EXECUTOR.execute(this::repair);
     }
   }
 
   private void repair() {
     try {
       tokens.forEach((key, token) -> {
-        if (key instanceof String one) {
-          cache.invalidate(one);
+        if (key instanceof String singleKey) {
+          cache.invalidate(singleKey);
         } else {
           cache.invalidateAll();
         }

@@ -44,6 +44,7 @@ class AshlarSpringCloudAutoConfiguration {
     }
     requireSupportedBoot(SpringBootVersion.getVersion());
     requireNoNacosBalancer(Binder.get(environment));
+    // The builders are discarded. Creating them validates the general and per-service properties.
     properties.builderOf("any unlisted service");
     properties.services().keySet().forEach(properties::builderOf);
     if (!Part.HTTP.isDisabled(environment)) {
@@ -78,7 +79,10 @@ class AshlarSpringCloudAutoConfiguration {
     }
   }
 
-  /** Otherwise the kind of client would silently decide which servers and which guard apply. */
+  /**
+   * Rejects a service that is balanced both here and by {@code ashlar.http}. Otherwise the type of
+   * HTTP client would silently decide which servers and which guard apply.
+   */
   private static void requireOneBalancerForEachService(
       SpringCloudProperties properties, Binder binder) {
     Section http = new Section("ashlar.http");

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The servers in one of Spring Cloud's lists. Spring expresses a weight by repetition, and creates
- * a new list of up to thousands of entries for each choice. An index serves all lists with the same
- * addresses in the same order. Immutable.
+ * The servers in one of Spring Cloud's lists. Spring expresses a server's weight by repeating the
+ * server in the list, and creates a new list of up to thousands of entries for each choice. An
+ * index can be reused for all lists with the same addresses in the same order. Immutable.
  */
 final class InstanceIndex {
   static final InstanceIndex EMPTY = new InstanceIndex(List.of());
@@ -38,7 +38,8 @@ final class InstanceIndex {
   }
 
   /**
-   * Returns the endpoint id of an instance. Its own instance ID is optional, so it cannot serve.
+   * Returns the endpoint id of an instance. Spring's instance ID cannot be used, because it is
+   * optional.
    */
   static String idOf(ServiceInstance instance) {
     return instance.getHost() + ":" + instance.getPort();

@@ -35,12 +35,12 @@ import reactor.core.Disposable;
 final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
   /**
    * The request attribute with a {@link Disposable.Swap}, which is disposed when a reactive call
-   * ends in any way. If the call is cancelled while it starts, the swap disposes of a late arrival
-   * immediately.
+   * ends in any way. If the call is cancelled while it starts, the swap is already disposed, and
+   * immediately runs the cleanup action that is added to it later.
    */
   static final String CANCELLATION = LeaseLifecycle.class.getName() + ".cancellation";
 
-  /** With these, a healthy server responds to an aborted or stalled upload. */
+  /** The status codes with which a healthy server responds to an aborted or stalled upload. */
   private static final Set<Integer> INCOMPLETE_UPLOAD_STATUSES = Set.of(400, 408);
 
   private static final int MAX_CAUSES = 32;
@@ -53,7 +53,10 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
   private final LoadBalancer balancer;
   private final Set<Integer> failureStatuses;
 
-  /** By identity, because two requests with the same content are equal. */
+  /**
+   * The in-flight calls. Requests are compared by identity, because two requests with the same
+   * content are equal.
+   */
   private final Map<Request<?>, RunningCall> running =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -83,7 +86,9 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
       lease.markRetry();
     }
     Upload upload =
-        Requests.attribute(request, Upload.ATTRIBUTE) instanceof Upload own ? own : new Upload();
+        Requests.attribute(request, Upload.ATTRIBUTE) instanceof Upload reported
+            ? reported
+            : new Upload();
     RunningCall call = new RunningCall(lease, System.nanoTime(), upload);
     running.put(request, call);
     if (Requests.attribute(request, CANCELLATION) instanceof Disposable.Swap cancellation) {
@@ -114,15 +119,16 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
 
   private static @Nullable HttpStatusCode statusOf(CompletionContext<?, ?, ?> completion) {
     Object response = completion.getClientResponse();
-    if (HAS_SPRING_MVC && response instanceof ServerResponse ofGatewayMvc) {
-      return ofGatewayMvc.statusCode();
+    if (HAS_SPRING_MVC && response instanceof ServerResponse mvcResponse) {
+      return mvcResponse.statusCode();
     }
-    return response instanceof ResponseData ofOtherClients ? ofOtherClients.getHttpStatus() : null;
+    return response instanceof ResponseData responseData ? responseData.getHttpStatus() : null;
   }
 
   /**
-   * Any client can provoke a 500 on each server, so its breaker does not count other server errors.
-   * A 4xx shows that the server works.
+   * Classifies an error status. Only the configured failure statuses count against a server. Other
+   * 5xx responses are ignored, because any client could provoke a 500 on every server. A 4xx shows
+   * that the server works.
    */
   private Outcome outcomeOf(HttpStatusCode status) {
     if (failureStatuses.contains(status.value())) {
@@ -132,8 +138,9 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
   }
 
   /**
-   * Only timeouts and I/O errors count against a server. Other exceptions come from the request or
-   * from a filter. The timeouts of Netty, Gateway and the JDK have nothing but the name in common.
+   * Classifies an exception. Only timeouts and I/O errors count against a server. Other exceptions
+   * come from the request or from a filter. Timeouts are recognized by class name, because the
+   * exceptions of Netty, Gateway and the JDK have no common supertype.
    */
   private static Outcome outcomeOf(Throwable failure) {
     List<Throwable> causes =
@@ -147,21 +154,22 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
   }
 
   private record RunningCall(Lease lease, long startNanos, Upload upload) {
-    /** Closes the lease, without holding the client's upload against the server. */
+    /** Closes the lease, without counting a slow or aborted upload as the server's fault. */
     void end(Outcome outcome) {
       if (upload.isUnfinished()) {
         lease.close(Outcome.NONE, 0);
         return;
       }
       long serverNanos = serverNanos();
-      boolean isClientsTimeout =
+      boolean isCausedBySlowUpload =
           outcome == Outcome.TIMEOUT && upload.nanosAfter(startNanos) > serverNanos;
-      lease.close(isClientsTimeout ? Outcome.NONE : outcome, serverNanos);
+      lease.close(isCausedBySlowUpload ? Outcome.NONE : outcome, serverNanos);
     }
 
     /**
-     * A broken server may reply before it has read the upload. That is an error reply too, but it
-     * ejects no server.
+     * Closes the lease after an error status. A broken server may reply before it has read the
+     * whole upload. That is recorded as an error reply too, but does not count toward ejecting the
+     * server.
      */
     void endWithErrorReply(Outcome outcome, HttpStatusCode status) {
       if (!upload.isUnfinished()) {
@@ -173,6 +181,7 @@ final class LeaseLifecycle implements LoadBalancerLifecycle<Object, Object, Serv
       }
     }
 
+    /** Returns the call's duration so far, minus the time spent waiting for the upload. */
     private long serverNanos() {
       return Math.max(0, System.nanoTime() - startNanos - upload.nanosAfter(startNanos));
     }

@@ -9,13 +9,13 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 
-/** Reads what Spring Cloud's clients and our filters say about a request. */
+/** Reads the request data and attributes that Spring Cloud's clients and our filters supply. */
 final class Requests {
   private Requests() {}
 
   /**
-   * Returns whether a call will follow the choice, and will have a lease. An application that only
-   * asks for an instance describes no call.
+   * Returns whether a call will follow the choice, and will have a lease. That is not the case if
+   * the application only asks for an instance, without passing a request.
    */
   static boolean willBeCounted(@Nullable Request<?> request) {
     return request != null
@@ -25,24 +25,27 @@ final class Requests {
   }
 
   /**
-   * These have no lease, because Gateway reports success once the client is upgraded, even if the
-   * server is dead.
+   * Returns whether the request is a WebSocket handshake. Such calls get no lease, because Gateway
+   * reports success once the client is upgraded, even if the server is dead.
    */
   static boolean isWebSocket(Request<?> request) {
-    RequestData sent = dataOf(request);
-    return sent != null
-        && sent.getHeaders() != null
-        && "websocket".equalsIgnoreCase(sent.getHeaders().getUpgrade());
+    RequestData requestData = dataOf(request);
+    return requestData != null
+        && requestData.getHeaders() != null
+        && "websocket".equalsIgnoreCase(requestData.getHeaders().getUpgrade());
   }
 
   static @Nullable Object attribute(Request<?> request, String name) {
-    RequestData sent = dataOf(request);
-    return sent == null || sent.getAttributes() == null ? null : sent.getAttributes().get(name);
+    RequestData requestData = dataOf(request);
+    return requestData == null || requestData.getAttributes() == null
+        ? null
+        : requestData.getAttributes().get(name);
   }
 
   /**
-   * Returns the ids of the servers that earlier attempts have used. A blocking client knows only
-   * the last one, which Spring fails to exclude if its weight repeats it in the list.
+   * Returns the ids of the servers that earlier attempts have used. A blocking client reports only
+   * the previous server. Spring should exclude that server itself, but fails to if the server
+   * appears in the list several times because of its weight.
    */
   static Set<String> triedIds(Request<?> request, String service) {
     if (attribute(request, TriedServers.ATTRIBUTE) instanceof TriedServers tried) {

@@ -30,13 +30,14 @@ import reactor.core.publisher.Mono;
 /**
  * Chooses the instances of one service for Spring Cloud.
  *
- * <p>Spring Cloud has two lists. That of the whole service supplies the balancer's members. That of
- * a request may be narrowed by a hint, a sticky session or a retry, and only restricts the choice,
- * so that the other members keep their latencies and their health. Spring Cloud does not announce
- * changes, so each choice reads both lists, normally from its cache.
+ * <p>Spring Cloud supplies two instance lists. The list for the whole service defines the
+ * balancer's members. The list for one request may be narrowed by a hint, a sticky session or a
+ * retry. It only restricts the choice, so the other members keep their latency and health
+ * statistics. Spring Cloud does not announce changes, so each choice reads both lists, normally
+ * from its cache.
  *
- * <p>A choice counts no call, because applications also choose without sending anything. {@link
- * LeaseLifecycle} counts the calls. Thread-safe.
+ * <p>Choosing an instance does not count as a call, because applications may also choose one
+ * without sending anything. {@link LeaseLifecycle} counts the calls. Thread-safe.
  */
 final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceBalancer.class);
@@ -50,11 +51,14 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   /** The latest list of the whole service. Written under the lock of the feed. */
   private volatile InstanceIndex members = InstanceIndex.EMPTY;
 
-  /** The latest list of a request that differed from it. */
+  /** The latest per-request list that differed from {@link #members}. */
   private volatile InstanceIndex narrowed = InstanceIndex.EMPTY;
 
-  /** The rotation of the choices that are never counted. Gateways begin at different servers. */
-  private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextInt());
+  /**
+   * The round-robin position for choices that get no lease. It starts at a random value, so that
+   * several gateways do not all begin with the same server.
+   */
+  private final AtomicLong roundRobinCursor = new AtomicLong(ThreadLocalRandom.current().nextInt());
 
   ServiceBalancer(
       LoadBalancerBuilder builder, ObjectProvider<ServiceInstanceListSupplier> suppliers) {
@@ -115,7 +119,7 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   private int pick(InstanceIndex candidates, Request<?> request) {
     return Requests.willBeCounted(request)
         ? pickByPolicy(candidates, Requests.triedIds(request, balancer.name()))
-        : pickInTurn(candidates);
+        : pickRoundRobin(candidates);
   }
 
   private int pickByPolicy(InstanceIndex candidates, Set<String> tried) {
@@ -129,26 +133,30 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
   }
 
   /**
-   * The policy would never see the load of these choices, and would send them all to one server.
+   * Picks a healthy candidate in round-robin order, for a choice that gets no lease. The policy
+   * would never see the load that these choices cause, and would send them all to one server.
    */
-  private int pickInTurn(InstanceIndex candidates) {
+  private int pickRoundRobin(InstanceIndex candidates) {
     Set<String> unhealthy =
         balancer.snapshot().members().stream()
             .filter(member -> member.health() != HealthState.HEALTHY)
             .map(member -> member.endpoint().id())
             .collect(Collectors.toSet());
-    long first = turn.getAndIncrement();
+    long first = roundRobinCursor.getAndIncrement();
     for (int skipped = 0; skipped < candidates.size(); skipped++) {
       int position = Math.floorMod(first + skipped, candidates.size());
       if (!unhealthy.contains(candidates.idAt(position))) {
-        turn.addAndGet(skipped);
+        roundRobinCursor.addAndGet(skipped);
         return position;
       }
     }
     return pickAny(candidates);
   }
 
-  /** The list is binding: a sticky session needs its server even if that server is unhealthy. */
+  /**
+   * Picks a random candidate, regardless of its health. The choice must come from the request's
+   * list: a sticky session needs its server even if that server is unhealthy.
+   */
   private static int pickAny(InstanceIndex candidates) {
     return ThreadLocalRandom.current().nextInt(candidates.size());
   }

@@ -49,9 +49,9 @@ record SpringCloudProperties(
 
   SpringCloudProperties {
     // Eureka reports IDs in capitals, and Gateway's discovery locator builds its routes from them.
-    Map<String, Service> inAnyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    inAnyCase.putAll(services);
-    services = inAnyCase;
+    Map<String, Service> caseInsensitive = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    caseInsensitive.putAll(services);
+    services = caseInsensitive;
   }
 
   boolean balances(String serviceId) {

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class TriedServers {
   static final String ATTRIBUTE = TriedServers.class.getName();
 
-  /** By service, because a gateway can forward a request to a fallback. */
+  /** The endpoint ids by service, because a gateway can forward a request to a fallback. */
   private final Map<String, Set<String>> ids = new ConcurrentHashMap<>();
 
   /** Returns the live set of a service's endpoint ids. */

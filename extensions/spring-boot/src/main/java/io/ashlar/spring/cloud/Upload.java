@@ -20,7 +20,7 @@ final class Upload {
     FINISHED
   }
 
-  /** Written after the times, which it publishes. */
+  /** Written after the timestamps, so that this volatile write makes them visible to readers. */
   private volatile State state = State.UNREAD;
 
   private long startNanos;

@@ -30,14 +30,14 @@ final class WebClientPostProcessor implements BeanPostProcessor {
     ExchangeFilterFunction watched = reportingCancellations(balancing);
     MethodInterceptor redirection =
         call -> {
-          Method ofFilter =
+          Method filterMethod =
               ReflectionUtils.findMethod(
                   ExchangeFilterFunction.class,
                   call.getMethod().getName(),
                   call.getMethod().getParameterTypes());
-          return ofFilter == null
+          return filterMethod == null
               ? call.proceed()
-              : AopUtils.invokeJoinpointUsingReflection(watched, ofFilter, call.getArguments());
+              : AopUtils.invokeJoinpointUsingReflection(watched, filterMethod, call.getArguments());
         };
     ProxyFactory proxy = new ProxyFactory(bean);
     proxy.setProxyTargetClass(!Modifier.isFinal(bean.getClass().getModifiers()));

@@ -20,10 +20,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Stops the start if a property below {@code ashlar} belongs to no active part: its name is
- * misspelt, or its module is missing. Each part checks the names below its own prefix. It also
- * stops the start if nothing serves an annotation. This is the only configuration without a
- * condition.
+ * Fails the application's startup if a property below {@code ashlar} belongs to no active part: its
+ * name is misspelt, or its module is missing. Each part checks the names below its own prefix.
+ * Startup also fails if a bean has one of our annotations but the part that implements it is
+ * inactive. This is the only configuration without a condition.
  */
 @AutoConfiguration
 class AshlarPropertiesAutoConfiguration {
@@ -34,7 +34,10 @@ class AshlarPropertiesAutoConfiguration {
     return new StartupCheck(beans, environment);
   }
 
-  /** Also checks each new bean, because a proxy or a lazy factory method hides its class. */
+  /**
+   * Runs the checks at startup. It also checks each bean when it is created, because a proxy or a
+   * lazy factory method hides the bean's actual class until then.
+   */
   static final class StartupCheck implements SmartInitializingSingleton, BeanPostProcessor {
     private final ListableBeanFactory beans;
     private final Environment environment;
@@ -74,7 +77,7 @@ class AshlarPropertiesAutoConfiguration {
   }
 
   private static void check(Environment environment, List<ConfigurationPropertyName> prefixes) {
-    // As in Spring Boot's own check, variables of the environment and of the JVM are exempt.
+    // As in Spring Boot's own check, environment variables and system properties are exempt.
     UnboundElementsSourceFilter isChecked = new UnboundElementsSourceFilter();
     List<ConfigurationPropertyName> accepted = new ArrayList<>(prefixes);
     accepted.add(ConfigurationPropertyName.of(Part.DISABLED));

@@ -33,13 +33,14 @@ public final class Endpoints implements AutoCloseable {
     scheduler = Executors.newSingleThreadScheduledExecutor(threads);
   }
 
-  /** {@return whether there is a registry} */
+  /** {@return whether a service registry is available} */
   public boolean hasRegistry() {
     return discovery != null;
   }
 
   /**
-   * {@return the source that one of two properties describes, or else that of the registry}
+   * {@return the endpoint source for the addresses or the DNS name, or the registry's source if
+   * neither is set}
    *
    * @param service the name in the registry
    * @param section where the properties are

@@ -28,7 +28,7 @@ public record HealthSettings(
   public static final HealthSettings NONE = new HealthSettings(null, null, null, null);
 
   /**
-   * {@return these settings, completed by others}
+   * {@return these settings, with unset properties taken from the defaults}
    *
    * @param defaults supplies the properties that are not set here
    */
@@ -47,8 +47,8 @@ public record HealthSettings(
    * @param section where the properties are
    */
   public void applyTo(LoadBalancerBuilder builder, Section section) {
-    // A balancer creates its first breaker with its first endpoint, which may be long after the
-    // start. A wrong value must be rejected now.
+    // A balancer creates its first breaker with its first endpoint, which may be long after
+    // startup. We build a throwaway breaker here, so that an invalid value is rejected now.
     section.build(configure(CircuitBreaker.builder(), section)::build);
     builder.breaker(breaker -> configure(breaker, section));
     section.set(

@@ -41,7 +41,7 @@ public final class Keys {
    * with a tilde and their type, so that 1 differs from "1".
    *
    * @param key the key, or null
-   * @throws IllegalArgumentException if the string would differ for each object
+   * @throws IllegalArgumentException if the key's class does not override {@code toString}
    */
   public static String text(@Nullable Object key) {
     String text = describe(key);
@@ -50,7 +50,10 @@ public final class Keys {
         : text;
   }
 
-  /** UTF-8 cannot represent such a character, so Redis would get a question mark instead. */
+  /**
+   * Returns whether the text has an unpaired surrogate. UTF-8 cannot represent one, so Redis would
+   * receive a question mark instead, and different keys could collide.
+   */
   private static boolean hasUnpairedSurrogate(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -90,13 +93,19 @@ public final class Keys {
         + (key instanceof Date date ? instantOf(date) : key);
   }
 
-  /** The string of a date depends on the time zone, and most kinds omit the milliseconds. */
+  /**
+   * Converts a date to an instant. {@code Date.toString} is unsuitable as a key, because it depends
+   * on the time zone, and most date classes omit the milliseconds.
+   */
   @SuppressWarnings("JavaUtilDate") // java.sql.Date and Time do not support toInstant()
   private static Instant instantOf(Date date) {
     return date instanceof Timestamp ? date.toInstant() : Instant.ofEpochMilli(date.getTime());
   }
 
-  /** Collections are equal regardless of their implementation. */
+  /**
+   * Returns the type that identifies a key. For a collection this is its interface, because
+   * collections can be equal even if their classes differ.
+   */
   private static Class<?> typeOf(Object key) {
     for (Class<?> type : COLLECTION_TYPES) {
       if (type.isInstance(key)) {
@@ -106,11 +115,11 @@ public final class Keys {
     return key.getClass();
   }
 
-  /** Returns null for a key that is not composite. */
+  /** Returns the components of a composite key, or null for any other key. */
   private static @Nullable Collection<?> partsOf(Object key) {
     if (key instanceof SimpleKey) {
-      // It has no getter, and its toString() is the same for ("a, b", "c") and ("a", "b, c").
-      // The field is part of its serialized form.
+      // SimpleKey has no getter, and its toString() is the same for ("a, b", "c") and ("a", "b,
+      // c"). Reading the private field is safe, because it is part of the serialized form.
       return partsOf(
           Objects.requireNonNull(new DirectFieldAccessor(key).getPropertyValue("params")));
     } else if (key instanceof Record) {

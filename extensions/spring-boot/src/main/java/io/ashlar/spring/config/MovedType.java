@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.springframework.util.ClassUtils;
 
 /**
- * A type that Spring Boot 4 has moved to another package. One jar serves both versions, so it
- * implements such interfaces by proxies.
+ * A type that Spring Boot 4 has moved to another package. The same starter jar supports Spring Boot
+ * 3 and 4, so it implements such interfaces with dynamic proxies.
  *
  * @param type the type in the version that is present
  */

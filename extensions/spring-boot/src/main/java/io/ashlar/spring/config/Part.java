@@ -70,12 +70,15 @@ public enum Part {
         || findAnnotatedBean(beans).isPresent();
   }
 
-  /** Returns whether this part has an annotation that would have no effect. */
+  /**
+   * Returns whether this part's annotation would have no effect, because the bean that implements
+   * it is missing although the part has not been disabled.
+   */
   boolean isUnserved(Environment environment, ListableBeanFactory beans) {
     return servingBean != null && !beans.containsBean(servingBean) && !isDisabled(environment);
   }
 
-  /** Stops the start if a bean's declared type has this part's annotation. */
+  /** Fails if a bean's declared type has this part's annotation. */
   void requireUnused(ListableBeanFactory beans) {
     findAnnotatedBean(beans).ifPresent(this::reject);
   }

@@ -43,14 +43,17 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 @EnableConfigurationProperties(GuardProperties.ByName.class)
 @ConditionalOnPart
 class AshlarGuardAutoConfiguration {
-  /** Eager, so that a wrong value stops the start of a lazy application, too. */
+  /** Eager, so that an invalid value fails the startup even with lazy initialization. */
   @Bean
   @Lazy(false)
   Guards ashlarGuards(GuardProperties.ByName properties, Environment environment) {
     return new Guards(properties, Part.GUARDS.isDisabled(environment));
   }
 
-  /** With spring-web, the rule for client errors recognizes these timeouts. */
+  /**
+   * Classifies driver timeouts if spring-web is absent. If it is present, the rule that {@link
+   * StatusCodes} registers does this instead.
+   */
   @Bean
   @Lazy(false)
   @ConditionalOnMissingClass("org.springframework.web.client.RestClientResponseException")
@@ -77,7 +80,10 @@ class AshlarGuardAutoConfiguration {
     }
   }
 
-  /** A 4xx is a response of a service that works, whether the method received or threw it. */
+  /**
+   * Classifies a 4xx as an application error rather than a service failure, whether the method
+   * received that status from another service or threw it itself.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(RestClientResponseException.class)
   static class StatusCodes {

@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which exceptions of a guard are retried, count against its circuit, and reach its
- * fallback. A class that the user has named overrules the built-in lists of client errors and
- * mistakes.
+ * fallback. An exception class that the user has configured overrides the built-in lists of client
+ * errors and caller mistakes.
  */
 final class FailureRules {
-  /** These are named by strings, because their libraries are optional. */
+  /**
+   * The exceptions that indicate a caller's mistake. They are listed by name, because their
+   * libraries are optional.
+   */
   private static final Set<String> CALLER_MISTAKES =
       Set.of(
           "java.lang.IllegalArgumentException",
@@ -34,8 +37,11 @@ final class FailureRules {
           "org.springframework.validation.BindException",
           "org.springframework.validation.method.MethodValidationException");
 
-  /** These say nothing about the service, so guards never ask about them. */
-  private static final List<Class<?>> NEVER_JUDGED =
+  /**
+   * Rejections and cancellations. They say nothing about the service's health, so they are never
+   * retried or recorded, and the user may not list them.
+   */
+  private static final List<Class<?>> NEVER_CLASSIFIED =
       List.of(
           CallRejectedException.class,
           CallAbandonedException.class,
@@ -49,12 +55,13 @@ final class FailureRules {
   private final List<Class<?>> recorded;
 
   FailureRules(GuardProperties properties, Section section) {
-    ignored = checked(properties.ignoreExceptions(), section, "ignore-exceptions");
-    retried = judged(properties.retryOn(), section, "retry-on");
-    recorded = judged(properties.recordOn(), section, "record-on");
+    ignored = requireThrowables(properties.ignoreExceptions(), section, "ignore-exceptions");
+    retried = requireClassifiable(properties.retryOn(), section, "retry-on");
+    recorded = requireClassifiable(properties.recordOn(), section, "record-on");
   }
 
-  private static List<Class<?>> checked(List<Class<?>> types, Section section, String property) {
+  private static List<Class<?>> requireThrowables(
+      List<Class<?>> types, Section section, String property) {
     for (Class<?> type : types) {
       if (!Throwable.class.isAssignableFrom(type)) {
         throw section.invalid(property, type.getName(), "is no exception");
@@ -63,9 +70,10 @@ final class FailureRules {
     return types;
   }
 
-  private static List<Class<?>> judged(List<Class<?>> types, Section section, String property) {
-    for (Class<?> type : checked(types, section, property)) {
-      if (NEVER_JUDGED.stream().anyMatch(never -> never.isAssignableFrom(type))) {
+  private static List<Class<?>> requireClassifiable(
+      List<Class<?>> types, Section section, String property) {
+    for (Class<?> type : requireThrowables(types, section, property)) {
+      if (NEVER_CLASSIFIED.stream().anyMatch(never -> never.isAssignableFrom(type))) {
         throw section.invalid(
             property,
             type.getName(),
@@ -82,22 +90,23 @@ final class FailureRules {
     }
     if (kind.outcome() == Outcome.TIMEOUT && kind.maybeExecuted()) {
       return (kind.retryable() && retried.contains(TimeoutException.class))
-          || namesTimeout(failure);
+          || isListedAsTimeout(failure);
     }
     if (failure instanceof Error || (kind.outcome().isFailure() && !kind.retryable())) {
       return retried.contains(failure.getClass()); // It is not safe to retry, unless named exactly.
     }
     return failure instanceof RetryHint
         || (retried.isEmpty()
-            ? kind.retryable() && !isMistake(failure)
+            ? kind.retryable() && !isCallerMistake(failure)
             : isListed(failure, retried));
   }
 
   /**
-   * An attempt that has timed out may have had its effect, so even a listed superclass such as
-   * Exception does not retry it. Nor does a listed wrapper that also carries other failures.
+   * Returns whether {@code retry-on} lists a timeout class that matches the failure or one of its
+   * causes. An attempt that timed out may have taken effect, so listing a superclass such as {@code
+   * Exception}, or a wrapper that also carries other failures, is not enough to retry it.
    */
-  private boolean namesTimeout(Throwable failure) {
+  private boolean isListedAsTimeout(Throwable failure) {
     return retried.stream()
         .filter(type -> type.getSimpleName().matches(".*Time(out|dOut|Limit).*"))
         .anyMatch(type ->
@@ -106,7 +115,10 @@ final class FailureRules {
                 .anyMatch(type::isInstance));
   }
 
-  /** The timeouts of drivers have no common supertype, and must not be retried by default. */
+  /**
+   * Returns {@code TIMED_OUT} for a driver's timeout, which must not be retried by default, and
+   * null otherwise. These exceptions have no common supertype, so they are recognized by name.
+   */
   static @Nullable FailureKind timeoutOfADriver(Throwable failure) {
     return classNamesOf(failure)
             .anyMatch(name -> name.matches(".*(Timeout(Cancellation)?|TimedOut)Exception"))
@@ -121,12 +133,13 @@ final class FailureRules {
       return true;
     }
     return outcome == Outcome.FAILURE
-        && (failure instanceof RetryHint || (recorded.isEmpty() && !isMistake(failure)));
+        && (failure instanceof RetryHint || (recorded.isEmpty() && !isCallerMistake(failure)));
   }
 
   /** Returns whether an exception says nothing about the service. */
   boolean ignores(Throwable failure) {
-    return isListed(failure, ignored) || (isMistake(failure) && !isNamed(failure));
+    return isListed(failure, ignored)
+        || (isCallerMistake(failure) && !isInRetryOnOrRecordOn(failure));
   }
 
   /**
@@ -139,7 +152,8 @@ final class FailureRules {
       return declared != null && Error.class.isAssignableFrom(declared);
     }
     if (declared != null) {
-      // Both are the user's word, so the more specific one wins.
+      // If both the fallback's signature and ignore-exceptions match, the more specific class wins.
+      // The fallback wins a tie.
       return !isListed(failure, ignored)
           || ignored.stream().anyMatch(type -> type.isAssignableFrom(declared));
     }
@@ -148,10 +162,10 @@ final class FailureRules {
         && (kind.outcome().isFailure()
             || !kind.maybeExecuted()
             || failure instanceof CallAbandonedException
-            || isNamed(failure));
+            || isInRetryOnOrRecordOn(failure));
   }
 
-  private boolean isNamed(Throwable failure) {
+  private boolean isInRetryOnOrRecordOn(Throwable failure) {
     return isListed(failure, retried) || isListed(failure, recorded);
   }
 
@@ -163,7 +177,7 @@ final class FailureRules {
                 || (type == TimeoutException.class && Outcome.of(failure) == Outcome.TIMEOUT));
   }
 
-  private static boolean isMistake(Throwable failure) {
+  private static boolean isCallerMistake(Throwable failure) {
     return classNamesOf(unwrap(failure)).anyMatch(CALLER_MISTAKES::contains);
   }
 

@@ -17,13 +17,16 @@ import org.springframework.util.ReflectionUtils;
 
 /** The overloads of the fallback method of one guarded method. */
 final class Fallbacks {
-  private final int parameters;
+  private final int parameterCount;
 
-  /** By the exception that each handles; {@link Object} if it has no such parameter. */
+  /**
+   * The overloads by the exception class that they handle. The key is {@link Object} for the
+   * overload without an exception parameter.
+   */
   private final Map<Class<?>, Method> overloads = new HashMap<>();
 
   Fallbacks(Method guarded, Class<?> owner, String name) {
-    parameters = guarded.getParameterCount();
+    parameterCount = guarded.getParameterCount();
     ReflectionUtils.doWithMethods(
         owner,
         candidate -> {
@@ -36,11 +39,12 @@ final class Fallbacks {
           ReflectionUtils.makeAccessible(candidate);
           Class<?>[] types = candidate.getParameterTypes();
           overloads.putIfAbsent(
-              types.length == parameters ? Object.class : types[parameters], candidate);
+              types.length == parameterCount ? Object.class : types[parameterCount], candidate);
         },
         candidate ->
             candidate.getName().equals(name)
-                && !(name.equals(guarded.getName()) && candidate.getParameterCount() == parameters)
+                && !(name.equals(guarded.getName())
+                    && candidate.getParameterCount() == parameterCount)
                 && fits(candidate, guarded));
     if (overloads.isEmpty()) {
       throw new IllegalArgumentException(
@@ -54,9 +58,10 @@ final class Fallbacks {
   private boolean fits(Method candidate, Method guarded) {
     Class<?>[] types = candidate.getParameterTypes();
     boolean hasException =
-        types.length == parameters + 1 && Throwable.class.isAssignableFrom(types[parameters]);
-    return (types.length == parameters || hasException)
-        && Arrays.equals(Arrays.copyOf(types, parameters), guarded.getParameterTypes())
+        types.length == parameterCount + 1
+            && Throwable.class.isAssignableFrom(types[parameterCount]);
+    return (types.length == parameterCount || hasException)
+        && Arrays.equals(Arrays.copyOf(types, parameterCount), guarded.getParameterTypes())
         && ClassUtils.isAssignable(guarded.getReturnType(), candidate.getReturnType())
         && hasFittingTypeArguments(candidate, guarded);
   }
@@ -96,7 +101,7 @@ final class Fallbacks {
     }
     Object[] arguments = Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount());
     if (declared != null) {
-      arguments[parameters] = failure;
+      arguments[parameterCount] = failure;
     }
     return AopUtils.invokeJoinpointUsingReflection(invocation.getThis(), fallback, arguments);
   }

@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Applies {@link Guarded}, and checks all of its uses when the application starts.
  *
- * <p>Spring creates advisors before other beans, so this one looks up the guards late.
+ * <p>Spring creates advisors before other beans, so this one looks up the guards lazily.
  */
 final class GuardedAdvisor extends StaticMethodMatcherPointcut
     implements PointcutAdvisor, MethodInterceptor, Ordered, SmartInitializingSingleton {
@@ -57,7 +57,9 @@ final class GuardedAdvisor extends StaticMethodMatcherPointcut
     return this;
   }
 
-  /** Outside of transactions and caches, whose advisors have the lowest precedence. */
+  /**
+   * Places the guard outside of transactions and caches, whose advisors have the lowest precedence.
+   */
   @Override
   public int getOrder() {
     return Ordered.LOWEST_PRECEDENCE - 10;
@@ -69,16 +71,16 @@ final class GuardedAdvisor extends StaticMethodMatcherPointcut
   }
 
   private static @Nullable Guarded annotation(Method method, Class<?> type) {
-    Guarded own = AnnotatedElementUtils.findMergedAnnotation(method, Guarded.class);
+    Guarded onMethod = AnnotatedElementUtils.findMergedAnnotation(method, Guarded.class);
     int modifiers = method.getModifiers();
-    if (own != null
+    if (onMethod != null
         || !Modifier.isPublic(modifiers)
         || Modifier.isStatic(modifiers)
         || ReflectionUtils.isObjectMethod(method)) {
-      return own;
+      return onMethod;
     }
-    Guarded shared = AnnotatedElementUtils.findMergedAnnotation(type, Guarded.class);
-    return shared == null || shared.fallback().equals(method.getName()) ? null : shared;
+    Guarded onClass = AnnotatedElementUtils.findMergedAnnotation(type, Guarded.class);
+    return onClass == null || onClass.fallback().equals(method.getName()) ? null : onClass;
   }
 
   @Override

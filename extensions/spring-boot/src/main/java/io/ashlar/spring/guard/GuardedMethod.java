@@ -64,7 +64,8 @@ final class GuardedMethod {
         requireSingleUninterruptedRun();
       }
       key = annotation.key().isEmpty() ? null : parse(annotation.key());
-      // Looking the guard up now reports a wrong name at the start, and not in the first call.
+      // Looking the guard up now reports a missing or superfluous key at startup rather than in the
+      // first call.
       if (key == null) {
         guards.get(annotation.value());
       } else {
@@ -113,7 +114,10 @@ final class GuardedMethod {
     }
   }
 
-  /** An unknown variable would be null without an error, and all callers would share one key. */
+  /**
+   * Parses the key expression, and rejects unknown variables. Spring would silently evaluate them
+   * to null, and all callers would share one key.
+   */
   private Expression parse(String text) {
     SpelExpression expression = new SpelExpressionParser().parseRaw(text);
     requireKnownVariables(
@@ -190,8 +194,8 @@ final class GuardedMethod {
   }
 
   /**
-   * The time limit also interrupts a method that blocks before it returns its stage, as
-   * {@code @Async} methods do.
+   * Runs an asynchronous call through the guard. The time limit also interrupts a method that
+   * blocks before it returns its stage, as {@code @Async} methods do.
    */
   private CompletableFuture<Object> callAsync(
       MethodInvocation invocation, Supplier<CompletionStage<Object>> attempt) {
@@ -221,7 +225,10 @@ final class GuardedMethod {
     }
   }
 
-  /** A future may be shared with other callers, so only a subscription is cancelled. */
+  /**
+   * Adapts an attempt to the guard. Only the subscription to a {@code Mono} may be cancelled,
+   * because a future that the method returned may be shared with other callers.
+   */
   private Call<CompletionStage<Object>, RuntimeException> asCall(
       Supplier<CompletionStage<Object>> attempt) {
     return isAsync ? attempt::get : Call.cancellable(attempt::get);
@@ -238,7 +245,10 @@ final class GuardedMethod {
     return guard.keyedLimiter.forKey(Keys.text(key.getValue(context))).around(guard.pipeline);
   }
 
-  /** An invocation passes its interceptors only once, so each attempt needs a copy. */
+  /**
+   * Invokes the method. An invocation can traverse its interceptor chain only once, so each attempt
+   * needs a copy.
+   */
   @SuppressWarnings("unchecked") // rethrows whatever the method throws
   private <X extends Throwable> @Nullable Object proceed(ProxyMethodInvocation invocation)
       throws X {

@@ -34,9 +34,9 @@ final class KeptResult<T> {
           kept.isPresent = true;
         }
       });
-    } catch (ResilienceException late) {
+    } catch (ResilienceException guardFailure) {
       if (!kept.isPresent) {
-        throw late;
+        throw guardFailure;
       }
       kept.isLate = true;
     }

@@ -29,13 +29,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of one guard, built from its properties. */
 final class NamedGuard {
-  private static final int MAX_OPEN_WAITS = 10;
+  // The open wait doubles while probes keep failing, up to ten times its configured value.
+  private static final int OPEN_WAIT_GROWTH = 2;
+  private static final int MAX_OPEN_WAIT_MULTIPLE = 10;
+
+  private static final double DEFAULT_SLOW_CALL_RATE = 0.5;
 
   final Section section;
   private final String name;
   final FailureRules rules;
 
-  // The calls that the breaker has judged.
+  // The numbers of calls that the breaker has classified as successful and as failed.
   final LongAdder successes = new LongAdder();
   final LongAdder failures = new LongAdder();
 
@@ -69,19 +73,21 @@ final class NamedGuard {
     bulkhead = bulkhead(properties.bulkhead(), section.child("bulkhead"));
     pipeline = pipeline(properties.deadline(), retry);
     withoutRetry = pipeline(properties.deadline(), null);
-    BulkheadSettings calls = properties.bulkhead();
+    BulkheadSettings bulkheadSettings = properties.bulkhead();
     mayWait =
-        (rate != null && isWait(rate.maxWait())) || (calls != null && isWait(calls.maxWait()));
+        (rate != null && allowsWaiting(rate.maxWait()))
+            || (bulkheadSettings != null && allowsWaiting(bulkheadSettings.maxWait()));
   }
 
-  private static boolean isWait(@Nullable Duration maxWait) {
+  private static boolean allowsWaiting(@Nullable Duration maxWait) {
     return maxWait != null && !maxWait.isZero();
   }
 
   /**
-   * The breaker is outside of the retry, so that it judges whole calls. Otherwise the attempts that
-   * one dead server of a balanced service fails would open the circuit of the whole service. It is
-   * outside of the deadline too, because only there is its expiry a timeout.
+   * Assembles the pipeline. The breaker is outside of the retry, so that it records whole calls.
+   * Otherwise the failed attempts on one dead server would open the circuit for the whole service.
+   * The breaker is also outside of the deadline, because an expired deadline counts as a timeout
+   * only when seen from outside.
    */
   private Guard pipeline(@Nullable Duration deadline, @Nullable Retry withRetry) {
     PipelineBuilder attempts = Pipeline.builder();
@@ -97,7 +103,7 @@ final class NamedGuard {
     return breaker == null ? attempts.build() : breaker.around(attempts.build());
   }
 
-  private @Nullable Retry retry(@Nullable RetrySettings settings, Section at) {
+  private @Nullable Retry retry(@Nullable RetrySettings settings, Section subsection) {
     if (settings == null || !settings.enabled()) {
       return null;
     }
@@ -105,8 +111,8 @@ final class NamedGuard {
         Retry.builder(name)
             .retryIf(rules::retries)
             .retryAfter(e -> e instanceof RetryHint hint ? hint.retryAfter() : null);
-    at.set("max-attempts", settings.maxAttempts(), builder::maxAttempts);
-    at.set(
+    subsection.set("max-attempts", settings.maxAttempts(), builder::maxAttempts);
+    subsection.set(
         "initial-backoff",
         settings.initialBackoff(),
         first ->
@@ -117,65 +123,70 @@ final class NamedGuard {
     return (settings.budget() ? builder : builder.withoutBudget()).build();
   }
 
-  private @Nullable CircuitBreaker breaker(@Nullable BreakerSettings settings, Section at) {
+  private @Nullable CircuitBreaker breaker(@Nullable BreakerSettings settings, Section subsection) {
     if (settings == null || !settings.enabled()) {
       return null;
     }
     if (settings.slowCallRate() != null && settings.slowCallDuration() == null) {
-      throw at.invalid("slow-call-rate", settings.slowCallRate(), "needs slow-call-duration");
+      throw subsection.invalid(
+          "slow-call-rate", settings.slowCallRate(), "needs slow-call-duration");
     }
     CircuitBreakerBuilder builder =
         CircuitBreaker.builder(name)
             .ignoreIf(rules::ignores)
-            .failureIf(e -> count(rules.records(e)))
-            .failureIfResult(result -> count(false));
-    at.set("window", settings.window(), builder::countWindow);
-    at.set("minimum-calls", settings.minimumCalls(), builder::minimumCalls);
-    at.set("failure-rate", settings.failureRate(), builder::failureRate);
-    at.set(
+            .failureIf(e -> countOutcome(rules.records(e)))
+            .failureIfResult(result -> countOutcome(false));
+    subsection.set("window", settings.window(), builder::countWindow);
+    subsection.set("minimum-calls", settings.minimumCalls(), builder::minimumCalls);
+    subsection.set("failure-rate", settings.failureRate(), builder::failureRate);
+    subsection.set(
         "slow-call-duration",
         settings.slowCallDuration(),
         slow -> {
-          builder.slowCallRate(0.5, slow);
-          at.set(
+          builder.slowCallRate(DEFAULT_SLOW_CALL_RATE, slow);
+          subsection.set(
               "slow-call-rate",
               settings.slowCallRate(),
               share -> builder.slowCallRate(share, slow));
         });
-    at.set(
+    subsection.set(
         "open-wait",
         settings.openWait(),
-        wait -> builder.openWait(wait, 2, wait.multipliedBy(MAX_OPEN_WAITS)));
-    at.set("probes", settings.probes(), builder::probes);
-    return at.build(builder::build);
+        wait ->
+            builder.openWait(wait, OPEN_WAIT_GROWTH, wait.multipliedBy(MAX_OPEN_WAIT_MULTIPLE)));
+    subsection.set("probes", settings.probes(), builder::probes);
+    return subsection.build(builder::build);
   }
 
-  private boolean count(boolean isFailure) {
+  /** Counts a call for the metrics, and returns the argument. */
+  private boolean countOutcome(boolean isFailure) {
     (isFailure ? failures : successes).increment();
     return isFailure;
   }
 
-  private static Limit limit(RateLimitSettings settings, Section at) {
+  private static Limit limit(RateLimitSettings settings, Section subsection) {
     if (settings.permits() < 1) {
-      throw at.invalid("permits", settings.permits(), "must be at least 1");
+      throw subsection.invalid("permits", settings.permits(), "must be at least 1");
     }
-    Rate rate = at.child("period").build(() -> Rate.of(settings.permits(), settings.period()));
+    Rate rate =
+        subsection.child("period").build(() -> Rate.of(settings.permits(), settings.period()));
     long burst = Objects.requireNonNullElse(settings.burst(), settings.permits());
-    return at.child("burst").build(() -> Limit.tokenBucket(rate, burst));
+    return subsection.child("burst").build(() -> Limit.tokenBucket(rate, burst));
   }
 
-  private RateLimiter rateLimiter(RateLimitSettings settings, Section at) {
-    RateLimiterBuilder builder = RateLimiter.builder(limit(settings, at)).name(name);
-    at.set("max-wait", settings.maxWait(), builder::maxWait);
-    return at.build(builder::build);
+  private RateLimiter rateLimiter(RateLimitSettings settings, Section subsection) {
+    RateLimiterBuilder builder = RateLimiter.builder(limit(settings, subsection)).name(name);
+    subsection.set("max-wait", settings.maxWait(), builder::maxWait);
+    return subsection.build(builder::build);
   }
 
-  private KeyedLimiter keyedLimiter(RateLimitSettings settings, Section at) {
+  private KeyedLimiter keyedLimiter(RateLimitSettings settings, Section subsection) {
     if (settings.maxWait() != null) {
-      throw at.invalid("max-wait", settings.maxWait(), "not possible together with per-key");
+      throw subsection.invalid(
+          "max-wait", settings.maxWait(), "not possible together with per-key");
     }
-    Limit limit = limit(settings, at);
-    return at.build(() -> KeyedLimiter.builder(limit).name(name).build());
+    Limit limit = limit(settings, subsection);
+    return subsection.build(() -> KeyedLimiter.builder(limit).name(name).build());
   }
 
   private @Nullable TimeLimiter timeLimiter(@Nullable Duration limit) {
@@ -186,13 +197,13 @@ final class NamedGuard {
             .build(() -> TimeLimiter.builder(limit).name(name).inCallerThread().build());
   }
 
-  private @Nullable Bulkhead bulkhead(@Nullable BulkheadSettings settings, Section at) {
+  private @Nullable Bulkhead bulkhead(@Nullable BulkheadSettings settings, Section subsection) {
     if (settings == null) {
       return null;
     }
     BulkheadBuilder builder =
-        at.child("max-calls").build(() -> Bulkhead.builder(settings.maxCalls()));
-    at.set("max-wait", settings.maxWait(), builder::maxWait);
-    return at.build(builder.name(name)::build);
+        subsection.child("max-calls").build(() -> Bulkhead.builder(settings.maxCalls()));
+    subsection.set("max-wait", settings.maxWait(), builder::maxWait);
+    return subsection.build(builder.name(name)::build);
   }
 }

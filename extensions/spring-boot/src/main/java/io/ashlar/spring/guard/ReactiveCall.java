@@ -11,7 +11,8 @@ import reactor.core.publisher.Mono;
  * A guarded method that returns a Mono. Each subscription is one call, and each attempt invokes the
  * method again.
  *
- * @param guard runs attempts, and cancels their stages when the caller leaves or the time is up
+ * @param guard runs attempts, and cancels their stages when the subscriber cancels or the time
+ *     limit expires
  * @param method invokes the method
  * @param fallback returns another publisher, or throws
  */

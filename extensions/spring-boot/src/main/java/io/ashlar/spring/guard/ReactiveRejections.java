@@ -8,8 +8,8 @@ import org.springframework.web.server.WebExceptionHandler;
 import reactor.core.publisher.Mono;
 
 /**
- * Gives rejections their status in WebFlux. It precedes Spring Boot's handler, which then writes
- * the body.
+ * Maps rejections to HTTP status codes in WebFlux. It runs before Spring Boot's error handler,
+ * which has the order -1 and then writes the body.
  */
 @Order(-2)
 final class ReactiveRejections implements WebExceptionHandler {

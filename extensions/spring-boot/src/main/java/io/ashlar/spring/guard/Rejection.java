@@ -33,6 +33,7 @@ record Rejection(HttpStatus status, @Nullable String retryAfter) {
     if (!(cause instanceof CallRejectedException rejected)) {
       return null;
     }
+    // Retry-After takes whole seconds, so round up. Long.MAX_VALUE means that no retry can succeed.
     return new Rejection(
         cause instanceof RateLimitedException
             ? HttpStatus.TOO_MANY_REQUESTS

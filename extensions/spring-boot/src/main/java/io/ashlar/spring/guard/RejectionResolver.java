@@ -31,7 +31,7 @@ final class RejectionResolver implements HandlerExceptionResolver, Ordered {
     }
     try {
       response.sendError(rejection.status().value());
-    } catch (IOException clientHasLeft) {
+    } catch (IOException clientDisconnected) {
       return null;
     }
     return new ModelAndView();

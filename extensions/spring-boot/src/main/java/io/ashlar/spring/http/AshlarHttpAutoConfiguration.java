@@ -70,8 +70,8 @@ class AshlarHttpAutoConfiguration {
     }
 
     /**
-     * The builder has no getter for the factory that carries Spring Boot's timeouts and
-     * certificates.
+     * Wraps the builder's request factory, which carries Spring Boot's timeouts and certificates.
+     * The field is read directly, because the builder has no getter for it.
      */
     private RestClient.Builder customize(RestClient.Builder builder) {
       Object configured = new DirectFieldAccessor(builder).getPropertyValue("requestFactory");

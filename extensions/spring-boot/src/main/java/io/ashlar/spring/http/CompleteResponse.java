@@ -16,11 +16,12 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 /** A response whose body has arrived within the time limit. */
-record CompleteResponse(HttpStatusCode status, String text, HttpHeaders headers, InputStream body)
+record CompleteResponse(
+    HttpStatusCode status, String statusText, HttpHeaders headers, InputStream body)
     implements ClientHttpResponse {
   /**
-   * Takes over a response. Another thread reads it, because most clients ignore interrupts, and
-   * even closing can block.
+   * Reads a whole response before the deadline, and closes it. Another thread does the reading,
+   * because most clients ignore interrupts, and even closing can block.
    */
   static ClientHttpResponse read(
       ClientHttpResponse response, Deadline deadline, ExecutorService readers)
@@ -42,8 +43,8 @@ record CompleteResponse(HttpStatusCode status, String text, HttpHeaders headers,
     } catch (ExecutionException e) {
       throw new IOException("cannot read the body of the response", e.getCause());
     } catch (TimeoutException e) {
-      // As with rpc, the cancellation tells the guard that owns the deadline to classify its
-      // expiry.
+      // As in the RPC client, this cause marks the failure as an expired deadline. The guard that
+      // set the deadline then decides how to classify it.
       e.initCause(new CancellationException("the caller's deadline has passed"));
       throw new IOException("the body of the response did not arrive in time", e);
     } finally {
@@ -67,7 +68,7 @@ record CompleteResponse(HttpStatusCode status, String text, HttpHeaders headers,
 
   @Override
   public String getStatusText() {
-    return text;
+    return statusText;
   }
 
   @Override

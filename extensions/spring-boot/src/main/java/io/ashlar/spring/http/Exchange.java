@@ -75,7 +75,7 @@ final class Exchange extends AbstractClientHttpRequest {
 
   private ClientHttpResponse attempt(Endpoint endpoint) throws IOException, InterruptedException {
     closeLatest();
-    ClientHttpRequest request = factory.createRequest(at(endpoint.address()), method);
+    ClientHttpRequest request = factory.createRequest(uriAt(endpoint.address()), method);
     getHeaders().forEach(request.getHeaders()::addAll);
     request.getAttributes().putAll(getAttributes());
     if (body.size() > 0) {
@@ -85,7 +85,7 @@ final class Exchange extends AbstractClientHttpRequest {
     ClientHttpResponse response;
     try {
       response = request.execute();
-    } catch (ConnectException e) { // That of the JDK's client has no message.
+    } catch (ConnectException e) { // The JDK client's exception has no message.
       throw (IOException) new ConnectException("cannot connect to " + endpoint.id()).initCause(e);
     }
     Deadline deadline = Deadline.current();
@@ -109,10 +109,13 @@ final class Exchange extends AbstractClientHttpRequest {
     }
   }
 
-  /** Uses the raw parts, so that nothing is encoded twice. */
-  private URI at(InetSocketAddress address) {
+  /**
+   * Returns the request's URI for one endpoint. It uses the raw path and query, so that nothing is
+   * encoded twice.
+   */
+  private URI uriAt(InetSocketAddress address) {
     HttpProperties.Service service = route.service();
-    // The addresses of a DNS name all have that name.
+    // All endpoints behind a DNS name share that host name, so we address them by IP.
     String host =
         service.dns() == null || address.isUnresolved()
             ? address.getHostString()

@@ -41,23 +41,29 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
         return thread;
       });
 
-  /** Each one watches the registry, and names may come from outside. */
+  /**
+   * Limits the number of discovered services, because each one watches the registry and service
+   * names may come from untrusted input.
+   */
   private static final int MAX_DISCOVERED = 256;
 
-  private static final HttpProperties.Service DISCOVERED =
+  private static final HttpProperties.Service DISCOVERED_SERVICE_SETTINGS =
       new HttpProperties.Service(List.of(), null, "http", null, HealthSettings.NONE, null);
 
   private final Map<String, Route> routes =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /** Case-sensitive, as the registry is. Changed under the lock. */
+  /**
+   * The discovered services by name, which is case-sensitive as in the registry. Changed under the
+   * lock.
+   */
   private final Map<String, Route> discovered = new ConcurrentHashMap<>();
 
   private final Endpoints endpoints;
   private final Function<String, Route> discovery;
   private final int maxDiscovered;
 
-  /** Orders the additions of routes and listeners, and closing. */
+  /** Serializes adding routes, adding listeners and closing. */
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
@@ -70,7 +76,7 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
       List<BalancerCustomizer> customizers,
       Endpoints endpoints) {
     this.endpoints = endpoints;
-    this.discovery = name -> route(name, DISCOVERED, guards, customizers);
+    this.discovery = name -> route(name, DISCOVERED_SERVICE_SETTINGS, guards, customizers);
     this.maxDiscovered = properties.discovery() ? MAX_DISCOVERED : 0;
     try {
       if (properties.discovery() && !endpoints.hasRegistry()) {
@@ -158,7 +164,10 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
     }
   }
 
-  /** Keeps unknown names from displacing real services. A later request discovers them again. */
+  /**
+   * Removes discovered services that have no endpoints, so that unknown names do not use up the
+   * capacity for real services. A later request discovers a removed service again.
+   */
   private void removeServicesWithoutEndpoints() {
     discovered.forEach((name, route) -> {
       if (route.balancer().snapshot().members().isEmpty()) {

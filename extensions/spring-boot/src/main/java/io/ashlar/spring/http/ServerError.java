@@ -21,7 +21,8 @@ final class ServerError extends ResilienceException implements RetryHint {
     if (retryAfter == null) {
       this.retryAfter = null;
     } else {
-      // The other form is a date, which servers use for long outages.
+      // Retry-After can also be a date, which servers use for long outages. We do not parse it, and
+      // assume a wait that is too long for a retry.
       this.retryAfter =
           retryAfter.matches("\\d{1,9}")
               ? Duration.ofSeconds(Long.parseLong(retryAfter))
@@ -29,7 +30,10 @@ final class ServerError extends ResilienceException implements RetryHint {
     }
   }
 
-  /** Other status codes, such as 500, would probably recur on a retry. */
+  /**
+   * Returns true for 502, 503 and 504, unless the requested wait is too long. Other status codes,
+   * such as 500, would probably recur on a retry.
+   */
   @Override
   public boolean isRetryable() {
     return status >= 502

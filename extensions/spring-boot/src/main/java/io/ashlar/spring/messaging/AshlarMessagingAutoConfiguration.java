@@ -101,7 +101,10 @@ class AshlarMessagingAutoConfiguration {
       }
     }
 
-    /** The tracker is not a bean, because Boot would then add it to some of the managers again. */
+    /**
+     * Adds a new tracker to all transaction managers. The tracker is not a bean, because Boot would
+     * then add it to some of the managers again.
+     */
     private static TransactionTracker track(DataSource dataSource, Stream<?> managers) {
       TransactionTracker tracker = new TransactionTracker(dataSource);
       managers.forEach(manager -> {

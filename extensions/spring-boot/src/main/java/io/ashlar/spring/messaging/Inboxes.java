@@ -36,7 +36,7 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
 
   // Changed while holding this object's monitor.
   private final Map<String, Inbox> running = new ConcurrentHashMap<>();
-  private final List<Consumer<Inbox>> followers = new ArrayList<>();
+  private final List<Consumer<Inbox>> subscribers = new ArrayList<>();
   private volatile boolean isRunning;
 
   Inboxes(
@@ -71,16 +71,16 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
     return inbox;
   }
 
-  /** Passes the current inboxes and each later one to a follower. */
-  synchronized void follow(Consumer<Inbox> follower) {
-    followers.add(follower);
-    running.values().forEach(follower);
+  /** Passes the current inboxes and each later one to a subscriber. */
+  synchronized void follow(Consumer<Inbox> subscriber) {
+    subscribers.add(subscriber);
+    running.values().forEach(subscriber);
   }
 
   @Override
   public void start() {
     List<ListenerMethod> listeners = ListenerMethod.findAll(beans);
-    check(listeners);
+    requireListenerForEachGroup(listeners);
     List<InboxBuilder> builders =
         listeners.stream()
             .collect(Collectors.groupingBy(ListenerMethod::inboxName))
@@ -89,7 +89,7 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
             .map(this::builder)
             .toList();
     try {
-      builders.forEach(builder -> started(builder.build()));
+      builders.forEach(builder -> register(builder.build()));
     } catch (RuntimeException e) {
       stop();
       throw e;
@@ -97,12 +97,12 @@ public final class Inboxes implements SmartLifecycle, HealthCheck {
     isRunning = true;
   }
 
-  private synchronized void started(Inbox inbox) {
+  private synchronized void register(Inbox inbox) {
     running.put(inbox.name(), inbox);
-    followers.forEach(follower -> follower.accept(inbox));
+    subscribers.forEach(subscriber -> subscriber.accept(inbox));
   }
 
-  private void check(List<ListenerMethod> listeners) {
+  private void requireListenerForEachGroup(List<ListenerMethod> listeners) {
     List<String> names = listeners.stream().map(ListenerMethod::inboxName).toList();
     for (String group : groups.keySet()) {
       if (listeners.stream().noneMatch(listener -> listener.group().equals(group))) {

@@ -16,10 +16,13 @@ import org.springframework.util.StringUtils;
  * of them could not have their usual effect.
  */
 final class ListenerAnnotations {
-  /** These can move a call to another thread, or repeat it without rolling back its writes. */
+  /**
+   * The simple names of annotations that can move a call to another thread, or repeat it without
+   * rolling back its writes.
+   */
   private static final Set<String> INCOMPATIBLE = Set.of("Async", "Retryable", "Retry", "Guarded");
 
-  private static final Set<Integer> JOINING =
+  private static final Set<Integer> JOINING_PROPAGATIONS =
       Set.of(
           TransactionDefinition.PROPAGATION_REQUIRED,
           TransactionDefinition.PROPAGATION_MANDATORY,
@@ -40,7 +43,10 @@ final class ListenerAnnotations {
     if (declared == null) {
       return TransactionDefinition.ISOLATION_DEFAULT;
     }
-    rejectIf(!JOINING.contains(declared.getPropagationBehavior()), method, "this propagation");
+    rejectIf(
+        !JOINING_PROPAGATIONS.contains(declared.getPropagationBehavior()),
+        method,
+        "this propagation");
     rejectIf(declared.isReadOnly(), method, "readOnly");
     rejectIf(declared.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT, method, "timeout");
     rejectIf(StringUtils.hasText(declared.getQualifier()), method, "transactionManager");

@@ -23,8 +23,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A data source whose every connection is a transaction of Spring. An inbox that uses it begins and
- * ends Spring's transactions, so everything that joins those also commits with the inbox.
+ * A data source that begins a Spring transaction for each connection, and ends it when the
+ * connection is committed, rolled back or closed. An inbox that uses it therefore drives Spring's
+ * transactions, and all work that joins them commits together with the inbox.
  */
 final class SpringTransactions extends DelegatingDataSource {
 
@@ -64,9 +65,9 @@ final class SpringTransactions extends DelegatingDataSource {
     }
     InvocationHandler handler =
         (proxy, method, arguments) -> {
-          boolean ends =
+          boolean endsTransaction =
               arguments == null && Set.of("commit", "rollback", "close").contains(method.getName());
-          if (!ends) {
+          if (!endsTransaction) {
             try {
               return method.invoke(connection, arguments);
             } catch (InvocationTargetException e) {
@@ -89,9 +90,11 @@ final class SpringTransactions extends DelegatingDataSource {
   }
 
   /**
-   * Returns if and only if the transaction has committed, whatever the application's callbacks do.
+   * Commits. This method returns normally if and only if the transaction has committed, whatever
+   * the application's callbacks do.
    */
   private void commit(TransactionStatus status, Connection connection) {
+    // One synchronization is always present: the TransactionTracker's marker.
     if (TransactionSynchronizationManager.getSynchronizations().size() == 1
         && transactions instanceof DataSourceTransactionManager) {
       transactions.commit(status); // There are neither callbacks nor entities to flush.
@@ -110,8 +113,8 @@ final class SpringTransactions extends DelegatingDataSource {
   }
 
   /**
-   * PostgreSQL turns a commit into a rollback, without an error, if a callback has swallowed an SQL
-   * error.
+   * Verifies that the transaction really committed. PostgreSQL turns a commit into a rollback,
+   * without an error, if a callback has swallowed an SQL error.
    */
   private static final class CommitCheck implements TransactionSynchronization {
     private final JdbcTemplate jdbc;

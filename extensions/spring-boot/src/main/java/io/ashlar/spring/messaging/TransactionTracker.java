@@ -11,12 +11,11 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Knows whether the current thread is in a transaction on one data source whose commit is still to
- * come.
+ * Tracks whether the current thread is in an uncommitted transaction on a given data source.
  *
- * <p>Spring cannot tell us: it reports an active transaction even in after-commit callbacks, and
- * for any data source. So we attach a marker to each transaction that begins on ours. Spring
- * suspends and removes the marker together with its transaction.
+ * <p>Spring's own API is not enough: it reports an active transaction even in after-commit
+ * callbacks, and for any data source. So we attach a marker to each transaction that begins on our
+ * data source. Spring suspends and removes the marker together with its transaction.
  */
 final class TransactionTracker implements TransactionExecutionListener {
   private final DataSource dataSource;

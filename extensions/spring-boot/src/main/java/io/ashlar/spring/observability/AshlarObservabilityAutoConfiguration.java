@@ -37,7 +37,10 @@ class AshlarObservabilityAutoConfiguration {
             "ashlar.rpc.server",
             "ashlar.rpc.server.active");
 
-    /** First, so that a span also has the failures of other interceptors. */
+    /**
+     * The tracing interceptor comes first, so that a span also records the failures of other
+     * interceptors.
+     */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     RpcCustomizer ashlarRpcTracing(ObjectProvider<ObservationRegistry> registry) {
@@ -55,7 +58,10 @@ class AshlarObservabilityAutoConfiguration {
       };
     }
 
-    /** Boot turns each observation into timers, but {@code RpcMetrics} has these values. */
+    /**
+     * Drops the timers that Spring Boot derives from RPC observations, because {@code RpcMetrics}
+     * already publishes these values.
+     */
     @Bean
     MeterFilter ashlarRpcObservationFilter() {
       return MeterFilter.deny(id -> DUPLICATES.contains(id.getName()));

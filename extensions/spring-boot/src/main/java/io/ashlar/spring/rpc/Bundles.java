@@ -8,7 +8,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Looks up the bundles of {@code spring.ssl.bundle}.
+ * Looks up the SSL bundles of {@code spring.ssl.bundle}.
  *
  * @param beans the beans of the application
  */

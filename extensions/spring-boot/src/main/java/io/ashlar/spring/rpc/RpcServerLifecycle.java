@@ -52,13 +52,13 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
     Optional.ofNullable(server).ifPresent(listener);
   }
 
-  private boolean isWanted() {
+  private boolean shouldRun() {
     return properties.enabled() && context.getBeanNamesForAnnotation(RpcService.class).length > 0;
   }
 
   @Override
   public void start() {
-    if (!isWanted()) {
+    if (!shouldRun()) {
       return;
     }
     RpcServerBuilder builder = RpcServer.builder();
@@ -115,26 +115,30 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
     }
   }
 
-  /** Never guesses among several: an interface that is offered by accident is open to anyone. */
+  /**
+   * Returns the interfaces to serve. If the bean has several and the annotation names none, this
+   * method throws rather than guesses, because an interface that is served by accident is open to
+   * every caller.
+   */
   private List<Class<?>> interfacesOf(String name, Object bean) {
     RpcService annotation =
         Objects.requireNonNull(context.findAnnotationOnBean(name, RpcService.class));
     if (annotation.interfaces().length > 0) {
       return List.of(annotation.interfaces());
     }
-    List<Class<?>> own =
+    List<Class<?>> candidates =
         ClassUtils.getAllInterfacesForClassAsSet(AopUtils.getTargetClass(bean)).stream()
             .filter(type -> !type.getName().matches("(java|org\\.springframework)\\..*"))
             .toList();
-    if (own.size() != 1) {
+    if (candidates.size() != 1) {
       throw new IllegalArgumentException(
           "@RpcService "
               + name
               + " implements "
-              + own
+              + candidates
               + ": implement one interface, or name those to offer in interfaces");
     }
-    return own;
+    return candidates;
   }
 
   private static <T> void add(RpcServerBuilder builder, Class<T> type, Object bean) {
@@ -180,7 +184,7 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
 
   @Override
   public boolean isUp() {
-    return isRunning() || !isWanted();
+    return isRunning() || !shouldRun();
   }
 
   @Override
