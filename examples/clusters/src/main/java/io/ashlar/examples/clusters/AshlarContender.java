@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** The Raft tool's servers and a {@link RaftClient}, all with their default options. */
 final class AshlarContender implements Contender {
-  /** A member that lacks more entries is still catching up. */
+  /** A member that lags behind by more than this many entries is still catching up. */
   private static final int MAX_LAG = 20;
 
   private static final String MEMBERS =

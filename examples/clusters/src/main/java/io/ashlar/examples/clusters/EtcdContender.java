@@ -21,11 +21,12 @@ import java.util.stream.IntStream;
  * Servers of etcd with their default timeouts, and with the pre-vote that is the default from
  * version 3.5. The client uses their JSON gateway.
  *
- * <p>A member forwards a write to a leader that has failed, and then waits for seconds. So that the
- * pause shows the election instead, this client tries the next member after 50 milliseconds.
+ * <p>A member forwards a write to a leader that has failed, and then waits for seconds. This client
+ * tries the next member after 50 milliseconds, so that the measured pause reflects the election and
+ * not that wait.
  */
 final class EtcdContender implements Contender {
-  private static final Duration ATTEMPT = Duration.ofMillis(50);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(50);
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
   private static final long PAUSE_NANOS = 5_000_000;
   private static final Pattern IDS =
@@ -82,7 +83,9 @@ final class EtcdContender implements Contender {
   @Override
   public boolean write() {
     for (long start = System.nanoTime(); System.nanoTime() - start < WRITE_TIMEOUT.toNanos(); ) {
-      if (post(target, "kv/put", "{\"key\":\"a2V5\",\"value\":\"AA==\"}", ATTEMPT).isPresent()) {
+      // The gateway expects Base64: the key is "key", and the value is a single zero byte.
+      if (post(target, "kv/put", "{\"key\":\"a2V5\",\"value\":\"AA==\"}", ATTEMPT_TIMEOUT)
+          .isPresent()) {
         return true;
       }
       target = (target + 1) % Hosts.COUNT;

@@ -16,9 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Measures how long the writes of a client stand still when the leader fails, in Ashlar and in
- * etcd. The client writes in a closed loop, and the pause is the longest time between two
- * acknowledgements.
+ * Measures how long the writes of a client stall when the leader fails, in Ashlar and in etcd. The
+ * client writes in a closed loop, and the pause is the longest time between two acknowledgements.
  */
 public final class FailoverComparison {
   private static final String IN_NAMESPACE = "--in-namespace";
@@ -153,7 +152,8 @@ public final class FailoverComparison {
   /** Returns the pause in nanoseconds, and ends the fault. */
   private long pauseAfter(Fault fault) throws IOException, InterruptedException {
     awaitLeader();
-    Thread.sleep(ThreadLocalRandom.current().nextInt(1_000, 1_200)); // any phase of the heartbeats
+    // Sleep for a random time, so that the fault can hit any point of the heartbeat interval.
+    Thread.sleep(ThreadLocalRandom.current().nextInt(1_000, 1_200));
     int leader = awaitLeader();
     longestNanos.set(0);
     switch (fault) {

@@ -89,7 +89,7 @@ final class KvCluster implements AutoCloseable {
     servers.remove(name);
   }
 
-  /** Waits until the cluster is in some state. */
+  /** Waits until the cluster's status meets a condition. */
   void await(Predicate<ClusterStatus> condition) {
     Waits.until(
         "the cluster has reached the expected state", () -> condition.test(client.status()));

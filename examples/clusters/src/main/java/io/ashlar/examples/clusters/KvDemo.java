@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Disturbs a cluster under load, and prints how long each step took and what it cost. */
+/**
+ * Injects faults and membership changes into a cluster under load, and prints how long each step
+ * took and what it cost.
+ */
 record KvDemo(KvCluster processes, PrintWriter out) {
   /** A step of the demonstration. */
   private interface Step {

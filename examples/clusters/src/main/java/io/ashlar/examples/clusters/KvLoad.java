@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KvLoad implements AutoCloseable {
   private static final int KEYS = 5_000;
-  private static final int CALLS_AT_ONCE = 16;
+  private static final int CONCURRENT_CALLS = 16;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final String DELETED = "";
 
@@ -77,7 +77,7 @@ final class KvLoad implements AutoCloseable {
                 ThreadLocalRandom.current()
                     .ints(0, KEYS)
                     .distinct()
-                    .limit(CALLS_AT_ONCE)
+                    .limit(CONCURRENT_CALLS)
                     .mapToObj(key ->
                         readAndWrite(
                             key, ThreadLocalRandom.current().nextInt(3) == 0 ? DELETED : value))
@@ -138,7 +138,7 @@ final class KvLoad implements AutoCloseable {
     return new Counts(writes.sum(), failed.sum(), lost.sum(), revived.sum());
   }
 
-  /** Returns the longest call since the last time. */
+  /** Returns the duration of the slowest call since this method was last called. */
   Duration takeLongestCall() {
     return Duration.ofNanos(longestNanos.getThenReset());
   }

@@ -11,7 +11,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A prompt that disturbs a group under load, and prints how long writes stood still. */
+/** A prompt that injects faults into a group under load, and prints how long writes stalled. */
 record RaftDemo(RaftGroup group, PrintWriter out) {
   private static final String HELP =
       "Commands: kill b, start b, wipe b, add d, remove d, members, quit";
@@ -45,6 +45,7 @@ record RaftDemo(RaftGroup group, PrintWriter out) {
   }
 
   private void execute(String[] words) throws IOException {
+    // Without exactly one argument, a period is appended, so only "members" can match a case.
     switch (words.length == 2 ? words[0] : String.join(" ", words) + ".") {
       case "kill" -> group.servers().kill(words[1]);
       case "start" -> group.start(words[1]);

@@ -74,7 +74,10 @@ final class RaftGroup implements AutoCloseable {
         "--members=" + servers.members());
   }
 
-  /** Kills a member, empties its directory, starts it, and waits until it has healed. */
+  /**
+   * Kills a member, empties its directory, starts it, and waits until it has rejoined as a voter
+   * with a new id.
+   */
   void wipe(String name) throws IOException {
     Set<Integer> old = client.members().stream().map(GroupMember::id).collect(Collectors.toSet());
     servers.wipe(name);
@@ -82,7 +85,7 @@ final class RaftGroup implements AutoCloseable {
     Waits.until(name + " has healed", () -> isVoter(name, old));
   }
 
-  /** Returns whether a member is connected, and votes under an id that is not among some. */
+  /** Returns whether a member is connected, and is a voter whose id is not in {@code excluded}. */
   boolean isVoter(String name, Set<Integer> excluded) {
     List<GroupMember> own =
         client.members().stream().filter(member -> member.name().equals(name)).toList();
@@ -107,7 +110,10 @@ final class RaftGroup implements AutoCloseable {
     servers.remove(name);
   }
 
-  /** Waits for further writes, and returns the longest one since the last call. */
+  /**
+   * Waits for {@code count} more writes, and returns the duration of the slowest write since the
+   * last call.
+   */
   Duration awaitWrites(int count) {
     long goal = acknowledged.get() + count;
     Waits.until("writes succeed, which needs a majority", () -> acknowledged.get() >= goal);

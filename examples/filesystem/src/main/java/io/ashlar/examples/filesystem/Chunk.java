@@ -10,6 +10,7 @@ record Chunk(ChunkId id, int length, List<String> servers) {
     return (length + Block.BYTES - 1) / Block.BYTES;
   }
 
+  /** Returns the same chunk with a different list of servers. */
   Chunk on(List<String> others) {
     return new Chunk(id, length, List.copyOf(others));
   }

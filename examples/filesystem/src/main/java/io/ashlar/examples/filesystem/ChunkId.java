@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  * The name of a chunk. Its content never changes, and a name is never used again. So a replica
  * cannot be out of date: a file that is replaced gets new chunks.
  *
- * @param namespace identifies the file system, so that the disk of another one is left alone
+ * @param namespace identifies the file system, so that garbage collection never deletes the chunks
+ *     of another file system
  * @param upload the number of one attempt to write a file
  * @param index the position within the file
  */

@@ -60,7 +60,7 @@ final class Deployment implements Node {
     return launcher.directory().resolve(server).resolve(chunk.id().toString());
   }
 
-  /** Flips a bit in a replica, behind the back of its server. */
+  /** Flips a bit in a replica, without its server's knowledge. */
   void corrupt(String server, Chunk chunk, long position) throws IOException {
     try (FileChannel file =
         FileChannel.open(

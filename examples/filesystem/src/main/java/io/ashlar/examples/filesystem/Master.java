@@ -5,7 +5,7 @@ import io.ashlar.examples.launcher.Settings;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
 
-/** One of the three members of the master. The one that leads also repairs. */
+/** One of the three members of the master. The leader also runs {@link Repair}. */
 final class Master implements Node {
   private final RaftNode raft;
   private final ChunkServers servers;

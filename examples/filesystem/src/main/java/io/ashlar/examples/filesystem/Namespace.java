@@ -83,7 +83,7 @@ final class Namespace
 
   record Page(List<FileStatus> files) implements Response {}
 
-  /** A line of {@code ls}. The replicas are those of the chunk that has the fewest. */
+  /** A line of {@code ls}. {@code replicas} is the lowest replica count among the file's chunks. */
   record FileStatus(String path, long length, int chunks, int replicas) {}
 
   /** An immutable copy of the whole state, for snapshots and for {@link Repair}. */

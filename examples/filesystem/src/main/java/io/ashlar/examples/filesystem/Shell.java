@@ -32,26 +32,27 @@ public final class Shell {
     console.add(
         "put LOCAL PATH",
         "stores a local file",
-        args -> put(client, Path.of(args.get(0)), decoded(args.get(1))));
+        args -> put(client, Path.of(args.get(0)), requireDecoded(args.get(1))));
     console.add(
         "get PATH LOCAL",
         "fetches a file",
-        args -> get(client, decoded(args.get(0)), Path.of(args.get(1))));
+        args -> get(client, requireDecoded(args.get(0)), Path.of(args.get(1))));
     console.add(
         "ls [PREFIX]", "lists files", args -> list(client, args.isEmpty() ? "/" : args.get(0)));
     console.add(
         "rm PATH",
         "removes a file",
         args -> {
-          client.remove(decoded(args.get(0)));
+          client.remove(requireDecoded(args.get(0)));
           return "removed " + args.get(0);
         });
   }
 
   /**
-   * In the C locale, the JVM replaces each non-ASCII byte, so that different names become equal.
+   * Rejects a path that the JVM could not decode. In the C locale, it replaces each non-ASCII byte
+   * with U+FFFD, so different names would become equal.
    */
-  private static String decoded(String path) {
+  private static String requireDecoded(String path) {
     if (path.indexOf(0xFFFD) >= 0) {
       throw new IllegalArgumentException(
           "the path is not valid in this locale; set LC_ALL=C.UTF-8");

@@ -82,7 +82,7 @@ public final class Settings {
     return Duration.ofMillis(Math.round(value * 1_000));
   }
 
-  /** {@return a constant of an enum, whose case is ignored} */
+  /** {@return the enum constant that a variable names, ignoring case} */
   public <E extends Enum<E>> E choice(String name, E defaultValue) {
     String text = text(name, defaultValue.name());
     List<E> constants = List.of(defaultValue.getDeclaringClass().getEnumConstants());

@@ -21,7 +21,7 @@ final class BreakIt {
   /**
    * The result for one kind of persistence.
    *
-   * @param atRisk the most acknowledged writes that a power loss could have taken at any sample
+   * @param atRisk the largest sampled number of acknowledged writes that were not durable yet
    * @param wrong the keys that differ from the state after some prefix of the writes
    */
   record Result(

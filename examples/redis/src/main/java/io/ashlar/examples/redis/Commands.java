@@ -11,9 +11,11 @@ final class Commands {
   /** The effect of a command on the data. */
   enum Kind {
     READS,
-    /** Is logged, and needs little or no memory. */
+    /** A write that needs little or no memory. It is logged. */
     SHRINKS,
-    /** Is logged, and is rejected while the memory is full. */
+    /**
+     * A write that may need more memory. It is logged, and is rejected while the memory is full.
+     */
     GROWS
   }
 
@@ -64,7 +66,10 @@ final class Commands {
     return "'" + text.split("\0", 2)[0] + "'";
   }
 
-  /** Replies with the number of arguments, from an index on, for which an action returns true. */
+  /**
+   * Runs an action on each argument from index {@code from} on, and replies with the number of
+   * times that it returned true.
+   */
   static void count(byte[][] args, int from, Replies out, Predicate<byte[]> action) {
     int count = 0;
     for (int i = from; i < args.length; i++) {

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 
 /** Starts the server with a prompt. */
 public final class Demo {
-  /** One busy JVM, for which the optimizing compiler pays off. */
+  /**
+   * Unlike the launcher's defaults, these options keep the optimizing JIT compiler, which pays off
+   * for a single busy JVM.
+   */
   private static final String JAVA_OPTIONS =
       "-Xms512m -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
 

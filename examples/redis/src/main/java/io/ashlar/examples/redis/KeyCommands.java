@@ -126,8 +126,9 @@ final class KeyCommands {
         });
   }
 
-  private static void expire(Keyspace keys, byte[][] args, Replies out, int unit, long origin) {
-    long expiry = toMillis(args, Text.toLong(args[2]), unit, origin);
+  private static void expire(
+      Keyspace keys, byte[][] args, Replies out, int millisPerUnit, long origin) {
+    long expiry = toMillis(args, Text.toLong(args[2]), millisPerUnit, origin);
     boolean exists = keys.get(args[1]) != null;
     if (exists) {
       keys.expireAt(args[1], expiry);
@@ -135,10 +136,13 @@ final class KeyCommands {
     out.integer(exists ? 1 : 0);
   }
 
-  /** Converts a time in units of some milliseconds since an origin to one since 1970. */
-  static long toMillis(byte[][] args, long time, int unit, long origin) {
+  /**
+   * Converts a time to epoch milliseconds. The time counts units of {@code millisPerUnit} since the
+   * origin, which is 0 for an absolute time and the current time for a relative one.
+   */
+  static long toMillis(byte[][] args, long time, int millisPerUnit, long origin) {
     try {
-      return Math.addExact(Math.multiplyExact(time, unit), origin);
+      return Math.addExact(Math.multiplyExact(time, millisPerUnit), origin);
     } catch (ArithmeticException e) {
       throw invalidExpiry(args);
     }
@@ -148,12 +152,13 @@ final class KeyCommands {
     return new RedisError("ERR invalid expire time in '" + Text.lowerCase(args[0]) + "' command");
   }
 
-  private static long ttl(Keyspace keys, byte[] key, int unit) {
+  /** Returns the rounded time to live. As in Redis, -2 means no key, and -1 means no expiry. */
+  private static long ttl(Keyspace keys, byte[] key, int millisPerUnit) {
     if (keys.get(key) == null) {
       return -2;
     }
     Long expiry = keys.expiry(key);
-    return expiry == null ? -1 : (expiry - keys.now + unit / 2) / unit;
+    return expiry == null ? -1 : (expiry - keys.now + millisPerUnit / 2) / millisPerUnit;
   }
 
   private static void persist(Keyspace keys, byte[][] args, Replies out) {

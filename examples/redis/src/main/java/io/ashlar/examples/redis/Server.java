@@ -31,7 +31,10 @@ final class Server implements Node {
 
   private static final long MAX_INCOMPLETE_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
-  /** A request up to this size is served even while larger ones exhaust that limit. */
+  /**
+   * A request up to this size is served even while larger ones exceed {@link
+   * #MAX_INCOMPLETE_BYTES}.
+   */
   private static final int SMALL_REQUEST_BYTES = 64 << 10;
 
   private final TcpTransport transport =
@@ -85,7 +88,10 @@ final class Server implements Node {
     database.close();
   }
 
-  /** One client. All commands of a read share one write, which makes pipelining fast. */
+  /**
+   * One client. The replies to all commands of one socket read are sent in one write, which makes
+   * pipelining fast.
+   */
   private final class Session implements ConnectionHandler {
     private final Connection connection;
     private final RequestParser parser = new RequestParser();

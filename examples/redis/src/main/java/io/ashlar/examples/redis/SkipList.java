@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SkipList {
   private static final int MAX_LEVEL = 16;
 
-  /** The beginning of the list up to some point, given as a test that only its members pass. */
+  /** A prefix of the sorted list, defined by a predicate that is true only for its members. */
   interface Prefix {
     boolean includes(byte[] member, double score);
   }
@@ -72,7 +72,7 @@ final class SkipList {
   /** Adds a member that is absent. */
   void insert(byte[] member, double score) {
     int rank = count(before(member, score));
-    // Two more zero bits have a probability of a quarter.
+    // Each additional level needs two more trailing zero bits, which has a probability of 1/4.
     int levels = 1 + Integer.numberOfTrailingZeros(ThreadLocalRandom.current().nextInt()) / 2;
     Node node = new Node(member, score, Math.min(levels, MAX_LEVEL));
     for (int level = 0; level < MAX_LEVEL; level++) {

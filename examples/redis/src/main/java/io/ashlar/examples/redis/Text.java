@@ -40,6 +40,7 @@ final class Text {
     }
     BigDecimal decimal = BigDecimal.valueOf(score).stripTrailingZeros();
     int exponent = decimal.precision() - decimal.scale() - 1;
+    // These thresholds follow Redis's choice between plain and scientific notation.
     if (decimal.scale() <= 0
         ? decimal.scale() > -8
         : decimal.scale() < 7 || Math.abs(exponent) < 4) {

@@ -7,7 +7,7 @@ abstract sealed class Value permits DynamicString, Hash, SortedSet {
   /** The estimated size of the objects around an entry: headers, links and array slots. */
   static final int ENTRY_BYTES = 96;
 
-  /** The size with which the keyspace has last counted this value. */
+  /** The number of bytes that this value currently contributes to the keyspace's memory usage. */
   long countedBytes;
 
   /** Returns the estimated size in memory, in constant time. */

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The remote interface of a matching node. */
 interface Dispatch {
-  /** The wish of a rider. It keeps its id and its time when it is sent again. */
+  /** A rider's request for a ride. A retry has the same id and time. */
   record Request(long id, long millis, Place place) {}
 
   /** The final response to a request. */
@@ -27,7 +27,7 @@ interface Dispatch {
       List<Locations.Nearby> nearest,
       List<Prices.Surge> surges) {}
 
-  /** Applies positions, and returns how many were not late. */
+  /** Applies positions, and returns how many were accepted. Outdated reports are dropped. */
   CompletableFuture<Integer> report(List<Locations.Position> positions);
 
   /** Returns the five nearest free drivers. */

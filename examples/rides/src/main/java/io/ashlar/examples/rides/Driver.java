@@ -17,7 +17,7 @@ final class Driver {
   long reportedMillis;
   boolean isFree;
 
-  /** Until this time, this node offers the driver to no further rider. */
+  /** Until this time, this node does not offer the driver to another rider. */
   long reservedUntilMillis;
 
   @Nullable Cell cell;
@@ -39,7 +39,10 @@ final class Driver {
     z = point.getZ();
   }
 
-  /** Returns the squared straight distance to a unit vector. It orders as the distance does. */
+  /**
+   * Returns the squared straight distance to a unit vector. It sorts drivers in the same order as
+   * the distance on the surface.
+   */
   double chordSquared(S2Point point) {
     double dx = x - point.getX();
     double dy = y - point.getY();

@@ -37,7 +37,8 @@ final class Locations {
   record Nearby(int driver, Place place, double metres) {}
 
   /**
-   * The chord is the straight line through a unit sphere. It orders distances without trigonometry.
+   * A driver and its squared chord: the straight-line distance through a unit sphere, which allows
+   * comparing distances without trigonometry.
    */
   private record Candidate(Driver driver, double chordSquared) {}
 

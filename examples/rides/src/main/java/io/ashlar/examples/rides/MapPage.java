@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the live map on loopback. It asks each node about a place of its own. */
+/** Serves the live map on loopback. It asks each node about a different place. */
 final class MapPage implements Node {
   private static final double SHOWN_METRES = 4_000;
   private static final double SEARCH_DISTANCE_METRES = 2_600;
 
-  /** The drivers are triples of latitude, longitude and 1 if free. A silent node has no view. */
+  /**
+   * The drivers are triples of latitude, longitude and 1 if free. The view of a node that does not
+   * respond is null.
+   */
   record State(
       Place center,
       int fleet,

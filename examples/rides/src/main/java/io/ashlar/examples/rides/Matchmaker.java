@@ -36,7 +36,10 @@ final class Matchmaker {
       CompactCodec.ofDefaults().format(Dispatch.Decision.class);
   private static final int MAX_CANDIDATES = 20;
 
-  /** A decision is kept twice as long, so that a request that is still valid always finds it. */
+  /**
+   * Older requests are rejected. A decision is kept twice as long, so that a request that is still
+   * valid always finds it.
+   */
   private static final long MAX_REQUEST_AGE_MILLIS = 300_000;
 
   private final ReplicatedMap ledger;
@@ -86,7 +89,8 @@ final class Matchmaker {
       } else if (!locations.isComplete()) {
         throw new RpcException(StatusCode.UNAVAILABLE, "this node does not know all drivers yet");
       } else {
-        // Recorded, too: a delayed duplicate must not find a driver for a rider who has left.
+        // "No driver" is recorded too, because a delayed duplicate must not find a driver for a
+        // rider who has left.
         Dispatch.Decision none = new Dispatch.Decision(request, Dispatch.Decision.NO_DRIVER, price);
         ledger.compareAndSet(key, null, FORMAT.encode(none));
       }

@@ -16,7 +16,7 @@ record Place(double latitude, double longitude) {
     longitude = longitude == 180 ? -180 : longitude;
   }
 
-  /** Returns a place nearby, also beyond the date line. Not for places near a pole. */
+  /** Returns a nearby place, which may lie across the date line. Not accurate near a pole. */
   Place moved(double northMetres, double eastMetres) {
     double north = Math.toDegrees(northMetres / EARTH_RADIUS_METRES);
     double east =

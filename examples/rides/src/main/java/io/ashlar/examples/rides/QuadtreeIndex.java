@@ -13,7 +13,9 @@ import java.util.Set;
 final class QuadtreeIndex implements GeoIndex {
   private static final int SPLIT_ABOVE = 32;
 
-  /** Well below the other limit, so that one driver at a border cannot cause repeated splits. */
+  /**
+   * Well below {@link #SPLIT_ABOVE}, so that one driver at a border cannot cause repeated splits.
+   */
   private static final int MERGE_AT = 16;
 
   /** About a metre. Drivers at the same position would otherwise split a leaf without end. */

@@ -51,7 +51,7 @@ final class Api {
                       context -> context.contentType(type).result(Assets.open(name))));
               config.routes.post("/links", this::create);
               config.routes.get("/{code}", context -> redirect(context, clicks::record));
-              // Link previews and checkers send HEAD, which is no click.
+              // Link previews and checkers send HEAD, which does not count as a click.
               config.routes.head("/{code}", context -> redirect(context, code -> {}));
               config.routes.get("/{code}/clicks", this::count);
               config.routes.exception(InvalidTargetException.class, Api::badRequest);

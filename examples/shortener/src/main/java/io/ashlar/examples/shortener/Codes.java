@@ -17,7 +17,10 @@ import javax.crypto.spec.SecretKeySpec;
 final class Codes {
   static final int LENGTH = 11;
 
-  /** The highest worker number. Few valid numbers make most random codes detectably invalid. */
+  /**
+   * The highest worker number. Because only a few worker numbers are valid, most random codes can
+   * be rejected without a lookup.
+   */
   static final int MAX_WORKER = 31;
 
   private static final String DIGITS =
@@ -61,6 +64,7 @@ final class Codes {
     long number = 0;
     for (int i = 0; i < LENGTH; i++) {
       int digit = DIGITS.indexOf(code.charAt(i));
+      // -1L is the largest unsigned long. Above max, the next step would overflow 64 bits.
       long max = Long.divideUnsigned(-1L - digit, DIGITS.length());
       if (digit < 0 || Long.compareUnsigned(number, max) > 0) {
         return -1;

@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
 
 /** Three instances and their proxy on this machine. */
 final class Deployment implements Node {
-  /** The proxy, and two for each of nine instances. */
+  /**
+   * The size of the port range, which has one port for the proxy and two for each of nine
+   * instances.
+   */
   static final int PORTS = 20;
 
   private static final String FOUNDERS = "n1,n2,n3";
@@ -52,8 +55,8 @@ final class Deployment implements Node {
   }
 
   /**
-   * Takes the members from the Raft group. An earlier launcher may have ended in the middle of a
-   * replacement, which leaves a surplus directory, and perhaps a store with the old members.
+   * Reads the current members from the Raft group. An earlier launcher may have ended in the middle
+   * of a replacement, which leaves a surplus directory, and perhaps a store with the old members.
    */
   private void followGroup() {
     Cluster cluster = Cluster.ofClient(members());
@@ -110,7 +113,8 @@ final class Deployment implements Node {
   }
 
   /**
-   * Starts a future member. On a busy machine, that alone can exceed the time limit of a change.
+   * Starts an instance that is not a member yet, and waits until it listens. On a busy machine, the
+   * start alone can exceed the time limit of a membership change.
    */
   void startNewcomer(String name) throws IOException {
     Files.createDirectories(launcher.directory().resolve(name));
@@ -137,7 +141,7 @@ final class Deployment implements Node {
     return name;
   }
 
-  /** Exchanges a member of the Raft group and of the store, and waits until its data has moved. */
+  /** Replaces a member of the Raft group and of the store, and waits until its data has moved. */
   static void replace(Settings settings, String old, String member) {
     Cluster cluster = Cluster.ofClient(settings.text("MEMBERS"));
     try (RaftClient group = RaftClient.builder(cluster).timeout(settings.timeout()).build();

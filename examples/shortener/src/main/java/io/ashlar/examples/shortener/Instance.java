@@ -120,7 +120,10 @@ final class Instance implements Node {
     }
   }
 
-  /** The first instance chooses the key of the codes, so that no configuration can disagree. */
+  /**
+   * The first instance chooses the key of the codes and shares it through the Raft group, so that
+   * all instances use the same key.
+   */
   private byte[] sharedKey() {
     byte[] proposal = new byte[16];
     new SecureRandom().nextBytes(proposal);
@@ -142,7 +145,8 @@ final class Instance implements Node {
   public void close() {
     try {
       http.stop();
-    } catch (JavalinException e) { // The server has stopped anyway, and the rest must follow.
+    } catch (JavalinException e) {
+      // The server has stopped anyway, and the other parts must still be closed.
       LOG.warn("the HTTP server has stopped before all its requests had finished", e);
     }
     clicks.close();

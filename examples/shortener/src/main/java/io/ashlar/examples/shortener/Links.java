@@ -31,7 +31,7 @@ final class Links {
   private final String ownHost;
   private final GuardedCache<String, String> cache;
 
-  @SuppressWarnings("NullAway") // It does not see that a loader may return null.
+  @SuppressWarnings("NullAway") // NullAway does not see that a loader may return null.
   Links(Bucket<String, String> store, LongSupplier ids, Codes codes, URI publicUrl) {
     this.store = store;
     this.ids = ids;
@@ -98,7 +98,10 @@ final class Links {
     return uri.toASCIIString();
   }
 
-  /** Percent-encodes those characters, except for the number sign that begins the fragment. */
+  /**
+   * Percent-encodes the characters that match {@link #UNESCAPED}, except for the number sign that
+   * begins the fragment.
+   */
   private static String escape(String target) {
     int fragment = target.indexOf('#');
     return UNESCAPED
@@ -107,13 +110,19 @@ final class Links {
             found.start() == fragment ? "#" : "%%%02X".formatted((int) found.group().charAt(0)));
   }
 
-  /** Finds this service also under another name, such as its IP address. */
+  /**
+   * Returns whether the path ends in one of this service's codes. This detects a link to this
+   * service under another name, such as its IP address.
+   */
   private boolean endsWithOwnCode(URI uri) {
     String path = uri.normalize().getPath().replaceFirst("/$", "");
     return resolve(path.substring(path.lastIndexOf('/') + 1)) != null;
   }
 
-  /** {@link URI#getHost} would reject hosts with an underscore, which exist. */
+  /**
+   * Checks the host and the port. {@link URI#getHost} would reject real hosts that contain an
+   * underscore.
+   */
   private static boolean hasValidHost(URI uri) {
     Matcher parts = HOST_AND_PORT.matcher(authorityOf(uri));
     return parts.matches()

@@ -53,7 +53,8 @@ final class WriteBehind<K, V> {
       store.accept(batch);
     }
     batch.forEach((key, value) -> {
-      cache.put(key, value); // First, so that no reader finds an older value in between.
+      // Update the cache first, so that no reader sees an older value in between.
+      cache.put(key, value);
       dirty.remove(key, value); // A key that has been changed again stays dirty.
     });
   }

@@ -1,4 +1,4 @@
-/** Experiments that need no clock: they replay traces or run in virtual time. */
+/** Experiments that do not depend on real time: they replay traces or run in virtual time. */
 @NullMarked
 package io.ashlar.examples.simulators;
 

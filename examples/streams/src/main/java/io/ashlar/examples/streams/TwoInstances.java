@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
-/** Kills one of two instances of {@link VisitCounter}, lets it return, and checks every count. */
+/** Kills one of two instances of {@link VisitCounter}, restarts it, and checks every count. */
 public final class TwoInstances implements AutoCloseable {
   private static final int USERS = 12_000;
   private static final int LATER_VISITS = 4_000;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A TCP relay that delays each request by a millisecond, the distance of a database in another
- * availability zone. On loopback, round trips and pools would hardly matter.
+ * A TCP relay that delays each request by a millisecond, the typical latency to a database in
+ * another availability zone. On loopback, round trips and pools would hardly matter.
  */
 final class DistantNetwork implements AutoCloseable {
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

@@ -16,14 +16,15 @@ import jdk.jfr.Recording;
 
 /**
  * Measures all steps. Each round runs every step once, so a change in the machine's speed affects
- * all alike. A round before these records the profiles, and warms up the JVM.
+ * all steps equally. An extra first round records the profiles and warms up the JVM.
  */
 final class Lab {
   /**
    * The size of the experiment.
    *
-   * @param customers how many of them are requested
-   * @param settle the load before each measurement, which fills the pool and the cache
+   * @param customers the number of customers whose pages are requested
+   * @param settle the duration of the warm-up load before each measurement, which fills the pool
+   *     and the cache
    */
   record Plan(int customers, int connections, int rounds, Duration settle, Duration time) {}
 
@@ -52,7 +53,8 @@ final class Lab {
   String run(Consumer<String> progress) throws IOException, SQLException {
     Files.createDirectories(report);
     List<Step> steps = new ArrayList<>(List.of(Step.values()));
-    steps.sort(Comparator.reverseOrder()); // The fast steps give the compiler the most work.
+    // Run the fast steps first, because they warm up the JIT compiler the most.
+    steps.sort(Comparator.reverseOrder());
     try (GcLog gcLog = new GcLog(report.resolve("gc.log"))) {
       for (Step step : steps) {
         progress.accept("profiling step " + step.number);

@@ -13,7 +13,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The load where {@code wrk} is missing. It shares the service's JVM, so it is in the GC log, too.
+ * The load generator for machines without {@code wrk}. It runs in the service's JVM, so its garbage
+ * also appears in the GC log.
  */
 final class Threads implements Load {
   static {

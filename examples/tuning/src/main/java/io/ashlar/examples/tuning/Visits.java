@@ -38,7 +38,9 @@ final class Visits {
     insert(new Visit(numbers.incrementAndGet(), customer));
   }
 
-  /** A crash loses the queued visits. If the queue is full, the caller writes its own. */
+  /**
+   * A crash loses the queued visits. If the queue is full, the caller inserts its visit directly.
+   */
   void addLater(int customer) throws SQLException {
     Visit visit = new Visit(numbers.incrementAndGet(), customer);
     if (!queued.offer(visit)) {

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The load of the program {@code wrk}, which takes little of the service's CPU. */
+/** Generates load with the program {@code wrk}, which takes little of the service's CPU. */
 final class Wrk implements Load {
   @SuppressWarnings("InlineFormatString")
   private static final String SCRIPT =

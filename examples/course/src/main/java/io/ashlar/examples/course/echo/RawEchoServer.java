@@ -12,13 +12,13 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
 /**
- * The physical limit: one thread, one selector, and the same bytes on the wire with hardly any
- * HTTP. It searches for the empty line that ends a request without a body, and writes a prepared
- * response. This costs two system calls and two wake-ups. {@link ThreadedEchoServer} explains how
- * such an event loop differs from a thread for each connection.
+ * A minimal event-loop server, as an upper bound for HTTP throughput: one thread, one selector, and
+ * almost no HTTP parsing. It searches for the empty line that ends a request without a body, and
+ * writes a prepared response. This costs two system calls and two wake-ups. {@link
+ * ThreadedEchoServer} explains how such an event loop differs from a thread for each connection.
  */
 public final class RawEchoServer implements Closeable {
-  /** An empty line, as the last four bytes of a head. */
+  /** CR LF CR LF: the empty line that ends the request headers. */
   private static final int HEAD_END = 0x0D0A0D0A;
 
   private final Selector selector = Selector.open();

@@ -36,7 +36,7 @@ import java.net.Socket;
  * connections with short work, as proxies, caches and Netty do.
  */
 public final class ThreadedEchoServer implements Closeable {
-  /** An empty line, which ends a request. */
+  /** CR LF CR LF: the empty line that ends a request. */
   private static final int END = 0x0D0A0D0A;
 
   private final ServerSocket server;

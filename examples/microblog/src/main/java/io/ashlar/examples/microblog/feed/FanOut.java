@@ -36,7 +36,7 @@ public final class FanOut {
   /**
    * Creates the fan-out.
    *
-   * @param threshold the number of followers from which an author's posts are pulled
+   * @param threshold an author's posts are pulled if the author has at least this many followers
    */
   public FanOut(
       Graph graph,
@@ -53,7 +53,10 @@ public final class FanOut {
     this.notices = notices;
   }
 
-  /** Shows a new post to its author before the fan-out does. A failure only delays that. */
+  /**
+   * Adds a new post to its author's timeline immediately. If that fails, the author sees the post
+   * after the fan-out.
+   */
   public void showToAuthor(PostId post) {
     try {
       timelines.pushBriefly(post.author(), post);

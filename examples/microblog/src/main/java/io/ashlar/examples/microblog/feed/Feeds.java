@@ -85,7 +85,7 @@ public final class Feeds {
       long cursor = before;
       for (int round = 0; round < MAX_ROUNDS && found.size() < size; round++) {
         int wanted = round == 0 ? size : Timeline.CAPACITY;
-        // The additional id shows whether there is another page.
+        // Fetch one extra id to find out whether there is another page.
         List<PostId> ids = candidates(cursor, wanted + 1);
         for (PostId id : ids.subList(0, Math.min(wanted, ids.size()))) {
           if (found.size() == size) {
@@ -133,14 +133,14 @@ public final class Feeds {
       return List.copyOf(ids);
     }
 
-    /** Returns the result of a store, or a substitute that marks the page as degraded. */
-    private <T> T orElse(Source<T> source, T substitute) {
+    /** Reads from a store. If that fails, marks the page as degraded and returns the fallback. */
+    private <T> T orElse(Source<T> source, T fallback) {
       try {
         return source.read();
       } catch (SQLException | ResilienceException | CacheLoadException e) {
         LOG.debug("the feed of {} is degraded", viewer.name(), e);
         isDegraded = true;
-        return substitute;
+        return fallback;
       }
     }
   }

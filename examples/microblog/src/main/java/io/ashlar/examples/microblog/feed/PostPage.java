@@ -5,7 +5,7 @@ import io.ashlar.examples.microblog.social.Post;
 import java.util.List;
 
 /**
- * Some posts, and the way to the following ones.
+ * A page of posts, with the cursor of the next page.
  *
  * @param next the cursor of the next page; empty after the last one
  * @param isDegraded whether a store has failed, so that posts may be missing

@@ -17,22 +17,25 @@ import java.util.function.Consumer;
  * The authors with posts that were not pushed, each with the newest id of those posts. Thread-safe.
  *
  * <p>Readers rely on this record of past decisions, not on the threshold or on follower counts. So
- * both can change at any time without hiding a post, and an author who is pushed again costs
- * nothing once the pulled posts have left the first page. It is stored in the Raft group, and each
- * instance has a copy.
+ * both can change at any time without hiding a post, and an author whose posts are pushed again
+ * causes no queries once the pulled posts have left the first page. The record is stored in the
+ * Raft group, and each instance has a copy.
  */
 public final class PulledAuthors {
   /**
    * The authors that a page must pull.
    *
    * @param names sorted
-   * @param version changes with each further post of any of them
+   * @param version changes whenever one of these authors adds a pulled post
    */
   record Selection(List<String> names, long version) {}
 
   private final Mirror mirror;
 
-  /** Creates the record. Each instance passes itself a notice when its copy changes. */
+  /**
+   * Creates the record, which passes a notice to {@code local} whenever this instance's copy
+   * changes.
+   */
   public PulledAuthors(Mirror mirror, Consumer<Notice> local) {
     this.mirror = mirror;
     mirror.listen(author ->

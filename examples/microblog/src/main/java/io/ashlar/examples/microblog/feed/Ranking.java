@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  */
 public final class Ranking {
   private static final int PAGES = 3;
+  private static final double MILLIS_PER_HOUR = 3.6e6;
 
   /** A feed in chronological order. */
   @FunctionalInterface
@@ -58,9 +59,10 @@ public final class Ranking {
     return new PostPage(page, next, window.isDegraded());
   }
 
-  /** Reactions raise a post, and age lowers it, as on Hacker News. */
+  /** Returns a score that grows with likes and comments and decays with age, as on Hacker News. */
   private static double score(Post post, Instant now) {
-    double hours = Math.max(0, Duration.between(PostId.timeOf(post.id()), now).toMillis() / 3.6e6);
+    double hours =
+        Math.max(0, Duration.between(PostId.timeOf(post.id()), now).toMillis() / MILLIS_PER_HOUR);
     return (1 + post.likes() + 2.0 * post.comments()) / Math.pow(hours + 2, 1.5);
   }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 public record Timeline(List<PostId> posts, long floor) {
   static final int CAPACITY = 100;
 
-  /** Stands for a timeline that cannot be read: all posts must be pulled. */
+  /** The fallback for a timeline that cannot be read: all posts must be pulled. */
   static final Timeline UNKNOWN = new Timeline(List.of(), Long.MAX_VALUE - 1);
 
   static Timeline of(PostId post) {

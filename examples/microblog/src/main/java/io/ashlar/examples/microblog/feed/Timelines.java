@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <p>A read-modify-write on a plain bucket would lose one of two concurrent pushes. Here a push
  * reads nothing and adds a sibling, and a reader takes the union of all siblings. One push in
- * {@value #COMPACT_EVERY} replaces the siblings that it has read by their union, which bounds a
+ * {@value #COMPACT_EVERY} replaces the siblings that it has read with their union, which bounds a
  * timeline even if its user never returns.
  */
 public final class Timelines {
@@ -64,7 +64,7 @@ public final class Timelines {
     return floor;
   }
 
-  /** {@return the breaker of the calls for which a user waits} */
+  /** {@return the circuit breaker that guards the store calls made during a user's request} */
   public CircuitBreaker breaker() {
     return breaker;
   }

@@ -9,8 +9,9 @@ import net.coobird.thumbnailator.util.exif.ExifUtils;
 import net.coobird.thumbnailator.util.exif.Orientation;
 
 /**
- * A phone stores its pixels as the sensor delivers them, and the rotation as Exif metadata. The JDK
- * returns no metadata for a JPEG file whose segments have an unusual order, so this class finds it.
+ * Applies the Exif orientation of a photo. A phone stores its pixels as the sensor delivers them,
+ * and the rotation as Exif metadata. The JDK returns no metadata for a JPEG file whose segments
+ * have an unusual order, so this class locates the Exif segment itself.
  */
 final class Exif {
   private static final String HEADER = "Exif\0\0";
@@ -19,7 +20,10 @@ final class Exif {
 
   private Exif() {}
 
-  /** Turns a picture as its file demands. Missing or malformed metadata leaves it as it is. */
+  /**
+   * Rotates or flips a picture according to its Exif orientation. Returns the picture unchanged if
+   * the metadata is missing or malformed.
+   */
   static BufferedImage upright(BufferedImage picture, byte[] file) {
     try {
       byte[] exif = Png.isPng(file) ? inPng(file) : inJpeg(ByteBuffer.wrap(file));
@@ -32,7 +36,10 @@ final class Exif {
     }
   }
 
-  /** A segment is a marker, a length that counts itself, and data. */
+  /**
+   * Returns the Exif segment of a JPEG file, or no bytes. A segment consists of a marker, a length
+   * that includes the length field, and data.
+   */
   private static byte[] inJpeg(ByteBuffer in) {
     if (in.getShort() != START_OF_IMAGE) {
       return new byte[0];
@@ -51,7 +58,9 @@ final class Exif {
     return data.length == 0 ? data : (HEADER + new String(data, ISO_8859_1)).getBytes(ISO_8859_1);
   }
 
-  /** Bounds the untrusted length before it allocates. */
+  /**
+   * Reads up to {@code length} bytes. The length is untrusted, so it is capped before allocating.
+   */
   private static byte[] take(ByteBuffer in, int length) {
     byte[] data = new byte[Math.min(length, in.remaining())];
     in.get(data);

@@ -36,7 +36,7 @@ public final class Images implements Origin {
   @SuppressWarnings("ArrayRecordComponent")
   record Original(byte[] file, Instant uploaded) {}
 
-  /** The posts, as far as they concern images. */
+  /** Finds out whether any post still refers to an image. */
   @FunctionalInterface
   public interface References {
     /** Returns whether a post shows an image. Its latest uploader is only a hint. */
@@ -48,7 +48,7 @@ public final class Images implements Origin {
   private final Bucket<String, String> uploaders;
   private final References references;
 
-  /** A decoded picture can take 100 MB. */
+  /** Decodes one picture at a time, because a decoded picture can take 100 MB. */
   private final Bulkhead decoding;
 
   /** Opens the images of a store. */
@@ -113,7 +113,7 @@ public final class Images implements Origin {
         return new byte[0];
       }
       byte[] file = sizes.get(key(hash, size));
-      if (file == null) { // The reader is faster than the event.
+      if (file == null) { // The request has arrived before the upload event was handled.
         resize(hash);
         file = sizes.get(key(hash, size));
       }
@@ -125,13 +125,14 @@ public final class Images implements Origin {
 
   /**
    * Deletes the images that were uploaded before a time, and that no post shows. A concurrent
-   * upload of the same file survives, because it changes the time that the deletion expects.
+   * upload of the same file survives, because it changes the upload time, which makes the
+   * conditional delete fail.
    */
   public void collect(Instant uploadedBefore) throws SQLException {
     for (Map.Entry<String, Original> entry : originals.entries()) {
       String hash = entry.getKey();
       if (entry.getValue().uploaded.isBefore(uploadedBefore) && !references.shows(hash, null)) {
-        // The largest size goes first, because its presence stands for all three.
+        // Delete the largest size first: resize() assumes that all three exist if that one does.
         Stream.of(ImageSize.LARGE, ImageSize.MEDIUM, ImageSize.SMALL)
             .forEach(size -> sizes.delete(key(hash, size)));
         uploaders.delete(hash);

@@ -26,8 +26,8 @@ import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
 /**
  * Decodes untrusted images, and encodes them again. The result has none of their metadata.
  *
- * <p>The size of a file says little about the work that it causes, so this class also bounds what
- * the decoder makes of it: the number of pixels, the passes over them, and the metadata.
+ * <p>The size of a file says little about the work that it causes, so this class also bounds the
+ * decoder's work: the number of pixels, the passes over them, and the metadata.
  */
 final class Pictures {
   /** A small file can declare billions of pixels, so the header is checked first. */
@@ -37,8 +37,8 @@ final class Pictures {
 
   /**
    * Each scan of a progressive JPEG takes a few bytes, and makes the reader decode the whole
-   * picture again. A photo has about ten of them. Later scans only refine it, so the excess is
-   * skipped.
+   * picture again. A photo has about ten of them. Later scans only refine the picture, so scans
+   * beyond this limit are skipped.
    */
   private static final int MAX_PASSES = 20;
 
@@ -119,7 +119,10 @@ final class Pictures {
     return opaque;
   }
 
-  /** The JDK takes grey with transparency as linear light, and would draw it too bright. */
+  /**
+   * Converts a grayscale picture with transparency to ARGB without gamma conversion. The JDK treats
+   * its samples as linear light, and would draw the picture too bright.
+   */
   private static BufferedImage withoutGamma(BufferedImage grey) {
     BufferedImage picture =
         new BufferedImage(grey.getWidth(), grey.getHeight(), BufferedImage.TYPE_INT_ARGB);
@@ -140,7 +143,7 @@ final class Pictures {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     Thumbnails.of(picture)
         .forceSize(scaled(picture.getWidth(), scale), scaled(picture.getHeight(), scale))
-        // Progressive scaling turns an image black that is only a few pixels thin.
+        // Progressive scaling produces a black image if one side is only a few pixels long.
         .scalingMode(
             Math.min(picture.getWidth(), picture.getHeight()) * scale < 2
                 ? ScalingMode.BILINEAR

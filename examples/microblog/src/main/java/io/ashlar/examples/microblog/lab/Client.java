@@ -44,7 +44,7 @@ public final class Client {
     return send(request(token, path));
   }
 
-  /** Sends a form, whose fields are names and values in turn. */
+  /** Posts a form. The {@code fields} alternate between names and values. */
   public CompletableFuture<JsonNode> post(String token, String path, String... fields) {
     StringJoiner form = new StringJoiner("&");
     for (int i = 0; i < fields.length; i += 2) {
@@ -81,7 +81,8 @@ public final class Client {
   }
 
   /**
-   * Repeats a request for up to {@link Settings#maxWait}, until it succeeds. It must be idempotent.
+   * Retries a request until it succeeds, for up to {@link Settings#maxWait}. The request must be
+   * idempotent.
    */
   public static JsonNode insist(Supplier<CompletableFuture<JsonNode>> request) {
     long start = System.nanoTime();

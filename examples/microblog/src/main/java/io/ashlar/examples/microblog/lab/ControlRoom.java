@@ -48,7 +48,7 @@ final class ControlRoom implements AutoCloseable {
     server =
         Servers.create(
                 config -> {
-                  config.routes.before(ControlRoom::admit);
+                  config.routes.before(ControlRoom::rejectCrossSite);
                   config.routes.get(
                       "/",
                       http ->
@@ -111,8 +111,11 @@ final class ControlRoom implements AutoCloseable {
                 Population.PASSWORD));
   }
 
-  /** Another site in the user's browser can neither set this header nor use this host name. */
-  private static void admit(Context http) {
+  /**
+   * Rejects cross-site requests and DNS rebinding. Another site in the user's browser can neither
+   * set the {@code X-Control-Room} header nor use localhost as its host name.
+   */
+  private static void rejectCrossSite(Context http) {
     http.header("Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'");
     if (!String.valueOf(http.host()).matches("(localhost|127\\.0\\.0\\.1)(:[0-9]+)?")) {
       throw new RequestException(403, "use the host name localhost");

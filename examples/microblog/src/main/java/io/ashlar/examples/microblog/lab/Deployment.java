@@ -39,16 +39,22 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * All processes on this machine. The gateway runs in this one. An operation and a fault may change
- * different processes concurrently.
+ * All processes on this machine. The gateway runs in the current process. An operation and a fault
+ * may change different processes concurrently.
  */
 final class Deployment implements AutoCloseable {
-  /** The control room, four for the gateway, and three for each instance. */
+  /**
+   * The number of ports: one for the control room, four for the gateway, and three for each
+   * instance.
+   */
   static final int PORTS = 20;
 
   static final String KAFKA = "kafka";
   static final String SPARE_DATABASE = "db3";
+
+  /** The number of instances that bootstrap the Raft group. */
   static final int FOUNDERS = 3;
+
   static final int MAX_INSTANCES = 5;
 
   final Launcher launcher;
@@ -198,7 +204,7 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  /** Waits for an instance that leads by its own account. */
+  /** Waits until an instance reports itself as the Raft leader, and returns its name. */
   String leader() {
     AtomicReference<String> leader = new AtomicReference<>("");
     Waits.until(

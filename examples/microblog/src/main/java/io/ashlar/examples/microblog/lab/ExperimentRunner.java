@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 final class ExperimentRunner {
   private static final int LOG_LINES = 30;
 
-  /** The experiment in progress, and a sentence about its present step. */
+  /** The experiment in progress, and a sentence about its current step. */
   record Running(String experiment, String step) {
     static final Running NONE = new Running("", "");
   }
@@ -57,13 +57,13 @@ final class ExperimentRunner {
     this.checker = checker;
     this.duration = duration;
     maintenance = new Maintenance(deployment);
-    // So many timelines that each of the store's 64 partitions is likely to have several.
+    // With 400 readers, each of the store's 64 partitions is likely to hold several timelines.
     oldData = new OldData(deployment::shards, deployment.store, deployment.timeouts, 12, 400);
   }
 
   /**
-   * Reserves the system for an experiment, and returns the task that must run it and that returns
-   * its report.
+   * Reserves the system for an experiment, and returns a task that runs the experiment and returns
+   * its report. The caller must run the task, which releases the reservation.
    *
    * @param target an instance or a database; empty for the leader, or for the first database
    */
@@ -87,7 +87,7 @@ final class ExperimentRunner {
                   measure(() -> {
                     Fault fault = Fault.aim(deployment, experiment, target, "");
                     fault.strike().run();
-                    endure(fault, "");
+                    waitAndRepair(fault, "");
                     return fault.report();
                   });
             });
@@ -116,9 +116,9 @@ final class ExperimentRunner {
           }
         }
         deployment.awaitSettled();
-        return note(work.get());
+        return addToLog(work.get());
       } catch (RuntimeException e) {
-        note(experiment.id() + " failed: " + Console.explain(e));
+        addToLog(experiment.id() + " failed: " + Console.explain(e));
         throw e;
       } finally {
         running.set(Running.NONE);
@@ -150,7 +150,8 @@ final class ExperimentRunner {
     CompletableFuture<Boolean> midway = new CompletableFuture<>();
     CompletableFuture<Void> struck = midway.thenRunAsync(fault.strike(), newThread);
     CompletableFuture<Void> repaired =
-        struck.thenRunAsync(() -> endure(fault, operation.title + ": in progress. "), newThread);
+        struck.thenRunAsync(
+            () -> waitAndRepair(fault, operation.title + ": in progress. "), newThread);
     try {
       String outcome =
           maintenance.run(
@@ -170,7 +171,7 @@ final class ExperimentRunner {
     }
   }
 
-  private void endure(Fault fault, String context) {
+  private void waitAndRepair(Fault fault, String context) {
     try {
       show(context + fault.report() + ". The fault lasts " + duration.toSeconds() + " s.");
       Waits.sleep(duration);
@@ -234,7 +235,7 @@ final class ExperimentRunner {
     running.updateAndGet(old -> new Running(old.experiment, step));
   }
 
-  private String note(String line) {
+  private String addToLog(String line) {
     log.addFirst(new Report(line, System.currentTimeMillis()));
     if (log.size() > LOG_LINES) {
       log.removeLast();

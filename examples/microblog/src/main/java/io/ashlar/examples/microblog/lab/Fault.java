@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record Fault(String report, Runnable strike, Runnable repair) {
   /**
-   * Aims a fault.
+   * Chooses the victim of a fault, without injecting the fault yet.
    *
    * @param target an instance or a database; empty for the leader, or for the first database
    * @param spared an instance that the fault must leave alone, or empty

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /** The whole system on one machine, with its load, its checker and its control room. */
 public final class Lab implements Node {
-  /** The consecutive ports that it needs, from {@code PORT} on. */
+  /** The number of consecutive ports that the lab needs, starting at {@code PORT}. */
   public static final int PORTS = Deployment.PORTS;
 
   private final Deployment deployment;
@@ -46,13 +46,13 @@ public final class Lab implements Node {
     deployment = new Deployment(launcher, settings, out);
     new Maintenance(deployment).resume();
     out.accept("Loading the sample users.");
-    Client patient = new Client(deployment.site(), settings.timeout());
+    Client longTimeoutClient = new Client(deployment.site(), settings.timeout());
     population = new Population(deployment::shards, deployment.store, fans);
-    population.load(patient);
+    population.load(longTimeoutClient);
     traffic = new Traffic(new Client(deployment.site(), deployment.timeouts.lease()), population);
     checker =
         new Checker(
-            patient,
+            longTimeoutClient,
             Population.CHECKED,
             Population.CHECKING,
             population::tokenOf,
@@ -62,7 +62,8 @@ public final class Lab implements Node {
       checker.start();
     }
     experiments =
-        new ExperimentRunner(deployment, population, patient, traffic, checker, faultDuration);
+        new ExperimentRunner(
+            deployment, population, longTimeoutClient, traffic, checker, faultDuration);
     room = new ControlRoom(deployment, experiments, traffic, checker);
   }
 
@@ -117,7 +118,10 @@ public final class Lab implements Node {
     return experiments.prepare(Experiment.parse(experiment), target).get();
   }
 
-  /** Runs each of some operations with each of some faults, or a random pair without arguments. */
+  /**
+   * Runs every combination of the given operations and faults. Without arguments, runs one random
+   * pair.
+   */
   public String chaos(List<String> arguments) {
     if (arguments.isEmpty()) {
       return run(Experiment.CHAOS.id(), "");

@@ -17,7 +17,7 @@ import java.util.Set;
  * <em>duplicated</em> if one walk through a feed shows its text twice. Both verdicts are final.
  */
 public final class Ledger {
-  /** A post in a feed. The checker gives each post another text. */
+  /** A post in a feed. The checker gives each post a unique text. */
   public record Entry(long id, String text) {}
 
   /**

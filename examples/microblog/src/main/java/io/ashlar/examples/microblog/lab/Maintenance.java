@@ -37,7 +37,7 @@ record Maintenance(Deployment deployment) {
           "ALTER TABLE posts ALTER COLUMN locale SET NOT NULL",
           "ALTER TABLE posts DROP COLUMN IF EXISTS locale");
 
-  /** Finishes a membership change that the end of an earlier launcher has interrupted. */
+  /** Finishes a membership change that was interrupted when an earlier launcher exited. */
   void resume() {
     for (String name : deployment.instances().stream().skip(Deployment.FOUNDERS).toList()) {
       Waits.retry(

@@ -49,7 +49,8 @@ final class OldData {
   /**
    * Writes and records the data, unless that has been done.
    *
-   * @param pullThreshold the number of followers from which posts are not pushed to timelines
+   * @param pullThreshold posts are pushed to timelines only if their author has fewer followers
+   *     than this
    */
   void write(Population population, Client client, int pullThreshold) {
     if (!expected.isEmpty()) {

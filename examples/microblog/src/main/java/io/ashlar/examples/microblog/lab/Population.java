@@ -34,7 +34,9 @@ final class Population {
   /** The checker's authors. The last one has enough followers to be pulled. */
   static final List<String> CHECKED = numbered(Accounts.BOT + "author-", 5);
 
+  /** The checker's readers. Each follows all of the checker's authors. */
   static final List<String> CHECKING = numbered(Accounts.BOT + "reader-", 3);
+
   static final List<String> SAYINGS =
       Resources.text(Population.class, "sayings.txt").lines().toList();
 
@@ -61,7 +63,9 @@ final class Population {
         user, absent -> Startup.await("the store", () -> sessions.open(user)));
   }
 
-  /** Returns the fan that a push reaches last. */
+  /**
+   * Returns the fan that the fan-out reaches last. It visits followers in the order of their names.
+   */
   String lastFan() {
     return Collections.max(numbered("fan-", fans));
   }

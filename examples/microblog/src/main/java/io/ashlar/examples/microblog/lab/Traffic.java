@@ -55,7 +55,7 @@ final class Traffic implements AutoCloseable {
   /** Confined to the timer. */
   private final Random random = new Random(1);
 
-  /** The post that the next like is for. */
+  /** The path of the post that gets the next like, or empty. */
   private volatile String popular = "";
 
   // Guarded by this.
@@ -113,7 +113,7 @@ final class Traffic implements AutoCloseable {
 
   private JsonNode choosePopular(JsonNode profile) {
     JsonNode post = profile.path("posts").path(0);
-    // A visitor could delete another post of a sample user at any time.
+    // Choose only generated posts. A visitor could delete any other post at any time.
     if (Population.SAYINGS.contains(post.path("text").asText())) {
       popular = "/users/" + post.path("author").asText() + "/posts/" + post.path("id").asText();
     }

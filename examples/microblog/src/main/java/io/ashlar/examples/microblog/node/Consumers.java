@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.sql.SQLException;
 
 /**
- * The reaction to each event. It repeats the notices that change a feed, in case the instance of
- * the request has died after its commit.
+ * Handles each event. It resends the notices that change a feed, in case the instance that served
+ * the request crashed after its commit.
  */
 record Consumers(Services services, Broadcast instances, Broadcast edges)
     implements Events.Handler {

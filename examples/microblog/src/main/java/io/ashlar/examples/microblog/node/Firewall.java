@@ -24,7 +24,10 @@ public final class Firewall {
 
   /** The rpc service, which exists only with {@code FAULTS=on}. */
   public interface Rules {
-    /** Silences the connections to some ports, rejects new ones, and allows all others. */
+    /**
+     * Stops reading from the connections to these ports, and makes new connections to them fail.
+     * Unblocks all other ports.
+     */
     @Idempotent
     void block(Set<Integer> ports);
   }
@@ -44,7 +47,7 @@ public final class Firewall {
             .execute(ports.contains(port) ? connection::pauseReading : connection::resumeReading));
   }
 
-  /** Returns a transport behind this firewall, which takes over the given one. */
+  /** Wraps a transport in this firewall. Closing the wrapper closes the given transport. */
   Transport guard(Transport transport) {
     return new Transport() {
       @Override

@@ -4,11 +4,11 @@ import io.ashlar.kv.NodeState;
 import io.ashlar.raft.NodeStatus;
 
 /**
- * The state of an instance's Raft member and store, and the three questions that probes ask about
- * it.
+ * The state of an instance's Raft member and store, from which the liveness, health and readiness
+ * probes are derived.
  */
 record Health(NodeStatus member, boolean hasMemberFailed, NodeState store, boolean isStoreReady) {
-  /** Returns false if only a restart can help. A missing leader is no reason for one. */
+  /** Returns false if only a restart can help. A missing leader is not a reason to restart. */
   boolean isAlive() {
     return !hasMemberFailed && store != NodeState.FAILED;
   }

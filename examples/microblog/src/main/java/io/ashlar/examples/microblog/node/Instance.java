@@ -168,7 +168,7 @@ public final class Instance implements Node {
     Timeouts timeouts = new Timeouts(settings.timeout());
     KafkaBusBuilder kafka =
         KafkaBus.builder(settings.text("KAFKA"))
-            // A dead consumer keeps its partitions for this time. Brokers accept no less than 6 s.
+            // A dead consumer keeps its partitions this long. Brokers accept no less than 6 s.
             .property("session.timeout.ms", (int) Math.max(6_000, timeouts.lease().toMillis()))
             .property("heartbeat.interval.ms", 2_000)
             // A restarted broker can miss that a member has left while it was down. The group then

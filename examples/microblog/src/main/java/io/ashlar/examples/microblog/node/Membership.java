@@ -99,7 +99,10 @@ final class Membership implements AutoCloseable {
         pullThreshold);
   }
 
-  /** Gives leases back. The last instance gets no majority for that, and its leases expire. */
+  /**
+   * Runs a step that releases leases, with a short deadline. The last instance to stop has no
+   * quorum and cannot release its leases, so they expire instead.
+   */
   static void briefly(Timeouts timeouts, Runnable close) {
     Deadline.after(timeouts.step())
         .call(() -> {

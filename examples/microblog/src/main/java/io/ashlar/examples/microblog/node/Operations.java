@@ -15,7 +15,7 @@ public interface Operations {
    * @param leader of the Raft group; empty if the instance knows none
    * @param isSettled whether it votes, and all nodes of the store serve their partitions
    * @param store the state of its node of the store
-   * @param partitions those of which it has a replica
+   * @param partitions the number of partitions of which it holds a replica
    * @param unreachable the members with which it has no connection
    * @param breakers the state of each circuit breaker
    */
@@ -37,7 +37,7 @@ public interface Operations {
   @Idempotent
   Events.Lag lag(String shard);
 
-  /** Sets the number of followers from which posts are pulled, for all instances. */
+  /** Sets the follower count at or above which an author's posts are pulled, on all instances. */
   @Idempotent
   void setPullThreshold(int followers);
 

@@ -45,7 +45,7 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
   private final EndpointSource.Subscription subscription;
 
   /**
-   * Follows the processes of a service.
+   * Creates a broadcast that watches the registry for the processes of a service.
    *
    * @param self the id of this process, whose listeners are called directly
    * @param clients creates the client for a process; its timeout limits {@link #send}
@@ -53,7 +53,8 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
   public Broadcast(String self, EndpointSource service, Function<Endpoint, RpcClient> clients) {
     this.self = self;
     this.clients = clients;
-    // A process that appears after the first list may have been running without our notices.
+    // A process that is missing from the first list of endpoints and appears later may have been
+    // running in the meantime, so it is treated as having missed notices.
     AtomicBoolean hasFirstList = new AtomicBoolean();
     subscription = service.subscribe(endpoints -> update(endpoints, hasFirstList.getAndSet(true)));
     Future<?> unused = upkeep.scheduleWithFixedDelay(this::repair, 250, 250, TimeUnit.MILLISECONDS);
@@ -76,7 +77,10 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
     }
   }
 
-  /** Tells each process that has missed a notice to drop all of its cached data. */
+  /**
+   * Sends {@link Notice#EVERYTHING} to each process that has missed a notice, so that the process
+   * invalidates its caches. If this call fails too, the next run retries it.
+   */
   private void repair() {
     for (Recipient recipient : recipients.values()) {
       if (recipient.hasMissed.getAndSet(false)) {

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** The options of the caches in front of the databases. */
 public final class Caches {
-  /** The longest time for which a lost notice leaves a value outdated, unless its store is down. */
+  /** The maximum time that a value stays stale after a lost notice, unless its store is down. */
   public static final Duration FRESH = Duration.ofMinutes(5);
 
   private Caches() {}
@@ -16,6 +16,7 @@ public final class Caches {
     return GuardedCache.builder()
         .name(name)
         .maximumSize(size)
+        // With 20% of jitter added, five sixths of FRESH is at most FRESH.
         .freshFor(FRESH.multipliedBy(5).dividedBy(6))
         .jitter(0.2)
         .staleIfError(Duration.ofHours(1))

@@ -24,7 +24,9 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 public final class Certificates {
   private final String directory;
 
-  /** Reads the variable. The files are read when they are first used, and when they change. */
+  /**
+   * Reads {@code TLS_DIRECTORY}. The files are read when they are first used, and when they change.
+   */
   public Certificates(Settings settings) {
     directory = settings.text("TLS_DIRECTORY", "");
   }

@@ -35,7 +35,7 @@ public sealed interface Event {
     }
   }
 
-  /** A follow or its end, for the followee's shard. */
+  /** A follow or an unfollow, to be applied on the followee's shard. */
   record Followed(String follower, String followee, boolean active) implements Event {
     @Override
     public String key() {
@@ -43,7 +43,7 @@ public sealed interface Event {
     }
   }
 
-  /** A like or its end, for the author's shard. */
+  /** A like or an unlike, to be applied on the author's shard. */
   record Liked(String liker, PostId post, boolean active) implements Event {
     @Override
     public String key() {

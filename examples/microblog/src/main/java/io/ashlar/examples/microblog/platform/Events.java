@@ -40,7 +40,7 @@ public final class Events implements AutoCloseable {
   private static final Serializer JSON =
       Serializer.of(MAPPER::writeValueAsBytes, MAPPER::readValue);
 
-  /** The reaction to all events. After an exception, the event is retried until it succeeds. */
+  /** Handles all events. If it throws, the event is retried until the handler succeeds. */
   @FunctionalInterface
   public interface Handler {
     /** Handles an event. */
@@ -62,7 +62,7 @@ public final class Events implements AutoCloseable {
   private final Map<String, Outbox> outboxes = new HashMap<>();
   private final Map<String, List<Inbox>> inboxes = new ConcurrentHashMap<>();
 
-  /** Waits for the broker, and starts the relays. Takes over the bus. */
+  /** Waits for the broker, and starts the relays. Closing this object closes the bus. */
   public Events(Shards shards, Bus bus, Telemetry telemetry) {
     this.shards = shards;
     this.bus = bus;
@@ -78,7 +78,8 @@ public final class Events implements AutoCloseable {
     shards.names().stream()
         .flatMap(each -> topicsOf(each).stream())
         .forEach(topic -> bus.createTopic(topic, PARTITIONS));
-    // One instance at a time relays a topic, and it polls for the events of the others.
+    // Only one instance at a time relays a topic. It finds the events that other instances have
+    // written by polling.
     return Outbox.builder(shards.pool(shard), bus, shard)
         .serializer(JSON)
         .tracing(telemetry.messaging())
@@ -120,11 +121,11 @@ public final class Events implements AutoCloseable {
 
   private Inbox openInbox(String shard, String topic, Handler handler) {
     return Inbox.builder(shards.pool(shard), bus, topic, GROUP + "-" + topic)
-        // A handler fails only while another server is down, so it never makes a dead letter.
+        // A handler fails only while another server is down, so an event is never dead-lettered.
         .maxAttempts(Integer.MAX_VALUE)
         .backoff(Backoff.equalJitter(Duration.ofMillis(200), Duration.ofSeconds(3)))
         .pollInterval(Duration.ofSeconds(1))
-        // Longer than the outbox and the broker keep an event, so that a replay repeats nothing.
+        // Longer than the outbox and the broker keep an event, so that replays are deduplicated.
         .retention(Duration.ofDays(30))
         .shutdownTimeout(Duration.ofSeconds(2))
         .serializer(JSON)
@@ -133,9 +134,9 @@ public final class Events implements AutoCloseable {
   }
 
   /**
-   * Replays a topic if the broker has lost events of it, for example in a power loss. It is not
-   * known how old the lost events are, so the outbox sends all that it retains, and the inbox drops
-   * the duplicates.
+   * Replays a topic if the broker has lost some of its events, for example in a power loss. It is
+   * not known how old the lost events are, so the outbox sends all that it retains, and the inbox
+   * drops the duplicates.
    */
   public void replayLostEvents(String shard) {
     List<Inbox> ofShard = inboxes(shard);

@@ -7,7 +7,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 
-/** The connections to one database. While it is down, a breaker spares callers the time-out. */
+/**
+ * The connection pool of one database. While the database is down, a circuit breaker makes callers
+ * fail fast instead of waiting for the timeout.
+ */
 final class GuardedPool extends HikariDataSource {
   private final CircuitBreaker breaker;
 
@@ -16,6 +19,7 @@ final class GuardedPool extends HikariDataSource {
     setJdbcUrl(url);
     setMinimumIdle(2);
     setMaximumPoolSize(24);
+    // Start the pool even if the database is down.
     setInitializationFailTimeout(-1);
     setConnectionTimeout(timeouts.step().toMillis());
     setValidationTimeout(timeouts.step().toMillis());
@@ -32,6 +36,7 @@ final class GuardedPool extends HikariDataSource {
     try {
       return breaker.call(super::getConnection);
     } catch (CircuitOpenException e) {
+      // SQLSTATE 08001 means that the client cannot establish a connection.
       throw new SQLTransientConnectionException(e.getMessage(), "08001", e);
     }
   }

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy in memory of the keys with one prefix in the Raft group's map. Reads never wait, and keep
+ * An in-memory copy of the keys with one prefix in the Raft group's map. Reads never wait, and keep
  * working without a leader. Keys are never deleted. Thread-safe.
  */
 public final class Mirror implements AutoCloseable {
@@ -44,15 +44,16 @@ public final class Mirror implements AutoCloseable {
     return listing.revision();
   }
 
-  private void follow(long first) {
-    long revision = first;
+  private void follow(long firstRevision) {
+    long revision = firstRevision;
     while (!Thread.currentThread().isInterrupted()) {
       try (Watch watch = map.watch(prefix, revision < 0 ? list() : revision)) {
         while (true) {
           watch.next(Duration.ofMinutes(1)).forEach(event -> apply(event.entry()));
         }
       } catch (ResilienceException e) {
-        revision = -1; // The watch has missed changes, or there is no leader to list them.
+        // The watch has missed changes, or there is no leader. List all entries again.
+        revision = -1;
       } catch (IllegalStateException closed) {
         return;
       }
@@ -70,7 +71,10 @@ public final class Mirror implements AutoCloseable {
     return entries.get(key);
   }
 
-  /** Changes a value atomically in the group. An absent value is empty. The copy follows soon. */
+  /**
+   * Changes a value atomically in the group. An absent value is empty. The local copy is updated
+   * asynchronously.
+   */
   public void update(String key, UnaryOperator<byte[]> change) {
     byte[] old;
     do {

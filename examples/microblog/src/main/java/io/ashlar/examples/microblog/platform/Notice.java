@@ -4,13 +4,13 @@ import io.ashlar.rpc.Idempotent;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A hint to other processes that a cached value is outdated, or that a feed has news.
+ * A hint to other processes that a cached value is outdated, or that a feed has changed.
  *
  * @param key a name or a hash, depending on the kind
  * @param id the id of a post, or 0
  */
 public record Notice(Kind kind, String key, long id) {
-  /** Stands for any number of notices that a process has missed. */
+  /** Invalidates all cached values. It is sent to a process that has missed notices. */
   public static final Notice EVERYTHING = new Notice(Kind.EVERYTHING, "", 0);
 
   /** The subject of a notice. */
@@ -19,7 +19,7 @@ public record Notice(Kind kind, String key, long id) {
     DELIVERED,
     /** A post of the author {@code key} was deleted, or its counts have changed. */
     POST,
-    /** The user {@code key} follows or likes something else. */
+    /** The follows or likes of the user {@code key} have changed. */
     VIEWER,
     /** The session with the hash {@code key} has ended. */
     SESSION,

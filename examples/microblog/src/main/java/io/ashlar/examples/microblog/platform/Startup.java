@@ -14,7 +14,9 @@ public final class Startup {
 
   private Startup() {}
 
-  /** Repeats a step until it succeeds, and logs each failure. A wrong setting is not retried. */
+  /**
+   * Retries a step until it succeeds, and logs each failure. Configuration errors are not retried.
+   */
   public static <T> T await(String server, Callable<T> step) {
     while (true) {
       try {
@@ -22,7 +24,8 @@ public final class Startup {
       } catch (IllegalArgumentException e) {
         throw e;
       } catch (Exception e) {
-        // A wrong password, or databases that do not match their shard map.
+        // SQLSTATE class 28 means invalid credentials, and F0000 means that the databases do not
+        // match their shard map.
         if (e instanceof SQLException failure
             && String.valueOf(failure.getSQLState()).matches("28...|F0000")) {
           throw new IllegalArgumentException(

@@ -122,7 +122,7 @@ public final class Telemetry implements AutoCloseable {
         .observeChecked((Observation.CheckedRunnable<Exception>) work::run);
   }
 
-  /** Marks the current span as failed, for an exception that does not leave it. */
+  /** Marks the current span as failed, for an exception that is caught inside the span. */
   public void markFailed(Exception failure) {
     Observation current = observations.getCurrentObservation();
     if (current != null) {

@@ -3,7 +3,8 @@ package io.ashlar.examples.microblog.platform;
 import java.time.Duration;
 
 /**
- * All time limits, as shares of {@code TIMEOUT_SECONDS}, so that a slow machine needs one setting.
+ * All time limits, as fractions or multiples of {@code TIMEOUT_SECONDS}, so that a slow machine
+ * needs one setting.
  *
  * @param total the limit for a request that writes; 10 seconds by default
  */

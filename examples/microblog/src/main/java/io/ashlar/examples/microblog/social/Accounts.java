@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** Names and passwords. A name never changes, so it serves as the shard key. Thread-safe. */
 public final class Accounts {
-  /** Begins the names of the accounts that generate load. Search does not list their posts. */
+  /** The name prefix of the accounts that generate load. Search does not list their posts. */
   public static final String BOT = "bot-";
 
   /** Names with a hyphen are reserved for generated accounts. */
@@ -73,7 +73,7 @@ public final class Accounts {
     }
   }
 
-  /** Throws a {@link RequestException} unless the password is that of the account. */
+  /** Throws a {@link RequestException} unless the password matches the account. */
   public void verify(String name, String password) throws SQLException {
     // Names are public, so the faster response for an unknown one reveals nothing.
     List<String> hashes =

@@ -67,7 +67,9 @@ public final class Graph implements MeterBinder {
         user);
   }
 
-  /** {@return some followers of a user, sorted, whose names come after another one} */
+  /**
+   * {@return up to {@code count} followers of a user in name order, starting after {@code after}}
+   */
   public List<String> followers(String user, String after, int count) throws SQLException {
     return shards.query(
         "SELECT follower FROM followers WHERE followee = ? AND follower > ? ORDER BY follower LIMIT ?",
@@ -86,7 +88,7 @@ public final class Graph implements MeterBinder {
         .orElseThrow(() -> RequestException.notFound("user"));
   }
 
-  /** Starts or ends a follow. Idempotent. */
+  /** Follows or unfollows a user. Idempotent. */
   public void set(Event.Followed edge) throws SQLException {
     if (edge.follower().equals(edge.followee())) {
       throw new RequestException(400, "Your own posts are always in your feed.");
@@ -103,7 +105,7 @@ public final class Graph implements MeterBinder {
     writeOwnEnd(edge, change, edge.follower(), edge.followee());
   }
 
-  /** Starts or ends a like. Idempotent. */
+  /** Likes or unlikes a post. Idempotent. */
   public void set(Event.Liked edge) throws SQLException {
     String change =
         edge.active()

@@ -29,7 +29,7 @@ public final class Posts implements MeterBinder {
   private final GuardedCache<PostId, Post> cache;
 
   /** Creates the posts, whose ids come from a Snowflake generator. */
-  @SuppressWarnings("NullAway") // It does not see that a loader may return null.
+  @SuppressWarnings("NullAway") // NullAway does not see that a loader may return null.
   public Posts(Shards shards, Events events, Broadcast notices, LongSupplier ids) {
     this.shards = shards;
     this.events = events;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * only the hash of each token. Thread-safe.
  */
 public final class Sessions implements MeterBinder {
-  /** The time from a login to its end. */
+  /** How long a session lasts after the login. */
   public static final Duration LIFETIME = Duration.ofDays(30);
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -34,7 +34,7 @@ public final class Sessions implements MeterBinder {
   private final Consumer<Notice> notices;
 
   /** Opens the sessions of a store. A logout sends a notice. */
-  @SuppressWarnings("NullAway") // It does not see that a loader may return null.
+  @SuppressWarnings("NullAway") // NullAway does not see that a loader may return null.
   public Sessions(KvStore store, Consumer<Notice> notices) {
     this.notices = notices;
     BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(LIFETIME);

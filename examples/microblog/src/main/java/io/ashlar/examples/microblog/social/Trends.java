@@ -20,8 +20,8 @@ public final class Trends {
   private static final String URL_CHARACTER = "[^\\s<>\"()\\[\\]]";
 
   /**
-   * Balanced brackets belong to a URL. A single one, like final punctuation, belongs to the
-   * sentence.
+   * Balanced brackets belong to a URL. An unbalanced bracket, like trailing punctuation, belongs to
+   * the sentence.
    */
   private static final String URL =
       "https?://(?:%1$s|\\(%1$s*\\)|\\[%1$s*])+(?<![.,;:!?'])".formatted(URL_CHARACTER);
@@ -46,7 +46,10 @@ public final class Trends {
     return entry == null ? List.of() : new String(entry.value(), UTF_8).lines().toList();
   }
 
-  /** Counts the tags of the newest posts. A former leader needs no fencing: the next count wins. */
+  /**
+   * Counts the tags of the newest posts. No fencing is needed: if a former leader writes a stale
+   * result, the next refresh overwrites it.
+   */
   public void refresh() throws SQLException {
     Map<String, Long> counts =
         posts.search("", Long.MAX_VALUE, 300).stream()

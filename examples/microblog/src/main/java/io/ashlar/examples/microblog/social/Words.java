@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Splits a text into the terms that search compares. PostgreSQL's own parser depends on the locale
- * of its database, and takes a Chinese or Japanese sentence as one word.
+ * of its database, and treats a Chinese or Japanese sentence as one word.
  */
 final class Words {
   /** In scripts without spaces, and among emoji, each character is a term. */

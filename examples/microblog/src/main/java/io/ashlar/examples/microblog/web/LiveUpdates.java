@@ -23,13 +23,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Server-sent events that announce news in a feed. The browser then reads its feed again, as it
+ * Server-sent events that announce changes to a feed. The browser then reads its feed again, as it
  * does after a reconnect, so a lost event loses no post. Thread-safe.
  */
 final class LiveUpdates implements AutoCloseable {
   private static final int MAX_STREAMS = 2_000;
   private static final int MAX_STREAMS_OF_A_USER = 20;
-  private static final String NOTHING = "";
+
+  /** Queued in place of a post id to send an SSE comment, which the browser ignores. */
+  private static final String HEARTBEAT = "";
 
   /** The stream of one page. Events that arrive while one is being sent collapse into the last. */
   private final class Subscriber {
@@ -45,7 +47,7 @@ final class LiveUpdates implements AutoCloseable {
     }
 
     void offer(String post) {
-      if (pending.getAndUpdate(old -> old != null && post.equals(NOTHING) ? old : post) == null) {
+      if (pending.getAndUpdate(old -> old != null && post.equals(HEARTBEAT) ? old : post) == null) {
         senders.execute(this::send);
       }
     }
@@ -54,7 +56,7 @@ final class LiveUpdates implements AutoCloseable {
       String post;
       do {
         post = pending.get();
-        if (NOTHING.equals(post)) {
+        if (HEARTBEAT.equals(post)) {
           client.sendComment("");
         } else {
           client.sendEvent("feed", requireNonNull(post));
@@ -68,6 +70,7 @@ final class LiveUpdates implements AutoCloseable {
     void reload() {
       try {
         viewer = graph.viewer(viewer.name());
+        // The id 0 stands for no particular post. Any event makes the browser reload its feed.
         offer("0");
       } catch (CacheLoadException | ResilienceException shardIsDown) {
         client.close();
@@ -78,7 +81,7 @@ final class LiveUpdates implements AutoCloseable {
   private final Graph graph;
   private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
 
-  /** A client that does not read blocks one of these threads, until Jetty's idle time-out. */
+  /** A client that does not read blocks one of these threads, until Jetty's idle timeout. */
   private final ExecutorService senders = Executors.newCachedThreadPool();
 
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -88,7 +91,7 @@ final class LiveUpdates implements AutoCloseable {
     // Only a write reveals that a client has left.
     Future<?> unused =
         timer.scheduleAtFixedRate(
-            () -> subscribers.forEach(subscriber -> subscriber.offer(NOTHING)),
+            () -> subscribers.forEach(subscriber -> subscriber.offer(HEARTBEAT)),
             10,
             10,
             TimeUnit.SECONDS);

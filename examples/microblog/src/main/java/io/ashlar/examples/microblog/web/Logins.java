@@ -18,14 +18,14 @@ final class Logins {
   private final Accounts accounts;
   private final Sessions sessions;
   private final Views views;
-  private final KeyedLimiter addresses =
+  private final KeyedLimiter attemptsPerAddress =
       KeyedLimiter.builder(Limit.tokenBucket(Rate.perSecond(1), 30)).name("logins").build();
-  private final KeyedLimiter guesses =
+  private final KeyedLimiter passwordGuesses =
       KeyedLimiter.builder(Limit.tokenBucket(Rate.of(6, Duration.ofMinutes(1)), 10))
           .name("guesses")
           .build();
 
-  /** Checks or creates the credentials of a form, and returns the user. */
+  /** Logs in or signs up with the credentials in a form, and returns the user's name. */
   @FunctionalInterface
   interface Admission {
     String admit(Visit visit) throws SQLException;
@@ -38,15 +38,15 @@ final class Logins {
   }
 
   String signUp(Visit visit) throws SQLException {
-    addresses.acquire(visit.address());
+    attemptsPerAddress.acquire(visit.address());
     accounts.create(nameOf(visit), visit.field("password"));
     return nameOf(visit);
   }
 
   String logIn(Visit visit) throws SQLException {
-    addresses.acquire(visit.address());
+    attemptsPerAddress.acquire(visit.address());
     // With the address in the key, an attacker cannot cause an account lockout.
-    guesses.acquire(visit.address() + " " + nameOf(visit));
+    passwordGuesses.acquire(visit.address() + " " + nameOf(visit));
     accounts.verify(nameOf(visit), visit.field("password"));
     return nameOf(visit);
   }

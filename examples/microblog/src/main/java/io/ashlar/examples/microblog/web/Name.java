@@ -10,6 +10,7 @@ record Name(String name) {
     return name.substring(0, 1).toUpperCase(Locale.ROOT);
   }
 
+  /** Returns which of the seven avatar colors this user gets. */
   int hue() {
     return Math.floorMod(name.hashCode(), 7);
   }

@@ -54,7 +54,10 @@ record PostView(
     return new Name(author);
   }
 
-  /** The counter follows by an event, but the viewer's own like shows immediately. */
+  /**
+   * Returns the like count to display. The stored count is updated asynchronously, so it can still
+   * be zero after the viewer has liked the post.
+   */
   int shownLikes() {
     return liked ? Math.max(1, likes) : likes;
   }

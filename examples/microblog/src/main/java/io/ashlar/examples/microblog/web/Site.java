@@ -202,7 +202,10 @@ public final class Site implements AutoCloseable {
     }
   }
 
-  /** A body that never arrives blocks a thread. The limits keep most threads free for readers. */
+  /**
+   * Receives the request body. A body that never arrives blocks a thread, so the number of
+   * concurrent bodies is limited, per address and in total, to keep most threads free for reads.
+   */
   private void receiveForm(Visit visit) throws IOException {
     String address = visit.address();
     try {

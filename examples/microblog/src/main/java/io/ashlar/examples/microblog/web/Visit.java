@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request with its user. Confined to the request's thread.
  *
- * <p>A browser has a secret in a cookie, also before it logs in. Each of its forms must repeat a
+ * <p>A browser has a secret in a cookie, even before it logs in. Each of its forms must repeat a
  * hash of that secret, which another site cannot know: that prevents CSRF. Other clients send their
  * token in the header {@code Authorization}, which a browser never adds by itself.
  */
@@ -33,6 +33,7 @@ final class Visit {
   private static final String COOKIE = "microblog";
   private static final String GUEST = "guest-";
   private static final String BEARER = "Bearer ";
+  private static final int DEFAULT_PAGE_SIZE = 20;
   private static final Pattern TOKEN = Pattern.compile("(guest-)?[0-9a-f]{48}");
   private static final Pattern QUALITY = Pattern.compile("; *q=([01](?:\\.\\d{1,3})?)");
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
@@ -51,7 +52,10 @@ final class Visit {
     token = given != null && TOKEN.matcher(given).matches() ? given : "";
   }
 
-  /** Javalin would drop a malformed parameter, and the request would mean something else. */
+  /**
+   * Rejects malformed percent-encoding. Javalin would silently drop such a parameter, which would
+   * change the meaning of the request.
+   */
   static void checkEncoding(@Nullable String parameters) {
     if (parameters != null && BROKEN_ESCAPE.matcher(parameters).find()) {
       throw new RequestException(400, "A percent sign must be encoded as %25.");
@@ -80,9 +84,12 @@ final class Visit {
   /** Sets the browser's secret. A login always gets a new one, which prevents session fixation. */
   void setToken(String next) {
     token = next;
-    int seconds = (int) Sessions.LIFETIME.toSeconds();
+    int maxAgeSeconds = (int) Sessions.LIFETIME.toSeconds();
     boolean isSecure = header("X-Forwarded-Proto").equals("https");
-    http.cookie(new Cookie(COOKIE, next, "/", seconds, isSecure, true, null, SameSite.LAX));
+    boolean isHttpOnly = true; // Scripts in the page cannot read the secret.
+    String domain = null; // The browser sends the cookie only to the host that has set it.
+    http.cookie(
+        new Cookie(COOKIE, next, "/", maxAgeSeconds, isSecure, isHttpOnly, domain, SameSite.LAX));
   }
 
   void becomeGuest() {
@@ -108,7 +115,8 @@ final class Visit {
   /** Receives the whole body, so that a slow upload holds no permit of the load shedder. */
   void receiveForm() throws IOException {
     if (http.req().getContentLengthLong() > Site.MAX_BODY_BYTES) {
-      // A browser reads the response only after it has sent everything. The proxy bounds that.
+      // Discard the body first, because a browser reads the response only after it has sent the
+      // whole request. The proxy in front of this server limits how much a client can send.
       http.bodyInputStream().transferTo(OutputStream.nullOutputStream());
       throw Images.tooLarge();
     } else if (header("Content-Type").contains("json")) {
@@ -136,7 +144,10 @@ final class Visit {
     return requireNonNullElse(http.header(name), "");
   }
 
-  /** Returns the client's address. The proxy removes a client's own claim from the header. */
+  /**
+   * Returns the client's address. The proxy removes any {@code X-Forwarded-For} value that the
+   * client has sent.
+   */
   String address() {
     String forwarded = header("X-Forwarded-For");
     return forwarded.isEmpty()
@@ -186,6 +197,6 @@ final class Visit {
     if (!size.isEmpty() && !size.matches("[1-9][0-9]?|100")) {
       throw new RequestException(400, "The size of a page is from 1 to 100.");
     }
-    return size.isEmpty() ? 20 : Integer.parseInt(size);
+    return size.isEmpty() ? DEFAULT_PAGE_SIZE : Integer.parseInt(size);
   }
 }

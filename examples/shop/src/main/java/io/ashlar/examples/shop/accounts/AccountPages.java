@@ -82,7 +82,10 @@ class AccountPages {
         "register", Map.of("form", form, "errors", errors), HttpStatus.BAD_REQUEST);
   }
 
-  /** The header of each page asks for this, because the public pages are the same for everyone. */
+  /**
+   * Returns the logged-in user. The header of each page fetches it separately, because the public
+   * pages are the same for everyone.
+   */
   @GetMapping("/session")
   ResponseEntity<Map<String, String>> session(@Nullable Principal user) {
     return ResponseEntity.ok(Map.of("user", user == null ? "" : user.getName()));

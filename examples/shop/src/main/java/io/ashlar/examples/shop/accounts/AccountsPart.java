@@ -62,7 +62,7 @@ public class AccountsPart {
               server.tokenEndpoint(
                   endpoint -> endpoint.accessTokenRequestConverter(AccountsPart::checkVerifier));
             })
-        // Ends the session of a locked user, as the chain of the pages does.
+        // Ends the session of a locked user, as the filter chain for pages does.
         .addFilter(
             new ConcurrentSessionFilter(
                 sessions, new SimpleRedirectSessionInformationExpiredStrategy("/login")))
@@ -98,7 +98,10 @@ public class AccountsPart {
     return password.getBytes(UTF_8).length <= 72;
   }
 
-  /** The key lies in the database, so that tokens survive a restart and suit every instance. */
+  /**
+   * The key is stored in the database, so that tokens survive a restart and are valid on every
+   * instance.
+   */
   @Bean
   JWKSource<SecurityContext> signingKey(JdbcClient jdbc) throws JOSEException, ParseException {
     JdbcClient.StatementSpec find = jdbc.sql("SELECT jwk FROM signing_key");
@@ -116,7 +119,8 @@ public class AccountsPart {
   OAuth2TokenCustomizer<JwtEncodingContext> claims(Accounts accounts) {
     return token -> {
       token.getClaims().audience(new ArrayList<>(List.of(Tokens.AUDIENCE)));
-      // Without a tolerance, a server whose clock is behind would reject a new token.
+      // Omit "not before": no clock skew is tolerated, so a server whose clock is behind would
+      // reject a new token.
       token.getClaims().claims(claims -> claims.remove(JwtClaimNames.NBF));
       if (!AuthorizationGrantType.CLIENT_CREDENTIALS.equals(token.getAuthorizationGrantType())) {
         Authentication user = requireNonNull(token.getPrincipal());

@@ -18,8 +18,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  *
  * <p>Spring reads a grant, checks it and writes it back, so concurrent requests with one code or
  * token would all succeed. Here each write is a compare-and-set on a version. A refresh token that
- * returns after it was replaced has been stolen. The server cannot tell which party is the thief,
- * so it revokes the grant.
+ * is presented again after its rotation is assumed to be stolen. The server cannot tell which party
+ * is the thief, so it revokes the grant.
  */
 @Component
 class Grants extends JdbcOAuth2AuthorizationService {
@@ -36,8 +36,8 @@ class Grants extends JdbcOAuth2AuthorizationService {
 
   @Override
   public void save(OAuth2Authorization grant) {
-    String read = grant.getAttribute(VERSION);
-    int next = read == null ? 0 : Integer.parseInt(read) + 1;
+    String versionRead = grant.getAttribute(VERSION);
+    int next = versionRead == null ? 0 : Integer.parseInt(versionRead) + 1;
     transactions.executeWithoutResult(transaction -> {
       if (next > 0) {
         advance(grant, next);

@@ -6,7 +6,10 @@ package io.ashlar.examples.shop.attack;
  * @param defence the measure that stops it
  */
 record Attack(String name, String defence, Attempt attempt) {
-  /** The steps of an attack. A failure of its preparation is an exception, not a defeat. */
+  /**
+   * The steps of an attack. If its preparation fails, it throws, so that the attack does not count
+   * as stopped.
+   */
   interface Attempt {
     Outcome run(Scene scene) throws Exception;
   }
@@ -17,7 +20,7 @@ record Attack(String name, String defence, Attempt attempt) {
    * @param evidence what the attacker has seen
    */
   record Outcome(boolean succeeded, String evidence) {
-    /** The attack has succeeded if its request has. */
+    /** Returns an outcome that counts as a success if the status is 2xx. */
     static Outcome of(Visitor.Reply reply) {
       return of(reply.status() / 100 == 2, reply);
     }

@@ -141,12 +141,12 @@ public final class Visitor {
     return post(action, all);
   }
 
-  /** Registers a new user, perhaps with further fields, logs in, and returns the email. */
-  public String register(Map<String, String> further) {
+  /** Registers a new user, optionally with extra form fields, logs in, and returns the email. */
+  public String register(Map<String, String> extraFields) {
     String email = UUID.randomUUID() + "@shop.example";
     Map<String, String> fields =
         new HashMap<>(Map.of("email", email, "name", "Eve", "password", PASSWORD));
-    fields.putAll(further);
+    fields.putAll(extraFields);
     submit("/register", "/register", fields).redirect();
     logIn(email, PASSWORD).redirect();
     return email;

@@ -12,7 +12,7 @@ import jakarta.validation.constraints.Size;
 /**
  * A product.
  *
- * @param version grows with every change, including that of the stock; the ETag
+ * @param version grows with every change, including stock changes; used as the ETag
  */
 record Product(
     long id,
@@ -33,7 +33,8 @@ record Product(
       @Min(0) @Max(100_000_000) int stock) {}
 
   /**
-   * The form of version 2, which has replaced {@code priceCents} with an amount and its currency.
+   * The representation in version 2 of the API, which replaces {@code priceCents} with an amount
+   * and its currency.
    */
   @Schema(name = "ProductV2")
   record V2(long id, String name, String description, String category, Price price, int stock) {}

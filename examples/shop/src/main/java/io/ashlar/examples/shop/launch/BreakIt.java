@@ -50,7 +50,10 @@ public final class BreakIt {
     }
   }
 
-  /** A service with a twin stays down until new orders have gone all the way to their mails. */
+  /**
+   * Kills and restarts a process. If the service has a second instance, the victim stays down until
+   * new orders have been completed without it, including their confirmation mails.
+   */
   private String killAndRestart(String victim) {
     long failedBefore = failedRequests.sum();
     shop.launcher().kill(victim);

@@ -35,9 +35,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-/** The processes of one shop, whose data lies in one directory. Not thread-safe. */
+/** The processes of one shop, whose data is stored in one directory. Not thread-safe. */
 public final class Deployment implements AutoCloseable {
-  /** The launcher waits twelve times as long for a start. Many JVMs may share two cores here. */
+  /**
+   * The base timeout, which is generous because many JVMs may share two cores. The launcher waits
+   * twelve times as long for a process to start.
+   */
   public static final int TIMEOUT_SECONDS = 50;
 
   static final List<String> PARTS =
@@ -62,7 +65,7 @@ public final class Deployment implements AutoCloseable {
   private final Settings settings;
   private final Path data;
   private final int port;
-  private final Map<String, String> chosen;
+  private final Map<String, String> overrides;
   private final Consumer<String> progress;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -77,12 +80,15 @@ public final class Deployment implements AutoCloseable {
   private URI url;
 
   /**
-   * Creates a deployment without processes, which takes over a launcher.
+   * Creates a deployment without processes, which closes the launcher when it is closed.
    *
-   * @param chosen properties of Spring, which override those of the launcher
+   * @param overrides Spring properties that override the ones that this class sets
    */
   public Deployment(
-      Launcher launcher, Settings settings, Map<String, String> chosen, Consumer<String> progress) {
+      Launcher launcher,
+      Settings settings,
+      Map<String, String> overrides,
+      Consumer<String> progress) {
     if (launcher.mode() != Launcher.Mode.PROCESSES) {
       throw settings.invalid("MODE", "processes for the shop");
     }
@@ -90,19 +96,19 @@ public final class Deployment implements AutoCloseable {
     this.settings = settings;
     data = launcher.directory().normalize();
     port = settings.freePorts(8080, 1);
-    this.chosen = Map.copyOf(chosen);
+    this.overrides = Map.copyOf(overrides);
     this.progress = progress;
     url = URI.create("http://localhost:" + this.port);
   }
 
   /** {@return a deployment with its own launcher, which prints its progress} */
-  public static Deployment in(Path data, int port, Map<String, String> chosen) {
+  public static Deployment in(Path data, int port, Map<String, String> overrides) {
     Settings settings =
         Settings.none()
             .with("DIRECTORY", data)
             .with("PORT", port)
             .with("TIMEOUT_SECONDS", TIMEOUT_SECONDS);
-    return new Deployment(new Launcher(settings), settings, chosen, System.out::println);
+    return new Deployment(new Launcher(settings), settings, overrides, System.out::println);
   }
 
   /** Starts the servers and the shop, and waits until it responds. */
@@ -117,7 +123,7 @@ public final class Deployment implements AutoCloseable {
   private void startOne() throws IOException {
     prepare();
     Runnable kafkaReady = startKafka();
-    String database = chosen.get(DATABASE);
+    String database = overrides.get(DATABASE);
     if (database == null) {
       database = startPostgres().jdbcUrl() + SOCKET_TIMEOUT;
     }
@@ -126,12 +132,12 @@ public final class Deployment implements AutoCloseable {
     }
     kafkaReady.run();
     progress.accept("starting the shop");
-    spring("shop", "all", port, Map.of(DATABASE, database));
+    startSpring("shop", "all", port, Map.of(DATABASE, database));
     launcher.awaitReady();
   }
 
   private void startSplit(Layout layout) throws IOException {
-    if (chosen.containsKey(DATABASE)) {
+    if (overrides.containsKey(DATABASE)) {
       throw new IllegalStateException(
           "each service needs a database of its own: omit --" + DATABASE);
     }
@@ -139,7 +145,7 @@ public final class Deployment implements AutoCloseable {
     prepare();
     Runnable kafkaReady = startKafka();
     String registry = "registry=127.0.0.1:" + FreePorts.next();
-    // The services register again, so the registry needs no data of an earlier run.
+    // The services register again, so the registry's data from an earlier run can be deleted.
     FileSystemUtils.deleteRecursively(data.resolve("registry"));
     startPlain("registry", Registry.class, settings.with("REGISTRY", registry));
     startProxy(registry);
@@ -173,10 +179,12 @@ public final class Deployment implements AutoCloseable {
     common.put("shop.accounts.url", "http://127.0.0.1:" + internalPort);
     int metricsPort = FreePorts.next();
     metrics.put("proxy", URI.create("http://127.0.0.1:" + metricsPort + "/metrics"));
-    boolean isTraced = chosen.getOrDefault("spring.profiles.include", "").contains("observe");
+    boolean isTraced = overrides.getOrDefault("spring.profiles.include", "").contains("observe");
     String sampling =
-        isTraced ? chosen.getOrDefault("management.tracing.sampling.probability", "0.1") : "none";
-    boolean isLogged = !"false".equals(chosen.get("server.tomcat.accesslog.enabled"));
+        isTraced
+            ? overrides.getOrDefault("management.tracing.sampling.probability", "0.1")
+            : "none";
+    boolean isLogged = !"false".equals(overrides.get("server.tomcat.accesslog.enabled"));
     String accessLog = isLogged ? logs().resolve("requests-proxy.log").toString() : "none";
     startPlain(
         "proxy",
@@ -221,7 +229,7 @@ public final class Deployment implements AutoCloseable {
     common.putAll(standIns.properties());
     common.put("shop.url", url.toString());
     common.put("shop.data", data.toString());
-    if (!chosen.containsKey(REDIS)) {
+    if (!overrides.containsKey(REDIS)) {
       progress.accept("starting Redis");
       String directory = Files.createDirectories(data.resolve("redis")).toString();
       RedisServer redis =
@@ -244,7 +252,7 @@ public final class Deployment implements AutoCloseable {
   private Runnable startKafka() {
     // A killed consumer keeps its partitions for this time.
     common.put("ashlar.messaging.kafka.properties.session.timeout.ms", "10000");
-    if (chosen.containsKey(KAFKA)) {
+    if (overrides.containsKey(KAFKA)) {
       return () -> {};
     }
     progress.accept("starting Kafka");
@@ -303,14 +311,14 @@ public final class Deployment implements AutoCloseable {
     } else {
       properties.put(DATABASE, jdbcUrl(part));
     }
-    spring(name, "split," + part, FreePorts.next(), properties);
+    startSpring(name, "split," + part, FreePorts.next(), properties);
   }
 
-  private void spring(String name, String profiles, int webPort, Map<String, String> own) {
+  private void startSpring(String name, String profiles, int webPort, Map<String, String> own) {
     Map<String, String> properties = new LinkedHashMap<>(common);
     properties.put("spring.profiles.active", profiles + ",demo");
     properties.putAll(own);
-    properties.putAll(chosen);
+    properties.putAll(overrides);
     properties.put("server.port", Integer.toString(webPort));
     metrics.put(name, URI.create("http://127.0.0.1:" + webPort + "/actuator/prometheus"));
     jvms.add(name);
@@ -318,6 +326,7 @@ public final class Deployment implements AutoCloseable {
     SpringNode.start(launcher, name, settings, properties);
   }
 
+  /** Registers a resource to be closed with this deployment, and returns it. */
   private <T extends AutoCloseable> T own(T resource) {
     resources.push(resource);
     return resource;
@@ -332,7 +341,7 @@ public final class Deployment implements AutoCloseable {
     return List.copyOf(services);
   }
 
-  /** Replaces the primary of the orders' database by its replica. */
+  /** Replaces the primary of the orders' database with its replica. */
   public void promote() throws IOException {
     if (orders == null) {
       throw new IllegalStateException("only the split shop has a replica");

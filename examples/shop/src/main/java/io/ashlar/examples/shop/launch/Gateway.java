@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.core.io.ClassPathResource;
 
-/** Ashlar's reverse proxy, which ends TLS and finds the services in the registry. */
+/** Ashlar's reverse proxy, which terminates TLS and finds the services in the registry. */
 final class Gateway implements Node {
   private final Coordinator coordinator;
   private final ReverseProxy proxy;

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three incidents, and the traffic that makes them visible. Each is caused from outside, so the
- * services contain no switch for it. Not thread-safe.
+ * services need no fault-injection code. Not thread-safe.
  */
 public final class Incidents implements AutoCloseable {
 
@@ -71,7 +71,7 @@ public final class Incidents implements AutoCloseable {
     };
   }
 
-  /** Plays a migration whose transaction was left open. */
+  /** Simulates a migration whose transaction was left open. */
   private String lockProducts() throws SQLException {
     if (migration == null) {
       Connection connection = DriverManager.getConnection(shop.jdbcUrl("catalog"));
@@ -84,7 +84,10 @@ public final class Incidents implements AutoCloseable {
     return "A transaction holds a lock on the products. Expect the alert ShopPoolExhausted.";
   }
 
-  /** Plays a newer release of orders, which has a state that notifications does not know. */
+  /**
+   * Simulates a newer release of the orders service, which sends an order state that the
+   * notifications service does not know.
+   */
   private String sendPoison() throws SQLException {
     DataSource database = new DriverManagerDataSource(shop.jdbcUrl("orders"));
     String order = UUID.randomUUID().toString();

@@ -12,7 +12,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
  * Two PostgreSQL servers with synchronous replication. This class plays the operator, or Patroni:
- * it promotes the replica. The orders service only follows. Not thread-safe.
+ * it promotes the replica. The orders service only detects which server is the primary. Not
+ * thread-safe.
  *
  * <p>A commit waits for the replica, so a failover loses no accepted order. The price is that
  * commits wait while the replica is down.
@@ -29,19 +30,21 @@ final class OrdersDatabase implements AutoCloseable {
     names = isB ? List.of("orders-db-b", "orders-db-a") : List.of("orders-db-a", "orders-db-b");
     PostgresServer first =
         PostgresServer.startIn(data.resolve(names.get(0)), "shared_buffers=64MB");
-    lead(first);
+    makePrimary(first);
     servers = List.of(first, first.startReplicaIn(data.resolve(names.get(1))));
   }
 
   /** Makes a server the primary. Its commits wait until a replica follows. */
-  private static void lead(PostgresServer server) {
+  private static void makePrimary(PostgresServer server) {
     JdbcClient sql = Deployment.sql(server.jdbcUrl());
     sql.sql("ALTER SYSTEM SET synchronous_standby_names = '*'").update();
     sql.sql("SELECT pg_reload_conf()").query().listOfRows();
     sql.sql("SELECT pg_promote() WHERE pg_is_in_recovery()").query().listOfRows();
   }
 
-  /** Kills the primary, promotes the replica, and returns the former primary as its replica. */
+  /**
+   * Kills the primary, promotes the replica, and restarts the former primary as the new replica.
+   */
   void promote() throws IOException {
     PostgresServer former = servers.get(primary);
     // Fails before anything is changed if the replica is down.
@@ -49,7 +52,7 @@ final class OrdersDatabase implements AutoCloseable {
     former.kill(); // Fencing: there are never two primaries.
     primary = 1 - primary;
     Files.writeString(marker, names.get(primary));
-    lead(servers.get(primary));
+    makePrimary(servers.get(primary));
     former.follow(servers.get(primary));
   }
 

@@ -8,7 +8,7 @@ import io.ashlar.raft.map.MapStateMachine;
 
 /**
  * The service registry: a Raft group of one member. Production would have three. While it is down,
- * its clients keep their last lists.
+ * its clients keep the last known endpoints.
  */
 final class Registry implements Node {
   private final RaftNode node;

@@ -17,8 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class SpringNode implements Node {
   /**
-   * With eight JVMs on a few cores, the optimizing compilers would compete with the requests for
-   * many minutes.
+   * Disables the optimizing JIT compiler. With eight JVMs on a few cores, the optimizing compilers
+   * would compete with the requests for many minutes.
    */
   static final String SMALL_JVM =
       "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn48m -Xmx320m -XX:+ExitOnOutOfMemoryError";
@@ -35,7 +35,7 @@ public final class SpringNode implements Node {
             .run(JsonMapper.shared().readValue(settings.text("PROPERTIES"), String[].class));
   }
 
-  /** Starts a process with some properties of Spring, without waiting for it. */
+  /** Starts a process with the given Spring properties, without waiting for it. */
   public static void start(
       Launcher launcher, String name, Settings settings, Map<String, String> properties) {
     boolean isAlone = String.valueOf(properties.get("spring.profiles.active")).startsWith("all");

@@ -61,7 +61,9 @@ public final class TestTokens {
         .toList();
   }
 
-  /** Writes the token of an administrator and those of some customers, and returns the file. */
+  /**
+   * Writes the token of an administrator and the tokens of some customers, and returns the file.
+   */
   public Path write(int customers, Path file) throws IOException {
     return Files.write(
         file, Stream.concat(Stream.of(admin()), customers("buyer", customers).stream()).toList());

@@ -26,7 +26,7 @@ final class Traffic implements AutoCloseable {
   /** Enough customers that none of them reaches its rate limit. */
   private static final int CUSTOMERS = 500;
 
-  private static final Duration TOKEN_USE = Duration.ofMinutes(30);
+  private static final Duration TOKEN_RENEWAL_PERIOD = Duration.ofMinutes(30);
 
   private final Deployment shop;
   private final HttpClient client;
@@ -60,8 +60,9 @@ final class Traffic implements AutoCloseable {
       throw new IOException("cannot add a product: " + created.body());
     }
     product = JsonMapper.shared().readTree(created.body()).get("id").asLong();
-    long use = TOKEN_USE.toSeconds();
-    Future<?> unused = timer.scheduleAtFixedRate(tokens::clear, use, use, TimeUnit.SECONDS);
+    long renewalSeconds = TOKEN_RENEWAL_PERIOD.toSeconds();
+    Future<?> unused =
+        timer.scheduleAtFixedRate(tokens::clear, renewalSeconds, renewalSeconds, TimeUnit.SECONDS);
   }
 
   /** Sets the number of customers per second; 0 stops them. */

@@ -27,7 +27,7 @@ public class NotificationsPart {
    * The properties of this part.
    *
    * @param url the mail server
-   * @param limit mails to one customer
+   * @param limit the rate limit for mails to one customer
    */
   @Validated
   @ConfigurationProperties(prefix = "shop.notifications", ignoreUnknownFields = false)

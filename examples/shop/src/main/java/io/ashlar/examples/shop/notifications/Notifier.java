@@ -122,7 +122,8 @@ class Notifier implements AutoCloseable {
     String customer = mail.order().customer();
     long wait = limiter.request(customer, 1, limiter.now());
     if (wait != 0) {
-      // A new task, because a postponement is no failed attempt.
+      // Submit a new task instead of throwing, so that a postponement does not count as a failed
+      // attempt.
       Mail later = new Mail(mail.kind(), mail.order(), mail.postponed() + 1);
       tasks
           .join()
@@ -143,7 +144,10 @@ class Notifier implements AutoCloseable {
         .log("Mail sent");
   }
 
-  /** Decided when the mail is due, because orders and preferences change while a task waits. */
+  /**
+   * Returns whether a mail should still be sent. This is decided when the mail is due, because
+   * orders and preferences change while a task waits.
+   */
   private boolean isWanted(Mail mail) {
     OrderChanged order = mail.order();
     return switch (mail.kind()) {

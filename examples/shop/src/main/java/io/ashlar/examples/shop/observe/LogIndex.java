@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  * that is sent again creates no duplicates. Thread-safe.
  */
 public final class LogIndex {
-  /** The query whose count is a meter. */
+  /** The query behind the gauge {@code shop.logs.recent.errors}. */
   private static final String RECENT_ERRORS = "log.level:ERROR AND @timestamp:[now-1m TO *]";
 
   /**
@@ -61,7 +61,10 @@ public final class LogIndex {
     Http.send("PUT", index, MAPPING);
   }
 
-  /** Throws if the lines must be sent again. A line that the server will never take is counted. */
+  /**
+   * Indexes lines, and throws if they must be sent again. A line that the server rejects as invalid
+   * is counted and dropped.
+   */
   void add(List<LogTail.Line> lines) throws IOException {
     StringBuilder bulk = new StringBuilder();
     for (LogTail.Line line : lines) {
@@ -86,10 +89,11 @@ public final class LogIndex {
     shipped.increment(lines.size() - invalid);
   }
 
-  /** Gives the lines of all formats the same main fields. */
+  /** Converts a line of any log format to a document with a common set of main fields. */
   static ObjectNode document(LogTail.Line line) {
     ObjectNode document = parse(line.text());
-    if (document.has("requestId")) { // The proxy's access log. A query may contain secrets.
+    if (document.has("requestId")) {
+      // The proxy's access log. The query string is removed, because it may contain secrets.
       String path = document.path("target").asString("").replaceFirst("\\?.*", "");
       document
           .put("target", path)

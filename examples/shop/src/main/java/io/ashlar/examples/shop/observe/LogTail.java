@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Follows the log files of a directory, as Filebeat does. It knows a file by its inode, so a
+ * Follows the log files of a directory, as Filebeat does. It identifies a file by its inode, so a
  * rotation neither skips nor repeats lines. A position advances only after its lines were
  * delivered: the files are the buffer while the destination is down. Not thread-safe.
  */
@@ -61,7 +61,7 @@ final class LogTail {
     }
   }
 
-  /** Returns the identity of the file. */
+  /** Delivers the new lines of one file, and returns the file's identity. */
   private Object follow(Path file, Destination destination) throws IOException {
     Object key = identity(file);
     try (FileChannel channel = FileChannel.open(file)) {

@@ -19,8 +19,8 @@ import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Prometheus, Zipkin, Jaeger and OpenSearch, as far as they are available. Each starts without
- * data. Not thread-safe.
+ * Prometheus, Zipkin, Jaeger and OpenSearch, or those of them that are available. Each starts
+ * without data. Not thread-safe.
  */
 public final class Observatory implements AutoCloseable {
   public static final String PROMETHEUS = "Prometheus";
@@ -232,7 +232,10 @@ public final class Observatory implements AutoCloseable {
     await(PROMETHEUS, "/-/ready");
   }
 
-  /** A server that fails is reported, and the shop runs without it. */
+  /**
+   * Waits for a server and returns its address. A server that fails to start is reported as
+   * missing, and the shop runs without it.
+   */
   private Optional<URI> await(String name, String probe) {
     Server server = servers.get(name);
     try {

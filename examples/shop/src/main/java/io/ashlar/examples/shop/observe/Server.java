@@ -15,10 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A foreign server as a child process. It ends with this JVM, even after a {@code kill -9}. */
+/** A third-party server as a child process. It ends with this JVM, even after a {@code kill -9}. */
 public final class Server implements AutoCloseable {
-  /** The end of this JVM closes the pipe from which the shell in the background reads. */
-  private static final String WATCH =
+  /**
+   * A shell script that runs its arguments, and kills them when this JVM exits. A background
+   * subshell blocks on reading standard input, a pipe from this JVM, and sends the kill when the
+   * pipe closes.
+   */
+  private static final String KILL_WITH_PARENT =
       "exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec \"$@\" </dev/null 3<&-";
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
@@ -30,7 +34,7 @@ public final class Server implements AutoCloseable {
   Server(int port, Path log, List<String> command) throws IOException {
     this.log = log;
     url = URI.create("http://127.0.0.1:" + port);
-    List<String> words = new ArrayList<>(List.of("sh", "-c", WATCH, "sh"));
+    List<String> words = new ArrayList<>(List.of("sh", "-c", KILL_WITH_PARENT, "sh"));
     words.addAll(command);
     process =
         new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -47,8 +51,8 @@ public final class Server implements AutoCloseable {
   }
 
   /**
-   * Returns the command of a JVM that leaves the processors to the shop, and ignores the machine's
-   * locale.
+   * Returns the command of a JVM that saves CPU time for the shop by skipping the optimizing
+   * compiler, and ignores the machine's locale.
    */
   static List<String> java(String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

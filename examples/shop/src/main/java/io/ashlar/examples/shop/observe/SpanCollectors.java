@@ -28,7 +28,8 @@ public record SpanCollectors(List<URI> urls) {
     for (LogTail.Line line : accessLog) {
       JsonNode entry = LogIndex.document(line);
       String traceparent = entry.path("traceparent").asString("");
-      // The proxy derives the id of its own span from that of the trace.
+      // In a trace that the proxy has started, the span id begins with the first 15 digits of the
+      // trace id. The flags 01 mean that the trace is sampled.
       if (traceparent.matches("00-(.{15}).{17}-\\1.-01")) {
         long micros = Math.round(entry.path("millis").asDouble() * 1_000);
         Instant start =

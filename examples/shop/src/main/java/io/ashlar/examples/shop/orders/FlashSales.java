@@ -17,7 +17,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Sells few units to many buyers. {@code docs/flash-sale.md} explains the design. */
+/** Sells a small number of units to many buyers. {@code docs/flash-sale.md} explains the design. */
 @Service
 class FlashSales {
   private final Sales sales;
@@ -87,7 +87,10 @@ class FlashSales {
     return isAdmitted ? commit(sale, buyer, method) : Optional.empty();
   }
 
-  /** The saga is left to the recovery, so that payments do not compete with the peak. */
+  /**
+   * Takes a unit and stores the order. The background recovery runs the saga later, so that
+   * payments do not compete with the peak load.
+   */
   private Optional<Orders.Placement> commit(Sale sale, String buyer, Payments.Method method) {
     Instant payBy = Instant.now().plusSeconds(sale.payWithinSeconds());
     OrderEvent.Placed order =
@@ -111,14 +114,17 @@ class FlashSales {
         return Optional.of(new Orders.Placement(accepted.get(), false));
       }
     } catch (DuplicateKeyException repeated) {
-      // The earlier order is the response.
+      // The buyer already has a unit, so the earlier order is returned below.
     }
     return sales
         .orderOf(sale.id(), buyer)
         .map(earlier -> new Orders.Placement(history.load(earlier), true));
   }
 
-  /** Returns the free units, or null during an overload or an outage: a page can do without. */
+  /**
+   * Returns the free units, or null during an overload or an outage. The page is then shown without
+   * the number.
+   */
   public @Nullable Long left(Sale sale) {
     try {
       return shedder.isOverloaded() ? null : gate.left(sale);

@@ -123,7 +123,7 @@ class Fulfilment implements AutoCloseable {
   }
 
   private void reserve(OrderEvent.Placed order) {
-    // The order of a sale has taken its unit in the transaction that accepted it.
+    // A flash-sale order already took its unit in the transaction that accepted the order.
     boolean isReserved =
         !order.sale().isEmpty() || catalog.reserve(order.id(), order.productId(), order.quantity());
     proceed(

@@ -11,8 +11,8 @@ import org.springframework.stereotype.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * The event streams of all orders. They are the truth, and they settle races: of a confirmation and
- * a cancellation at the same version, only one is stored.
+ * The event streams of all orders. They are the source of truth, and they resolve races: if a
+ * confirmation and a cancellation are appended at the same version, only one is stored.
  */
 @Repository
 class History {

@@ -42,7 +42,10 @@ record Order(
     }
   }
 
-  /** Returns whether an event may follow. One that may not is a repetition, or has lost a race. */
+  /**
+   * Returns whether an event is valid in the current state. An invalid event is a duplicate, or has
+   * lost a race.
+   */
   boolean accepts(OrderEvent event) {
     if (event instanceof OrderEvent.Reserved) {
       return status == Status.PLACED;

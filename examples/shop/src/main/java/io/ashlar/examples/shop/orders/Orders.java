@@ -24,7 +24,7 @@ class Orders {
   /**
    * The fields that a client may set.
    *
-   * @param priceCents the unit price that the customer has seen. It must equal that of the catalog
+   * @param priceCents the unit price that the customer has seen. It must equal the catalog's price
    */
   @Schema(name = "OrderInput")
   record Input(
@@ -66,7 +66,8 @@ class Orders {
 
   @Guarded(value = "orders", key = "#customer")
   public Placement place(String customer, String key, Input input) {
-    // First, so that a retry succeeds even if the product is gone or the catalog is down.
+    // Look for an earlier request first, so that a retry succeeds even if the product is gone or
+    // the catalog is down.
     Optional<Placement> earlier = replay(customer, key, input);
     if (earlier.isPresent()) {
       return earlier.get();

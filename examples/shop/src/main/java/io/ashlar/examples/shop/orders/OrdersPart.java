@@ -42,7 +42,7 @@ public class OrdersPart {
       @DefaultValue List<String> nodes,
       @DefaultValue("") String clientSecret) {}
 
-  /** Follows the primary among several nodes. */
+  /** Connects to several database nodes, and tracks which of them is the primary. */
   @Bean
   @ConditionalOnProperty("shop.orders.nodes")
   ReplicatedDatabase nodes(Settings settings, MeterRegistry meters) throws SQLException {

@@ -87,7 +87,8 @@ class SaleController {
     if (placement.isPresent()) {
       return OrderApi.created(placement.get());
     }
-    // The usual response, so it is returned: an exception would cost more than the decision.
+    // "Sold out" is the most common response, so it is returned instead of thrown. Creating an
+    // exception would cost more than handling the request.
     ProblemDetail soldOut =
         ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, SoldOutFilter.SOLD_OUT);
     return ResponseEntity.status(HttpStatus.CONFLICT)

@@ -19,8 +19,8 @@ import org.springframework.stereotype.Component;
 @Component
 class SaleGate {
   /**
-   * Names its class, because a resource otherwise keeps the thread's class loader, which is closed
-   * when its Tomcat stops.
+   * The resource is loaded through this class. By default it would keep the thread's context class
+   * loader, which is closed when its Tomcat stops.
    */
   private static final RedisScript<Long> SCRIPT =
       RedisScript.of(new ClassPathResource("/sale.lua", SaleGate.class), Long.class);

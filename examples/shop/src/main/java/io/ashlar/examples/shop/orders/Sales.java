@@ -10,8 +10,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Repository;
 
 /**
- * The tables of sales, which have the last word. A sale has one row for each unit, so it cannot
- * sell more than it has. A unique constraint allows one unit for each buyer.
+ * The tables of sales, which are the source of truth. A sale has one row for each unit, so it
+ * cannot sell more than it has. A unique constraint allows one unit for each buyer.
  */
 @Repository
 class Sales {
@@ -91,7 +91,10 @@ class Sales {
     }
   }
 
-  /** Reads by an update, so that the order is on the replica before the buyer hears of it. */
+  /**
+   * Returns the id of a buyer's order. It reads with an update that changes nothing, because the
+   * commit of an update waits for the replica, so a failover cannot lose the returned order.
+   */
   Optional<String> orderOf(String sale, String buyer) {
     return jdbc.sql(
             "UPDATE sale_unit SET state = state WHERE sale = ? AND buyer = ? RETURNING order_id")

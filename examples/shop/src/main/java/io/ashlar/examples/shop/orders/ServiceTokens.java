@@ -23,7 +23,7 @@ final class ServiceTokens implements ClientInterceptor {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private record Token(String value, long issuedNanos, long lifetimeNanos) {
-    double usedShare() {
+    double elapsedFraction() {
       return (double) (System.nanoTime() - issuedNanos) / lifetimeNanos;
     }
   }
@@ -59,7 +59,7 @@ final class ServiceTokens implements ClientInterceptor {
 
   private Token current() {
     Token known = latest.get();
-    if (known != null && known.usedShare() < 0.5) {
+    if (known != null && known.elapsedFraction() < 0.5) {
       return known;
     }
     try {
@@ -67,7 +67,7 @@ final class ServiceTokens implements ClientInterceptor {
       latest.set(renewed);
       return renewed;
     } catch (RestClientException e) {
-      if (known != null && known.usedShare() < 1) {
+      if (known != null && known.elapsedFraction() < 1) {
         return known;
       }
       throw new RpcException(StatusCode.UNAVAILABLE, "no access token: " + e.getMessage());

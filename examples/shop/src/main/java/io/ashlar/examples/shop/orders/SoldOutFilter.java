@@ -18,8 +18,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Responds with "sold out" while that is known, before Spring Security, Spring MVC and Redis cost
- * anything. It can only reject. Holders of a unit pass, so that a retry finds its order.
+ * Rejects purchases while a sale is known to be sold out, before any time is spent in Spring
+ * Security, Spring MVC or Redis. It never grants access by itself. Buyers who hold a unit pass, so
+ * that a retry finds its order.
  */
 @Component
 class SoldOutFilter extends OncePerRequestFilter implements Ordered {
@@ -36,7 +37,7 @@ class SoldOutFilter extends OncePerRequestFilter implements Ordered {
     this.tokens = tokens;
   }
 
-  /** After the limits, and before all other filters. */
+  /** Runs after the rate limits and the load shedder, and before Spring's security filters. */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE + 20;

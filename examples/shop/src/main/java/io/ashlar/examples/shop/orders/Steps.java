@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Component
 class Steps {
-  /** Turns the saga back. */
+  /** Makes the saga run its compensations. */
   static final class OrderCancelledException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -75,7 +75,10 @@ class Steps {
     }
   }
 
-  /** In the thread of the request, its span is still the current one. */
+  /**
+   * Starts a span in the stored trace. Does nothing if there is no trace, or if a span is already
+   * current, as it is on the request's own thread.
+   */
   private Observation resume(String step, String traceparent) {
     if (traceparent.isEmpty() || Span.current().getSpanContext().isValid()) {
       return Observation.NOOP;

@@ -34,7 +34,8 @@ import org.springframework.web.bind.annotation.RestController;
  *
  * <ul>
  *   <li>An HMAC over time, nonce and body proves the sender.
- *   <li>The nonce is stored with the effect, so a recorded message cannot be replayed.
+ *   <li>The nonce is stored in the transaction that settles the payment, so a recorded message
+ *       cannot be replayed.
  *   <li>Old messages are rejected by their time, so a nonce need not be stored for long.
  *   <li>The body is a JWE, so proxies and their logs cannot read it.
  * </ul>

@@ -19,9 +19,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Decides whether a request is served at all, before sessions or tokens cost anything. A limit for
- * each address stops a single client. The load shedder handles overload by many clients: it serves
- * a few requests at full speed and rejects the excess immediately.
+ * Decides whether a request is served at all, before any work is spent on sessions or tokens. A
+ * limit for each address stops a single client. The load shedder handles overload by many clients:
+ * it serves a few requests at full speed and rejects the excess immediately.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 10)
@@ -38,7 +38,10 @@ class Admission extends OncePerRequestFilter {
   private final KeyedLimiter logins;
   private final Bulkhead shedder;
 
-  /** Separate, so that requests that wait for a failed database cannot displace cached pages. */
+  /**
+   * Cached pages have their own bulkhead, so that requests that wait for a failed database cannot
+   * displace cached pages.
+   */
   private final Bulkhead cachedPages;
 
   Admission(ShopProperties.Limits limits, Bulkhead shedder, ResilienceMetrics metrics) {
@@ -58,16 +61,17 @@ class Admission extends OncePerRequestFilter {
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     try {
-      // The servlet path is decoded and normalized, so no spelling evades a limit.
-      String post = request.getMethod().equals("POST") ? request.getServletPath() : "";
-      limit(request, post);
+      // The servlet path is decoded and normalized, so an alternative encoding of a path cannot
+      // evade a limit.
+      String postPath = request.getMethod().equals("POST") ? request.getServletPath() : "";
+      limit(request, postPath);
       HttpServletRequest received = ReceivedRequest.of(request); // A slow upload holds no permit.
-      Bulkhead door = isCached(request) ? cachedPages : shedder;
-      door.acquire(criticality(post));
+      Bulkhead bulkhead = isCached(request) ? cachedPages : shedder;
+      bulkhead.acquire(criticality(postPath));
       try {
         chain.doFilter(received, response);
       } finally {
-        door.release();
+        bulkhead.release();
       }
     } catch (RuntimeException e) {
       if (!Problems.sendIfExpected(request, response, e)) {
@@ -76,14 +80,14 @@ class Admission extends OncePerRequestFilter {
     }
   }
 
-  private void limit(HttpServletRequest request, String post) {
+  private void limit(HttpServletRequest request, String postPath) {
     String address = request.getRemoteAddr();
-    int permits = EXPENSIVE.contains(post) ? EXPENSIVE_PERMITS : 1;
+    int permits = EXPENSIVE.contains(postPath) ? EXPENSIVE_PERMITS : 1;
     long wait = addresses.request(address, permits, addresses.now());
     if (wait != 0) {
       throw new RateLimitedException(addresses.name(), permits, wait);
     }
-    if (post.equals("/login")) {
+    if (postPath.equals("/login")) {
       // With the address in the key, an attacker cannot lock the real user out.
       logins.acquire(address + " " + keyOf(String.valueOf(request.getParameter("username"))));
     }
@@ -102,10 +106,10 @@ class Admission extends OncePerRequestFilter {
         || (path.equals("/") && request.getQueryString() == null);
   }
 
-  private static Criticality criticality(String post) {
-    if (post.startsWith("/webhooks/")) {
+  private static Criticality criticality(String postPath) {
+    if (postPath.startsWith("/webhooks/")) {
       return Criticality.CRITICAL;
     }
-    return post.contains("/sales/") ? Criticality.SHEDDABLE : Criticality.NORMAL;
+    return postPath.contains("/sales/") ? Criticality.SHEDDABLE : Criticality.NORMAL;
   }
 }

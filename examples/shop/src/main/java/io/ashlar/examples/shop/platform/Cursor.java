@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 public record Cursor(String sort, long id, String value) {
   private static final Pattern FORM = Pattern.compile("(?s)([-\\w]+) (\\d{1,18}) (.*)");
 
-  /** {@return the cursor of a client} Throws a 400 unless it was issued for this order. */
+  /** Decodes a client's cursor. Throws a 400 unless the cursor was issued for this sort order. */
   public static Cursor decode(String encoded, String sort) {
     try {
       Matcher parts = FORM.matcher(new String(Base64.getUrlDecoder().decode(encoded), UTF_8));

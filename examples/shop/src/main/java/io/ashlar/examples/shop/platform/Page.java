@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param next the cursor of the next page, or null on the last one
  */
 public record Page<T>(List<T> items, @Schema(types = {"string", "null"}) @Nullable String next) {
-  /** Creates a page from a query for {@code limit + 1} rows. The extra row proves a next page. */
+  /**
+   * Creates a page from a query for {@code limit + 1} rows. The extra row shows that there is a
+   * next page.
+   */
   public static <T> Page<T> of(List<T> rows, int limit, Function<T, Cursor> position) {
     return rows.size() <= limit
         ? new Page<>(rows, null)

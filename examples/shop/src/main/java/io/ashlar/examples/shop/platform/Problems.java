@@ -56,7 +56,7 @@ public class Problems extends ResponseEntityExceptionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
   private static final String UNAVAILABLE = "A part of the shop is unavailable. Retry later.";
 
-  /** Lost connections, deadlocks, exhausted resources and shutdowns. */
+  /** The SQLSTATE classes of lost connections, deadlocks, exhausted resources and shutdowns. */
   private static final Pattern TRANSIENT_STATE = Pattern.compile("(08|40|53|57).*");
 
   /** An entry of {@code errors}. */
@@ -83,7 +83,10 @@ public class Problems extends ResponseEntityExceptionHandler {
     }
   }
 
-  /** Responds from a filter, where no exception handler applies. The detail must be a constant. */
+  /**
+   * Responds from a filter, where no exception handler applies. The detail must be a constant,
+   * because it is not escaped.
+   */
   static void send(
       HttpServletRequest request, HttpServletResponse response, HttpStatus status, String detail)
       throws IOException {
@@ -104,7 +107,10 @@ public class Problems extends ResponseEntityExceptionHandler {
     response.sendError(status.value());
   }
 
-  /** Writes problem details without an exception. The detail must be a constant. */
+  /**
+   * Writes problem details without an exception. The detail must be a constant, because it is not
+   * escaped.
+   */
   public static void write(HttpServletResponse response, HttpStatus status, String detail)
       throws IOException {
     String json =
@@ -120,7 +126,7 @@ public class Problems extends ResponseEntityExceptionHandler {
       HttpServletRequest request, HttpServletResponse response, Throwable failure)
       throws IOException {
     CallRejectedException rejection = find(failure, CallRejectedException.class);
-    // For example, a NUL character or invalid UTF-8 in a string.
+    // SQLSTATE class 22 is a data exception, such as a NUL character or invalid UTF-8 in a string.
     boolean isMalformed =
         sqlState(failure).startsWith("22")
             || find(failure, InvalidParameterException.class) != null;

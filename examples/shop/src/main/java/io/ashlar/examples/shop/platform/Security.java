@@ -116,7 +116,7 @@ class Security {
       HttpServletRequest request, HttpServletResponse response, AuthenticationException failure)
       throws IOException {
     if (failure instanceof InternalAuthenticationServiceException) {
-      throw failure; // An outage is no wrong password.
+      throw failure; // Do not report an outage as a wrong password.
     }
     response.sendRedirect("/login?error");
   }
@@ -132,7 +132,10 @@ class Security {
     }
   }
 
-  /** No cookie authenticates these requests, so there is no request to forge. */
+  /**
+   * Disables sessions and CSRF protection. No cookie authenticates these requests, so they cannot
+   * be forged.
+   */
   private static HttpSecurity stateless(HttpSecurity http) {
     return withHeaders(http)
         .csrf(AbstractHttpConfigurer::disable)

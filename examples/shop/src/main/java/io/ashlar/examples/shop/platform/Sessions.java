@@ -37,7 +37,10 @@ class Sessions {
         : new SpringSessionBackedSessionRegistry<>(shared);
   }
 
-  /** Reads what another release has written as absent, so that its user simply logs in again. */
+  /**
+   * Treats session data that cannot be deserialized, such as data from another release, as absent.
+   * The user then simply logs in again.
+   */
   @Bean
   RedisSerializer<Object> springSessionDefaultRedisSerializer() {
     return new JdkSerializationRedisSerializer() {
@@ -52,7 +55,7 @@ class Sessions {
     };
   }
 
-  /** A request that races with a logout can leave a partial session, which counts as none. */
+  /** A request that races with a logout can leave a partial session, which is treated as absent. */
   @Bean
   @SuppressWarnings("NullAway") // The mapper may return null.
   SessionRepositoryCustomizer<RedisIndexedSessionRepository> ignorePartialSessions() {

@@ -15,7 +15,7 @@ import org.springframework.web.client.RestClient;
  * The properties of every process; {@code application.yaml} explains them.
  *
  * @param url the public address, which is also the issuer of tokens
- * @param timeout the limit for a call of another system
+ * @param timeout the time limit for a call to another system
  */
 @ConfigurationProperties("shop")
 public record ShopProperties(URI url, @DurationUnit(ChronoUnit.SECONDS) Duration timeout) {
@@ -33,7 +33,7 @@ public record ShopProperties(URI url, @DurationUnit(ChronoUnit.SECONDS) Duration
     }
   }
 
-  /** {@return an HTTP client for an outside system, with the time-out of this shop} */
+  /** {@return an HTTP client for an outside system, with the timeout of this shop} */
   public RestClient client(URI base) {
     SimpleClientHttpRequestFactory requests = new SimpleClientHttpRequestFactory();
     requests.setConnectTimeout(timeout);

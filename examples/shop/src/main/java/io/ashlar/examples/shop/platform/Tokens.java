@@ -37,7 +37,8 @@ public class Tokens {
     NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource(keys).build();
     decoder.setJwtValidator(
         new DelegatingOAuth2TokenValidator<>(
-            // The default tolerance would add a minute to the five that a revocation takes.
+            // Tokens expire after five minutes, which bounds how long a revocation takes. The
+            // default clock skew tolerance would add another minute.
             new JwtTimestampValidator(Duration.ZERO),
             new JwtIssuerValidator(shop.url().toString()),
             new JwtAudienceValidator(AUDIENCE)));

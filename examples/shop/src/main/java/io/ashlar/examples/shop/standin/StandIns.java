@@ -78,7 +78,7 @@ public final class StandIns implements AutoCloseable {
   private volatile boolean chargesFail;
 
   /**
-   * Starts both.
+   * Starts the payment provider and the mail server.
    *
    * @param port 0 for any
    * @param client sends the webhooks to the shop
@@ -204,7 +204,9 @@ public final class StandIns implements AutoCloseable {
     return known;
   }
 
-  /** An unknown charge is recorded as refunded, so that it cannot arrive later. */
+  /**
+   * An unknown charge is recorded as refunded, so that a delayed request cannot charge it later.
+   */
   private static Charge refunded(@Nullable Charge known) {
     return new Charge(known == null ? 0 : known.cents(), "REFUNDED");
   }

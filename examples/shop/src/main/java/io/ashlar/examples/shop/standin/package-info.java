@@ -1,4 +1,4 @@
-/** The outside world: a payment provider and a mail server. They are no part of the shop. */
+/** The outside world: a payment provider and a mail server. They are not part of the shop. */
 @NullMarked
 package io.ashlar.examples.shop.standin;
 

@@ -61,7 +61,10 @@ final class TracedDataSource extends DelegatingDataSource {
     return tracer.get().spanBuilder("get connection").setStartTimestamp(start).startSpan();
   }
 
-  /** The caller of an rpc has often given up by now, so no other line would name the cause. */
+  /**
+   * Gets a connection from the pool, and logs a failure. An rpc caller has often timed out by then,
+   * so no other log line would name the cause.
+   */
   private Connection borrow() throws SQLException {
     try {
       return super.getConnection();
@@ -90,7 +93,7 @@ final class TracedDataSource extends DelegatingDataSource {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // Spring recognizes the connection of a transaction.
+    @SuppressWarnings("ReferenceEquality") // Spring compares connections by identity.
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
         throws Throwable {
       return switch (method.getName()) {

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param peak largest share over the mean
  * @param least smallest share over the mean
  * @param moved share of keys that get another owner when a node leaves
- * @param needlessly share of keys that move although neither owner has left
+ * @param needlessly share of keys that move between two nodes that both remain
  */
 record BalanceRow(
     String name,
@@ -53,7 +53,7 @@ record BalanceRow(
         new DoubleSummaryStatistics());
   }
 
-  /** Examines a placement. */
+  /** Measures a kind of placement over several trials. */
   static BalanceRow of(
       String name,
       int nodes,
@@ -77,7 +77,7 @@ record BalanceRow(
     return row;
   }
 
-  /** Returns equal nodes, with other names in each trial. */
+  /** Returns equal nodes, with different names in each trial. */
   static List<KeyOwner<String>> nodes(int count, int trial) {
     String prefix = trial == 0 ? "node-" : "trial-" + trial + "-node-";
     return IntStream.rangeClosed(1, count)

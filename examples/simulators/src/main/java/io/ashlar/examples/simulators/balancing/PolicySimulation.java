@@ -19,8 +19,8 @@ import java.util.stream.LongStream;
 
 /**
  * Simulates a scenario. The load is open-loop: calls arrive whether or not the earlier ones have
- * ended, and each goes to a random balancer. A balancer only knows its own calls, so many balancers
- * have a harder task than a single one.
+ * ended, and each goes to a random balancer. Each balancer sees only its own calls. The more
+ * balancers there are, the less each one knows about the load on the servers.
  *
  * <p>It uses one thread, virtual time, and random numbers from the seed.
  */

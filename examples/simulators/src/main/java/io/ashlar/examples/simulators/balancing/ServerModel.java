@@ -12,13 +12,13 @@ import java.util.Objects;
  * @param episodes the times in which it is slow or rejects calls
  */
 record ServerModel(Duration meanTime, ServiceTimes times, List<Episode> episodes) {
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration MAX_MEAN_TIME = Duration.ofHours(1);
 
   ServerModel {
     Objects.requireNonNull(times, "times");
-    if (meanTime.isNegative() || meanTime.isZero() || meanTime.compareTo(LONGEST) > 0) {
+    if (meanTime.isNegative() || meanTime.isZero() || meanTime.compareTo(MAX_MEAN_TIME) > 0) {
       throw new IllegalArgumentException(
-          "meanTime=" + meanTime + ", must be above 0 and at most " + LONGEST);
+          "meanTime=" + meanTime + ", must be above 0 and at most " + MAX_MEAN_TIME);
     }
     episodes = List.copyOf(episodes);
   }

@@ -16,13 +16,13 @@ final class TrialSvg {
   private static final int ROW = 26;
   private static final int FOOT = 48;
 
-  private static final double[] SHARES = {0.5, 0.99, 0.999};
+  private static final double[] QUANTILES = {0.5, 0.99, 0.999};
   private static final String[] COLORS = {"c3", "c2", "c1"};
 
   private final List<Trial> trials;
   private final List<String> policies;
   private final List<Integer> balancers;
-  private final int panel;
+  private final int panelWidth;
 
   /** The ends of the scale, as powers of ten of milliseconds. */
   private final double minPower;
@@ -35,7 +35,7 @@ final class TrialSvg {
     this.policies = trials.stream().map(Trial::policy).distinct().toList();
     this.balancers =
         trials.stream().map(trial -> trial.run().scenario().balancers()).distinct().toList();
-    this.panel = (WIDTH - LEFT - RIGHT - (balancers.size() - 1) * GAP) / balancers.size();
+    this.panelWidth = (WIDTH - LEFT - RIGHT - (balancers.size() - 1) * GAP) / balancers.size();
     this.minPower =
         Math.floor(trials.stream().mapToDouble(trial -> power(trial, 0.5)).min().orElseThrow());
     this.maxPower =
@@ -43,8 +43,8 @@ final class TrialSvg {
             trials.stream().mapToDouble(trial -> power(trial, 0.999)).max().orElseThrow() + 0.01);
   }
 
-  private static double power(Trial trial, double share) {
-    return Math.log10(Math.max(trial.run().latency(share).toNanos(), 1) / 1e6);
+  private static double power(Trial trial, double quantile) {
+    return Math.log10(Math.max(trial.run().latency(quantile).toNanos(), 1) / 1e6);
   }
 
   /** Returns an SVG document that needs no other files, for at least one trial. */
@@ -61,7 +61,7 @@ final class TrialSvg {
       svg.text("end", LEFT - 14, y(row) + 4, policies.get(row));
     }
     for (int i = 0; i < balancers.size(); i++) {
-      panel(LEFT + i * (panel + GAP), balancers.get(i));
+      panel(LEFT + i * (panelWidth + GAP), balancers.get(i));
     }
     return svg.document(title, WIDTH, height);
   }
@@ -79,7 +79,7 @@ final class TrialSvg {
     svg.text("heading", left, TOP - 24, count == 1 ? "1 balancer" : count + " balancers");
     int bottom = TOP + policies.size() * ROW;
     for (double power = minPower; power <= maxPower; power++) {
-      double x = left + (power - minPower) / (maxPower - minPower) * panel;
+      double x = left + (power - minPower) / (maxPower - minPower) * panelWidth;
       svg.line("grid", x, TOP - 8, x, bottom);
       svg.text("small middle", x, bottom + 18, time(power));
     }
@@ -92,9 +92,9 @@ final class TrialSvg {
 
   private void row(int left, Trial trial) {
     double y = y(policies.indexOf(trial.policy()));
-    double[] x = new double[SHARES.length];
-    for (int i = 0; i < SHARES.length; i++) {
-      x[i] = left + (power(trial, SHARES[i]) - minPower) / (maxPower - minPower) * panel;
+    double[] x = new double[QUANTILES.length];
+    for (int i = 0; i < QUANTILES.length; i++) {
+      x[i] = left + (power(trial, QUANTILES[i]) - minPower) / (maxPower - minPower) * panelWidth;
     }
     svg.line("series c0", x[0], y, x[2], y);
     for (int i = 0; i < x.length; i++) {

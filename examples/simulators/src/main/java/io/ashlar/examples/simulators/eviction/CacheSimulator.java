@@ -124,7 +124,7 @@ public final class CacheSimulator implements Callable<Integer> {
         results.add(player.play(trace, new Progress(trace.label(), err, System::nanoTime)));
       } catch (MalformedTraceException | TraceTooLongException | UncheckedIOException e) {
         err.println(e.getMessage());
-      } catch (OutOfMemoryError e) { // all memory of the trace is garbage now
+      } catch (OutOfMemoryError e) { // The trace's memory can now be collected.
         err.println(
             trace.label()
                 + ": out of memory; choose fewer or smaller --sizes, --policies without optimal,"

@@ -22,25 +22,29 @@ import java.util.Arrays;
 public final class Clairvoyant implements EvictionPolicy {
   private static final int NEVER = -1;
 
-  /** By request: the time of the next request for the same key, or {@link #NEVER}. */
+  /** Indexed by request: the time of the next request for the same key, or {@link #NEVER}. */
   private final int[] nextUses;
 
   /**
-   * By time: the entry that is used next at that time or, for past times, that was last used then.
+   * Indexed by time: the entry that is used next at that time or, for past times, that was last
+   * used then.
    */
   private final int[] ids;
 
+  /** The times of the next use of all entries that will be used again. */
   private final TimeSet nextTimes;
+
+  /** The times of the last use of all entries that are never used again. */
   private final TimeSet lastTimes;
 
   /**
-   * By id: the time of the next use or, if there is none, the complement of the time of the last
-   * use.
+   * Indexed by id: the time of the next use or, if there is none, the bitwise complement of the
+   * time of the last use.
    */
   private int[] timeOf = new int[16];
 
   /** The number of entries that are never used again. */
-  private int useless;
+  private int neverUsedAgain;
 
   private int size;
   private int requests;
@@ -74,7 +78,7 @@ public final class Clairvoyant implements EvictionPolicy {
   public void use(int id) {
     remove(id);
     requests++;
-    expect(id);
+    scheduleNextUse(id);
   }
 
   @Override
@@ -87,7 +91,7 @@ public final class Clairvoyant implements EvictionPolicy {
     if (size == 0) {
       throw new IllegalStateException("nothing to evict");
     }
-    int victim = ids[(useless > 0 ? lastTimes : nextTimes).largest()];
+    int victim = ids[(neverUsedAgain > 0 ? lastTimes : nextTimes).largest()];
     remove(victim);
     return victim;
   }
@@ -97,7 +101,7 @@ public final class Clairvoyant implements EvictionPolicy {
     if (id >= timeOf.length) {
       timeOf = Arrays.copyOf(timeOf, Math.max(id + 1, 2 * timeOf.length));
     }
-    expect(id);
+    scheduleNextUse(id);
   }
 
   @Override
@@ -105,7 +109,7 @@ public final class Clairvoyant implements EvictionPolicy {
     size--;
     int time = timeOf[id];
     if (time < 0) {
-      useless--;
+      neverUsedAgain--;
       lastTimes.remove(~time);
     } else {
       nextTimes.remove(time);
@@ -119,12 +123,12 @@ public final class Clairvoyant implements EvictionPolicy {
     }
   }
 
-  private void expect(int id) {
+  private void scheduleNextUse(int id) {
     size++;
     int now = requests - 1;
     int next = nextUses[now];
     if (next == NEVER) {
-      useless++;
+      neverUsedAgain++;
       lastTimes.add(now);
       ids[now] = id;
       timeOf[id] = ~now;

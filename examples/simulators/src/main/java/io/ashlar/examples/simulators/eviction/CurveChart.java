@@ -31,16 +31,16 @@ final class CurveChart {
       """;
 
   private final HitRatios result;
-  private final double minSize;
-  private final double maxSize;
+  private final double logMinSize;
+  private final double logMaxSize;
   private final double lowest;
   private final double highest;
   private final Svg svg = new Svg();
 
   private CurveChart(HitRatios result) {
     this.result = result;
-    minSize = Math.log(result.sizes().stream().mapToInt(size -> size).min().orElse(1));
-    maxSize = Math.log(result.sizes().stream().mapToInt(size -> size).max().orElse(1));
+    logMinSize = Math.log(result.sizes().stream().mapToInt(size -> size).min().orElse(1));
+    logMaxSize = Math.log(result.sizes().stream().mapToInt(size -> size).max().orElse(1));
     lowest = 10 * Math.floor(percents(result).min().orElse(0) / 10);
     highest = Math.max(lowest + 10, 10 * Math.ceil(percents(result).max().orElse(100) / 10));
   }
@@ -74,15 +74,15 @@ final class CurveChart {
     }
     svg.text("small middle", (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8, "entries");
 
-    // Labels stand where their lines end, pushed apart so that none covers another.
+    // Each label is placed at the end of its line, and moved if it would overlap another label.
     List<Curve> fromTop =
         result.curves().stream().sorted(Comparator.comparingDouble(c -> -last(c))).toList();
-    double free = TOP;
+    double nextFreeY = TOP;
     for (int i = 0; i < fromTop.size(); i++) {
       double lowestLabel = HEIGHT - BOTTOM - (fromTop.size() - 1 - i) * LABEL_HEIGHT;
-      double label = Math.min(lowestLabel, Math.max(free, y(last(fromTop.get(i)))));
+      double label = Math.min(lowestLabel, Math.max(nextFreeY, y(last(fromTop.get(i)))));
       line(fromTop.get(i), label);
-      free = label + LABEL_HEIGHT;
+      nextFreeY = label + LABEL_HEIGHT;
     }
     String box = "0 0 " + WIDTH + " " + HEIGHT;
     return svg.inline("", "viewBox", box, "role", "img", "aria-label", result.trace());
@@ -113,7 +113,8 @@ final class CurveChart {
   }
 
   private double x(int size) {
-    double share = maxSize == minSize ? 1 : (Math.log(size) - minSize) / (maxSize - minSize);
+    double share =
+        logMaxSize == logMinSize ? 1 : (Math.log(size) - logMinSize) / (logMaxSize - logMinSize);
     return LEFT + share * (WIDTH - RIGHT - LEFT);
   }
 

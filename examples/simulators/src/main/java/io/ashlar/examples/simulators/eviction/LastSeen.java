@@ -30,6 +30,7 @@ final class LastSeen {
 
   private int slot(long key) {
     int mask = keys.length - 1;
+    // Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
     long hash = key * 0x9E3779B97F4A7C15L;
     int slot = (int) (hash >>> 32) & mask;
     while (times[slot] != NEVER && keys[slot] != key) {

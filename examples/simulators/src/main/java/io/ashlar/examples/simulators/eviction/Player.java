@@ -10,8 +10,8 @@ import java.util.function.LongPredicate;
 
 /**
  * Replays traces against every policy at every size in one pass. Each batch of requests goes to one
- * cache after another, so a trace is never kept in memory. Only the optimum reads it again and
- * keeps it, because it has to know the future.
+ * cache after another, so a trace is never kept in memory. Only the optimal policy needs the whole
+ * trace in memory, because it has to know the future.
  */
 final class Player {
   /**
@@ -47,7 +47,7 @@ final class Player {
     Pass pass = new Pass(progress);
     for (Policy policy : policies) {
       if (policy != Policy.OPTIMAL) {
-        sizes.forEach(size -> pass.caches.add(new Counted(cache(policy, size))));
+        sizes.forEach(size -> pass.caches.add(new CountingCache(cache(policy, size))));
       }
     }
     trace.forEach(pass);
@@ -75,18 +75,22 @@ final class Player {
     };
   }
 
-  /** One size at a time, because each needs 8 bytes per request. */
+  /**
+   * Returns the hits of the optimal policy. Sizes are simulated one at a time, because each needs 8
+   * bytes per request.
+   */
   private static long optimalHits(long[] keys, int size) {
-    Counted optimum = new Counted(new PolicySimulator(new Clairvoyant(keys), size)::request);
+    CountingCache optimum =
+        new CountingCache(new PolicySimulator(new Clairvoyant(keys), size)::request);
     optimum.request(keys, keys.length);
     return optimum.hits;
   }
 
-  private static final class Counted {
+  private static final class CountingCache {
     private final LongPredicate cache;
     private long hits;
 
-    Counted(LongPredicate cache) {
+    CountingCache(LongPredicate cache) {
       this.cache = cache;
     }
 
@@ -98,7 +102,7 @@ final class Player {
   }
 
   private static final class Pass implements LongConsumer {
-    private final List<Counted> caches = new ArrayList<>();
+    private final List<CountingCache> caches = new ArrayList<>();
     private final LongConsumer progress;
     private final long[] batch = new long[BATCH];
     private int filled;

@@ -18,7 +18,7 @@ enum Policy {
   GUAVA("guava", null),
   OPTIMAL("optimal", null);
 
-  /** The policies of a run without options. They need no peer. */
+  /** The default policies. They need no third-party cache library. */
   static final List<Policy> DEFAULTS = List.of(ASHLAR, LRU, LFU, ARC, SIEVE, S3_FIFO, OPTIMAL);
 
   final String label;

@@ -62,6 +62,7 @@ public final class PolicySimulator {
     this.policy = Objects.requireNonNull(policy, "policy");
     this.capacity = capacity;
     this.keys = new long[capacity];
+    // The smallest power of two above twice the capacity keeps the table less than half full.
     int bits = 33 - Integer.numberOfLeadingZeros(capacity);
     this.slots = new int[1 << bits];
     this.shift = 64 - bits;
@@ -141,6 +142,7 @@ public final class PolicySimulator {
   }
 
   private int home(long key) {
+    // Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
     long mixed = (key ^ (key >>> 32)) * 0x9E3779B97F4A7C15L;
     return (int) (mixed >>> shift);
   }

@@ -21,14 +21,17 @@ final class RealCaches {
     return requests(cache::get, cache::put);
   }
 
-  /** Caffeine. The caller does its maintenance, so an eviction is complete at the next request. */
+  /**
+   * Returns a Caffeine cache. Its maintenance runs on the calling thread, so an eviction is
+   * complete before the next request.
+   */
   static LongPredicate caffeine(int size) {
     var builder = Caffeine.newBuilder().executor(Runnable::run);
     var cache = builder.initialCapacity(size).maximumSize(size).<Long, Long>build();
     return requests(cache::getIfPresent, cache::put);
   }
 
-  /** Guava's cache with its default settings: an LRU in each of four segments. */
+  /** Returns Guava's cache with its default settings: an LRU in each of four segments. */
   static LongPredicate guava(int size) {
     var builder = CacheBuilder.newBuilder();
     var cache = builder.initialCapacity(size).maximumSize(size).<Long, Long>build();

@@ -3,7 +3,8 @@
  * caches, and shows the hit ratios as a table and as curves.
  *
  * <p>{@link io.ashlar.examples.simulators.eviction.CacheSimulator} is the command, and {@code
- * Player} replays. The policies are those of {@link io.ashlar.cache.policy}, which a cache uses.
+ * Player} replays the traces. The policies are those of {@link io.ashlar.cache.policy}, which a
+ * cache uses.
  */
 @NullMarked
 package io.ashlar.examples.simulators.eviction;

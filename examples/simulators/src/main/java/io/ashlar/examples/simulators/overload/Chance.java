@@ -38,8 +38,8 @@ final class Chance implements RandomGenerator {
   }
 
   /**
-   * Returns the upper half of a product of 126 bits. It is uniform, except for an error of bound /
-   * 2^63.
+   * Returns a number below the bound by multiplying the bound with 63 random bits and dropping the
+   * low 63 bits of the product. The result is uniform, except for a bias of bound / 2^63.
    */
   @Override
   public long nextLong(long bound) {

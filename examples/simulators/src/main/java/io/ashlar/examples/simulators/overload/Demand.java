@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The number of requests. They arrive at random (Poisson) and do not depend on earlier responses:
- * an open loop, like the users of a large service.
+ * The request rate over time. Requests arrive at random (Poisson) and do not depend on earlier
+ * responses: an open loop, like the users of a large service.
  *
  * @param load requests as a share of the service's capacity, above 0, at most 100
  * @param surge the same share during the overload
@@ -13,8 +13,8 @@ import java.util.Objects;
  * @param surgeLength length of the overload, not negative
  */
 public record Demand(double load, double surge, Duration surgeBegin, Duration surgeLength) {
-  private static final double MOST = 100;
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final double MAX_LOAD = 100;
+  private static final Duration MAX_DURATION = Duration.ofDays(1);
 
   /**
    * Checks the ranges.
@@ -29,15 +29,16 @@ public record Demand(double load, double surge, Duration surgeBegin, Duration su
   }
 
   private static void checkShare(String name, double share) {
-    if (!(share > 0 && share <= MOST)) {
-      throw new IllegalArgumentException(name + "=" + share + ", must be above 0 and <= " + MOST);
+    if (!(share > 0 && share <= MAX_LOAD)) {
+      throw new IllegalArgumentException(
+          name + "=" + share + ", must be above 0 and <= " + MAX_LOAD);
     }
   }
 
   private static void checkTime(String name, Duration time) {
     Objects.requireNonNull(time, name);
-    if (time.isNegative() || time.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(name + "=" + time + ", must be from 0 to " + LONGEST);
+    if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(name + "=" + time + ", must be from 0 to " + MAX_DURATION);
     }
   }
 

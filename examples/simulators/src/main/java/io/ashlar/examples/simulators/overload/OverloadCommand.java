@@ -53,7 +53,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--service-time",
       defaultValue = "10ms",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Mean service time; default: ${DEFAULT-VALUE}.")
   private Duration serviceTime = Duration.ZERO;
@@ -75,7 +75,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--surge-begin",
       defaultValue = "30s",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Start of the overload; default: ${DEFAULT-VALUE}.")
   private Duration surgeBegin = Duration.ZERO;
@@ -83,7 +83,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--surge-length",
       defaultValue = "10s",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Length of the overload; default: ${DEFAULT-VALUE}.")
   private Duration surgeLength = Duration.ZERO;
@@ -91,7 +91,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--length",
       defaultValue = "3m",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Length of the simulation; default: ${DEFAULT-VALUE}.")
   private Duration length = Duration.ZERO;
@@ -99,7 +99,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       defaultValue = "500ms",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Time limit of each attempt; default: ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ZERO;
@@ -114,7 +114,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--backoff",
       defaultValue = "full:100ms:5s",
-      converter = WaitsText.class,
+      converter = BackoffConverter.class,
       paramLabel = "KIND",
       description =
           "none, fixed:WAIT, or exponential, full, equal or decorrelated (kinds of jitter) with"
@@ -146,7 +146,7 @@ public final class OverloadCommand implements Callable<Integer> {
 
   @Option(
       names = "--breaker",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "WINDOW",
       description = "Adds a circuit breaker with a window of this length.")
   private Optional<Duration> breaker = Optional.empty();
@@ -161,7 +161,7 @@ public final class OverloadCommand implements Callable<Integer> {
   @Option(
       names = "--breaker-wait",
       defaultValue = "5s",
-      converter = SpanText.class,
+      converter = DurationConverter.class,
       paramLabel = "TIME",
       description = "Time until the first probe; default: ${DEFAULT-VALUE}.")
   private Duration breakerWait = Duration.ZERO;
@@ -190,14 +190,14 @@ public final class OverloadCommand implements Callable<Integer> {
 
   private OverloadCommand() {}
 
-  private static final class SpanText implements ITypeConverter<Duration> {
+  private static final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
       return Span.parse(value);
     }
   }
 
-  private static final class WaitsText implements ITypeConverter<Waits> {
+  private static final class BackoffConverter implements ITypeConverter<Waits> {
     @Override
     public Waits convert(String value) {
       return Waits.parse(value);
@@ -225,7 +225,7 @@ public final class OverloadCommand implements Callable<Integer> {
         "%nYour clients %s.%n",
         recovers ? "recover" : "do not recover: their retries may keep the overload going");
     out.flush();
-    boolean drawn = svg.isEmpty() || isDrawn(svg.get(), trials);
+    boolean drawn = svg.isEmpty() || tryDraw(svg.get(), trials);
     return recovers && drawn ? 0 : 1;
   }
 
@@ -253,7 +253,7 @@ public final class OverloadCommand implements Callable<Integer> {
     return trials;
   }
 
-  private boolean isDrawn(Path file, List<Trial> trials) {
+  private boolean tryDraw(Path file, List<Trial> trials) {
     try {
       Files.writeString(file, OverloadSvg.render("After the overload", trials));
       return true;
@@ -276,15 +276,16 @@ public final class OverloadCommand implements Callable<Integer> {
   private List<Policies> compared(Policies yours) {
     List<Policies> all = new ArrayList<>();
     all.add(Policies.timeoutOnly(timeout));
-    Policies free = Policies.retriesOnly(timeout, yours.retries());
-    if (attempts > 1 && !isJust(yours, free)) {
-      all.add(free);
+    Policies withoutBudget = Policies.retriesOnly(timeout, yours.retries());
+    if (attempts > 1 && !isEquivalent(yours, withoutBudget)) {
+      all.add(withoutBudget);
     }
     all.add(yours);
     return all;
   }
 
-  private static boolean isJust(Policies yours, Policies free) {
-    return yours.retries().payment() == Payment.NONE && yours.unpaid().equals(free);
+  /** Returns whether the user's client is the same as the one with only unbudgeted retries. */
+  private static boolean isEquivalent(Policies yours, Policies withoutBudget) {
+    return yours.retries().payment() == Payment.NONE && yours.unpaid().equals(withoutBudget);
   }
 }

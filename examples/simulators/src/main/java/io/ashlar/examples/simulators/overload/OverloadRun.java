@@ -9,15 +9,15 @@ import java.util.OptionalInt;
  * continues for half a minute after the end. Immutable.
  */
 public final class OverloadRun {
-  /** The client has recovered when this share of requests succeeds. */
-  private static final double WELL = 0.9;
+  /** The client has recovered when more than this share of requests succeeds. */
+  private static final double RECOVERED_GOODPUT = 0.9;
 
   /**
    * Smallest number of requests for a meaningful share. With fewer, random variation could decide.
    */
   private static final int ENOUGH_REQUESTS = 200;
 
-  private static final int WIDEST = 10;
+  private static final int MAX_WINDOW_SECONDS = 10;
 
   private final OverloadScenario scenario;
   private final Counts counts;
@@ -102,8 +102,8 @@ public final class OverloadRun {
 
   private double perRequest(int[] counted, int from, int to) {
     checkRange(from, to);
-    double asked = sum(counts.requests, from, to);
-    return asked == 0 ? 1 : sum(counted, from, to) / asked;
+    double requests = sum(counts.requests, from, to);
+    return requests == 0 ? 1 : sum(counted, from, to) / requests;
   }
 
   private void checkRange(int from, int to) {
@@ -126,10 +126,10 @@ public final class OverloadRun {
    */
   public OptionalInt recoverySecond() {
     int surgeEnd = surgeEndSecond();
-    int width = width();
-    int last = seconds() - width;
+    int windowSeconds = windowSeconds();
+    int last = seconds() - windowSeconds;
     int from = last;
-    while (from >= surgeEnd && goodput(from, from + width) > WELL) {
+    while (from >= surgeEnd && goodput(from, from + windowSeconds) > RECOVERED_GOODPUT) {
       from--;
     }
     return from == last ? OptionalInt.empty() : OptionalInt.of(from + 1);
@@ -140,9 +140,12 @@ public final class OverloadRun {
     return (int) scenario.demand().surgeEnd().plusNanos(999_999_999).toSeconds();
   }
 
-  /** Returns the number of seconds in which enough requests arrive. */
-  int width() {
+  /**
+   * Returns the length of a window in which {@link #ENOUGH_REQUESTS} requests are expected, from
+   * one to ten seconds.
+   */
+  int windowSeconds() {
     double rate = scenario.demand().load() * scenario.service().capacityPerSecond();
-    return (int) Math.min(Math.max(Math.ceil(ENOUGH_REQUESTS / rate), 1), WIDEST);
+    return (int) Math.min(Math.max(Math.ceil(ENOUGH_REQUESTS / rate), 1), MAX_WINDOW_SECONDS);
   }
 }

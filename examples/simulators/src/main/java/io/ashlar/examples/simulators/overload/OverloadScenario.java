@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param seed seed of all random numbers
  */
 public record OverloadScenario(Service service, Demand demand, Duration length, long seed) {
-  private static final Duration AFTERMATH = Duration.ofSeconds(30);
+  private static final Duration MIN_TIME_AFTER_SURGE = Duration.ofSeconds(30);
   private static final double MAX_REQUESTS = 50_000_000;
 
   /**
@@ -25,15 +25,21 @@ public record OverloadScenario(Service service, Demand demand, Duration length, 
     Objects.requireNonNull(service, "service");
     Objects.requireNonNull(demand, "demand");
     Objects.requireNonNull(length, "length");
-    Duration least = demand.surgeEnd().plus(AFTERMATH);
-    if (length.compareTo(least) < 0) {
+    Duration minLength = demand.surgeEnd().plus(MIN_TIME_AFTER_SURGE);
+    if (length.compareTo(minLength) < 0) {
       throw new IllegalArgumentException(
-          "length=" + length + ", must be >= " + least + ": 30 s beyond the end of the overload");
+          "length="
+              + length
+              + ", must be >= "
+              + minLength
+              + ": 30 s beyond the end of the overload");
     }
-    double share =
+    // The load and the surge are multiples of the capacity, so this is how long the service would
+    // need for all requests.
+    double secondsOfWork =
         demand.load() * length.minus(demand.surgeLength()).toSeconds()
             + demand.surge() * demand.surgeLength().toSeconds();
-    double requests = share * service.capacityPerSecond();
+    double requests = secondsOfWork * service.capacityPerSecond();
     if (requests > MAX_REQUESTS) {
       throw new IllegalArgumentException(
           "requests=" + (long) requests + ", must be <= " + (long) MAX_REQUESTS);

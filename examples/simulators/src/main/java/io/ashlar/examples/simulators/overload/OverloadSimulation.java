@@ -31,17 +31,17 @@ import java.util.function.Function;
  * Requests arrive at random. The service also processes requests whose client has given up, because
  * it cannot know that. Many real services behave in this way, and it has the worst consequences. If
  * clients wait for half a second, a backlog of half a second makes every response too late, so all
- * work is wasted. If failed requests are repeated, the backlog never shrinks. The overload has
- * ended, but the recovery itself prevents the recovery: a <em>metastable</em> failure (Bronson,
- * Aghayev, Charapko and Zhu, Metastable Failures in Distributed Systems, HotOS 2021; Huang et al.,
+ * work is wasted. If failed requests are retried, the backlog never shrinks. The surge has ended,
+ * but the retries keep the service overloaded: a <em>metastable</em> failure (Bronson, Aghayev,
+ * Charapko and Zhu, Metastable Failures in Distributed Systems, HotOS 2021; Huang et al.,
  * Metastable Failures in the Wild, OSDI 2022).
  *
  * <h2>What is real</h2>
  *
- * The policies: a {@link Client} uses the module's own objects with the clock, timers and random
- * numbers of a {@link World}. So the results apply to these objects and not to a model of them. The
- * simulation has no networks, no dependencies between services, no garbage collection, and no queue
- * that sheds load.
+ * The policies are real: a {@link Client} uses the classes of the resilience module with the clock,
+ * timers and random numbers of a {@link World}. So the results apply to these objects and not to a
+ * model of them. The simulation has no networks, no dependencies between services, no garbage
+ * collection, and no queue that sheds load.
  *
  * <p>A run only depends on its scenario: the same seed gives the same numbers on every JDK.
  * Arrivals and service times have separate random generators, so two clients have the same
@@ -52,9 +52,9 @@ public final class OverloadSimulation {
   private static final String RESPONSE = "served";
 
   /**
-   * Number of seconds that the simulation continues, so that the last requests are completed, too.
+   * How long the simulation continues after the scenario, so that the last requests can complete.
    */
-  private static final int FOR_THE_LAST = 30;
+  private static final int DRAIN_SECONDS = 30;
 
   /**
    * A pending response that can be cancelled cheaply. In an overload, most responses are cancelled
@@ -63,13 +63,13 @@ public final class OverloadSimulation {
   private static final class Response extends CompletableFuture<String> {
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-      completeExceptionally(new GivenUp());
+      completeExceptionally(new StacklessCancellation());
       return isCancelled();
     }
   }
 
   /** An exception without a stack trace. */
-  private static final class GivenUp extends CancellationException {
+  private static final class StacklessCancellation extends CancellationException {
     private static final long serialVersionUID = 1;
 
     @Override
@@ -110,7 +110,7 @@ public final class OverloadSimulation {
     Objects.requireNonNull(newClient, "newClient");
     OverloadSimulation simulation = new OverloadSimulation(scenario, newClient);
     simulation.time.after(0, simulation::arrive);
-    simulation.time.runUntil((scenario.seconds() + FOR_THE_LAST) * SECOND);
+    simulation.time.runUntil((scenario.seconds() + DRAIN_SECONDS) * SECOND);
     return new OverloadRun(scenario, simulation.counts);
   }
 

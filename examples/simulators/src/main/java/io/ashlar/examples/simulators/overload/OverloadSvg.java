@@ -20,7 +20,7 @@ final class OverloadSvg {
   private static final int PANEL = 200;
   private static final int GAP = 64;
   private static final int FOOT = 44;
-  private static final int[] STEPS = {
+  private static final int[] TICK_STEPS_SECONDS = {
     5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400
   };
   private static final int MAX_TICKS = 12;
@@ -32,7 +32,7 @@ final class OverloadSvg {
   private final int seconds;
 
   /** Number of seconds that one point represents. */
-  private final int width;
+  private final int windowSeconds;
 
   private final Svg svg = new Svg();
 
@@ -41,7 +41,7 @@ final class OverloadSvg {
     this.trials = trials;
     this.scenario = trials.get(0).run().scenario();
     this.seconds = trials.get(0).run().seconds();
-    this.width = trials.get(0).run().width();
+    this.windowSeconds = trials.get(0).run().windowSeconds();
   }
 
   /**
@@ -55,14 +55,14 @@ final class OverloadSvg {
 
   private String render() {
     int top = HEAD + trials.size() * LEGEND_LINE + 44;
-    int second = top + PANEL + GAP;
-    int height = second + PANEL + FOOT;
+    int lowerTop = top + PANEL + GAP;
+    int height = lowerTop + PANEL + FOOT;
     svg.text("title", 24, 34, title);
     svg.text("small", 24, 54, setting());
     legend();
     panel(top, "Successful requests", 1, this::goodput);
-    panel(second, "Attempts as a share of the capacity", maxPressure(), this::pressure);
-    svg.text("small", LEFT, height - 10, "seconds; each point is the average of " + width);
+    panel(lowerTop, "Attempts as a share of the capacity", maxPressure(), this::pressure);
+    svg.text("small", LEFT, height - 10, "seconds; each point is the average of " + windowSeconds);
     return svg.document(title, WIDTH, height);
   }
 
@@ -133,11 +133,11 @@ final class OverloadSvg {
   }
 
   private int from(int second) {
-    return Math.max(second - (width - 1) / 2, 0);
+    return Math.max(second - (windowSeconds - 1) / 2, 0);
   }
 
   private int to(int second) {
-    return Math.min(second + width / 2 + 1, seconds);
+    return Math.min(second + windowSeconds / 2 + 1, seconds);
   }
 
   /** Returns the top of the lower panel as a whole multiple of the capacity. */
@@ -152,7 +152,7 @@ final class OverloadSvg {
   }
 
   private int step() {
-    for (int step : STEPS) {
+    for (int step : TICK_STEPS_SECONDS) {
       if (seconds / step <= MAX_TICKS) {
         return step;
       }

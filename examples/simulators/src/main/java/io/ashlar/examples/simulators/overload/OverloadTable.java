@@ -6,8 +6,8 @@ import java.util.OptionalInt;
 
 /** Simulations as a table for a terminal. */
 final class OverloadTable {
-  private static final int PERIOD = 30;
-  private static final int COLUMN = 10;
+  private static final int PERIOD_SECONDS = 30;
+  private static final int COLUMN_WIDTH = 10;
 
   private OverloadTable() {}
 
@@ -15,38 +15,45 @@ final class OverloadTable {
     OverloadRun first = trials.get(0).run();
     int begin = (int) first.scenario().demand().surgeBegin().toSeconds();
     int end = first.surgeEndSecond();
-    int names = trials.stream().mapToInt(trial -> trial.name().length()).max().orElseThrow();
+    int nameWidth = trials.stream().mapToInt(trial -> trial.name().length()).max().orElseThrow();
     StringBuilder out = new StringBuilder();
-    out.append(line(names, "", "good", "in the", "30 s", "last", "attempts", ""));
+    out.append(line(nameWidth, "", "good", "in the", "30 s", "last", "attempts", ""));
     out.append(
         line(
-            names, "client", "before", "overload", "after", "30 s", "at worst", "90 % good again"));
-    trials.forEach(trial -> out.append(row(names, trial, begin, end)));
+            nameWidth,
+            "client",
+            "before",
+            "overload",
+            "after",
+            "30 s",
+            "at worst",
+            "90 % good again"));
+    trials.forEach(trial -> out.append(row(nameWidth, trial, begin, end)));
     return out.toString();
   }
 
   /** Returns a line with a name, aligned results, and a last cell of any length. */
-  private static String line(int names, String name, String... cells) {
+  private static String line(int nameWidth, String name, String... cells) {
     StringBuilder line = new StringBuilder(name);
-    int end = names;
+    int end = nameWidth;
     for (int i = 0; i < cells.length - 1; i++) {
-      end += COLUMN;
+      end += COLUMN_WIDTH;
       line.append(" ".repeat(Math.max(end - cells[i].length() - line.length(), 1)));
       line.append(cells[i]);
     }
     return line.append("   ").append(cells[cells.length - 1]).append('\n').toString();
   }
 
-  private static String row(int names, Trial trial, int begin, int end) {
+  private static String row(int nameWidth, Trial trial, int begin, int end) {
     OverloadRun run = trial.run();
     int last = run.seconds();
     return line(
-        names,
+        nameWidth,
         trial.name(),
         percent(run, 0, begin),
         percent(run, begin, end),
-        percent(run, end, Math.min(end + PERIOD, last)),
-        percent(run, Math.max(last - PERIOD, end), last),
+        percent(run, end, Math.min(end + PERIOD_SECONDS, last)),
+        percent(run, Math.max(last - PERIOD_SECONDS, end), last),
         worst(run, begin),
         recovery(run, end));
   }

@@ -1,8 +1,8 @@
 package io.ashlar.examples.simulators.overload;
 
-/** The events that pay for retries. */
+/** The events that add to the retry budget. */
 enum Payment {
-  /** Nothing: retries are free. */
+  /** There is no budget, so retries are not limited by one. */
   NONE,
   /** Every request, as in some other libraries. */
   REQUESTS,

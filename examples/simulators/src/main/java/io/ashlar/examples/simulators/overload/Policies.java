@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The settings of a client. {@link #in} creates the module's own objects from them.
+ * The settings of a client. {@link #in} creates a resilience pipeline from them.
  *
  * @param timeout how long a client waits for an attempt
  * @param retries retry settings
@@ -34,14 +34,14 @@ record Policies(
     Optional<Breaker> breaker,
     Optional<Integer> ratePerSecond,
     Optional<Integer> maxConcurrent) {
-  private static final int SLICES = 10;
+  private static final int WINDOW_SLICES = 10;
 
   /**
    * Retry settings.
    *
    * @param attempts number of attempts, including the first
-   * @param waits back-off between attempts
-   * @param payment what pays for retries
+   * @param waits backoff between attempts
+   * @param payment the events that add to the retry budget
    * @param share share of a retry that each payment adds to the budget
    * @param capacity maximum number of retries in the budget
    */
@@ -50,7 +50,7 @@ record Policies(
         new Retries(
             1, new Waits(Waits.Kind.NONE, Duration.ZERO, Duration.ZERO), Payment.NONE, 0, 0);
 
-    /** Returns the same settings with free retries. */
+    /** Returns the same settings without a retry budget. */
     Retries unpaid() {
       return new Retries(attempts, waits, Payment.NONE, 0, 0);
     }
@@ -70,13 +70,13 @@ record Policies(
     return new Policies(timeout, Retries.OFF, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Returns a client with a time limit and free retries. */
+  /** Returns a client with a time limit and retries, but no retry budget. */
   static Policies retriesOnly(Duration timeout, Retries retries) {
     return new Policies(
         timeout, retries.unpaid(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Returns the same settings with free retries. */
+  /** Returns the same settings without a retry budget. */
   Policies unpaid() {
     return new Policies(timeout, retries.unpaid(), breaker, ratePerSecond, maxConcurrent);
   }
@@ -91,7 +91,7 @@ record Policies(
         Pipeline.builder()
             .ticker(world.ticker())
             .timeLimiter(TimeLimiter.builder(timeout).scheduler(world.scheduler()).build());
-    breaker.ifPresent(numbers -> builder.breaker(breakerIn(world, numbers)));
+    breaker.ifPresent(settings -> builder.breaker(breakerIn(world, settings)));
     ratePerSecond.ifPresent(rate ->
         builder.rateLimiter(
             RateLimiter.builder(Limit.tokenBucket(Rate.perSecond(rate), rate))
@@ -104,21 +104,23 @@ record Policies(
       Pipeline pipeline = builder.retry(retryIn(world, backoff)).build();
       return pipeline::callAsync;
     }
-    RetryBudget account = budgetIn(world).oneFreeEvery(Duration.ZERO).build();
-    Pipeline pipeline = builder.retry(retryIn(world, paidFrom(account, backoff))).build();
+    // Retry adds to its budget only after a success. To add to it for every request, this client
+    // manages the budget itself.
+    RetryBudget budget = budgetIn(world).oneFreeEvery(Duration.ZERO).build();
+    Pipeline pipeline = builder.retry(retryIn(world, paidFrom(budget, backoff))).build();
     return attempt -> {
-      account.onSuccess();
+      budget.onSuccess();
       return pipeline.callAsync(attempt);
     };
   }
 
-  private static CircuitBreaker breakerIn(World world, Breaker numbers) {
+  private static CircuitBreaker breakerIn(World world, Breaker settings) {
     return CircuitBreaker.builder()
         .ticker(world.ticker())
         .random(world.random())
-        .timeWindow(numbers.window(), SLICES)
-        .failureRate(numbers.failureRate())
-        .openWait(numbers.openWait(), 1, numbers.openWait())
+        .timeWindow(settings.window(), WINDOW_SLICES)
+        .failureRate(settings.failureRate())
+        .openWait(settings.openWait(), 1, settings.openWait())
         .build();
   }
 
@@ -142,10 +144,10 @@ record Policies(
         .capacity(retries.capacity());
   }
 
-  /** Returns a back-off that is infinite while the budget is empty, so that there is no retry. */
-  private static Backoff paidFrom(RetryBudget account, Backoff backoff) {
+  /** Returns a backoff that is infinite while the budget is empty, so that there is no retry. */
+  private static Backoff paidFrom(RetryBudget budget, Backoff backoff) {
     return (attempt, lastNanos, random) ->
-        account.tryWithdraw() ? backoff.nanos(attempt, lastNanos, random) : Long.MAX_VALUE;
+        budget.tryWithdraw() ? backoff.nanos(attempt, lastNanos, random) : Long.MAX_VALUE;
   }
 
   /** Returns a description for a table. */
@@ -157,7 +159,7 @@ record Policies(
       parts.add(retries.attempts() + " attempts");
       parts.add(paymentText());
     }
-    breaker.ifPresent(numbers -> parts.add("breaker"));
+    breaker.ifPresent(settings -> parts.add("breaker"));
     ratePerSecond.ifPresent(rate -> parts.add("at most " + rate + "/s"));
     maxConcurrent.ifPresent(limit -> parts.add("at most " + limit + " at once"));
     return String.join(", ", parts);

@@ -12,8 +12,8 @@ import java.util.Objects;
  */
 public record Service(int workers, Duration meanTime) {
   private static final int MAX_WORKERS = 1_000_000;
-  private static final Duration SHORTEST = Duration.ofNanos(1_000);
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration MIN_MEAN_TIME = Duration.ofNanos(1_000);
+  private static final Duration MAX_MEAN_TIME = Duration.ofHours(1);
 
   /**
    * Checks the ranges.
@@ -26,9 +26,9 @@ public record Service(int workers, Duration meanTime) {
       throw new IllegalArgumentException(
           "workers=" + workers + ", must be from 1 to " + MAX_WORKERS);
     }
-    if (meanTime.compareTo(SHORTEST) < 0 || meanTime.compareTo(LONGEST) > 0) {
+    if (meanTime.compareTo(MIN_MEAN_TIME) < 0 || meanTime.compareTo(MAX_MEAN_TIME) > 0) {
       throw new IllegalArgumentException(
-          "meanTime=" + meanTime + ", must be from " + SHORTEST + " to " + LONGEST);
+          "meanTime=" + meanTime + ", must be from " + MIN_MEAN_TIME + " to " + MAX_MEAN_TIME);
     }
   }
 

@@ -64,7 +64,7 @@ final class VirtualScheduler extends AbstractExecutorService
     events.add(new Event(dueAfter(delayNanos), order++, action));
   }
 
-  /** Returns the due time. An infinite wait ends after every simulation. */
+  /** Returns the due time, or {@code Long.MAX_VALUE} on overflow, which no simulation reaches. */
   private long dueAfter(long delayNanos) {
     long due = now + Math.max(delayNanos, 0);
     return due < now ? Long.MAX_VALUE : due;

@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A back-off as written on the command line: {@code full:50ms:2s}.
+ * A backoff as written on the command line: {@code full:50ms:2s}.
  *
- * @param kind the kind of back-off
+ * @param kind the kind of backoff
  * @param first its first wait, if the kind has one
  * @param most its longest wait, if the kind has one
  */
@@ -25,14 +25,15 @@ record Waits(Kind kind, Duration first, Duration most) {
     EQUAL(2),
     DECORRELATED(2);
 
-    private final int times;
+    private final int durationCount;
 
-    Kind(int times) {
-      this.times = times;
+    Kind(int durationCount) {
+      this.durationCount = durationCount;
     }
 
     private String form() {
-      return name().toLowerCase(Locale.ROOT) + List.of("", ":WAIT", ":FIRST:MOST").get(times);
+      return name().toLowerCase(Locale.ROOT)
+          + List.of("", ":WAIT", ":FIRST:MOST").get(durationCount);
     }
   }
 
@@ -40,9 +41,9 @@ record Waits(Kind kind, Duration first, Duration most) {
     List<String> parts = Arrays.asList(text.split(":", -1));
     for (Kind kind : Kind.values()) {
       if (parts.get(0).equals(kind.name().toLowerCase(Locale.ROOT))
-          && parts.size() == 1 + kind.times) {
-        Duration first = kind.times > 0 ? Span.parse(parts.get(1)) : Duration.ZERO;
-        return new Waits(kind, first, kind.times > 1 ? Span.parse(parts.get(2)) : first);
+          && parts.size() == 1 + kind.durationCount) {
+        Duration first = kind.durationCount > 0 ? Span.parse(parts.get(1)) : Duration.ZERO;
+        return new Waits(kind, first, kind.durationCount > 1 ? Span.parse(parts.get(2)) : first);
       }
     }
     throw new IllegalArgumentException(

@@ -4,8 +4,8 @@ import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
 /**
- * The format of memory traces: {@code op 0xaddress n}. Every address is a key of its own; the
- * operation (load or store) and the third field (instructions since the last one) are not used.
+ * The format of memory traces: {@code op 0xaddress n}. The address is the key. The operation (load
+ * or store) and the third field (the number of instructions since the previous access) are ignored.
  */
 record AddressText() implements TextFormat {
   static final Pattern LINE = Pattern.compile("[a-zA-Z]\\s+0x([0-9a-fA-F]{1,16})\\s+[0-9]+");

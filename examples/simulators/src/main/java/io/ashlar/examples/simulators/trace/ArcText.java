@@ -5,12 +5,12 @@ import java.util.regex.Pattern;
 
 /**
  * The format of the traces of the ARC paper (Megiddo and Modha, FAST 2003): {@code start count
- * ignored number}, where one line asks for {@code count} consecutive blocks from {@code start}.
+ * ignored number}, where one line requests {@code count} consecutive blocks from {@code start}.
  */
 record ArcText() implements TextFormat {
   /**
-   * Blocks one line may ask for. A line of a disk trace asks for a few hundred; without a bound
-   * twenty bytes of text would be two thousand million requests.
+   * The maximum number of blocks in one line. A line of a disk trace requests a few hundred.
+   * Without a limit, twenty bytes of text could expand to two billion requests.
    */
   static final int MAX_BLOCKS = 1_000_000;
 

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
-/** Big-endian words without any header, one a request. */
+/** A binary format without a header, in which each big-endian word is the key of one request. */
 enum BinaryWords implements RequestReader {
   /** 32-bit words; a key is the signed value. */
   INTS(Integer.BYTES),

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Values separated by commas, one request a line; see {@link TraceFormat#csv}.
+ * Comma-separated values with one request per line; see {@link TraceFormat#csv}.
  *
- * @param column the one with the key, from 1
+ * @param column the column that contains the key, starting at 1
  */
 record CommaSeparatedText(int column) implements TextFormat {
 
@@ -59,7 +59,10 @@ record CommaSeparatedText(int column) implements TextFormat {
     return values;
   }
 
-  /** A number as it is; any other text by a hash of 64 bits, so that few of millions collide. */
+  /**
+   * Returns an integer as its own key, and a 64-bit hash of any other string. Collisions are
+   * unlikely even among millions of keys.
+   */
   private static long key(String text) {
     if (text.matches("-?[0-9]{1,18}")) {
       return Long.parseLong(text);

@@ -11,16 +11,16 @@ import java.util.Set;
  * Detects a trace's format from its first bytes. A wrong guess would give wrong numbers, so a
  * doubtful file is rejected.
  *
- * <p>Printable bytes are text, and the first line that is neither blank nor a {@code *} mark
- * decides by its shape: one number is LIRS, four are ARC, {@code op 0x... n} is an address. Other
- * bytes are records of libCacheSim if they all look like one, or else binary words, where only the
- * repetitions tell the width. In a file of 32-bit keys the same key comes at even and at odd
- * positions; in a file of 64-bit keys the two halves of a key keep to their places, and whole keys
- * come again (or the upper halves are all alike, or only signs). A file that shows neither is
- * rejected.
+ * <p>If all bytes are printable, the file is text. Its first line that is not blank and does not
+ * start with {@code *} determines the format: one number means LIRS, four numbers mean ARC, and
+ * {@code op 0x... n} means a memory trace. A binary file is in libCacheSim's format if all of its
+ * records are plausible. Otherwise it consists of words, whose width is inferred from repeated
+ * keys. With 32-bit keys, the same value occurs in both the upper and the lower half of 64-bit
+ * words. With 64-bit keys, whole words repeat and no value occurs in both halves, or the upper
+ * halves are all equal or only sign extensions. A file that fits neither pattern is rejected.
  */
 final class FormatDetection {
-  /** Bytes worth handing over: more do not help. */
+  /** The number of bytes at the start of a file that detection examines. */
   static final int HEAD_BYTES = 1 << 16;
 
   private static final int ORACLE_BYTES = 24;
@@ -28,7 +28,9 @@ final class FormatDetection {
 
   private FormatDetection() {}
 
-  /** The format of a file that begins with the first {@code length} bytes of {@code head}. */
+  /**
+   * Returns the format of a file that begins with the first {@code length} bytes of {@code head}.
+   */
   static Optional<TraceFormat> detect(byte[] head, int length) {
     if (isText(head, length)) {
       return text(head, length);
@@ -38,7 +40,11 @@ final class FormatDetection {
         : binary(ByteBuffer.wrap(head, 0, length));
   }
 
-  /** Each record has a size, and the position of the next request for its key, if there is one. */
+  /**
+   * Returns whether the bytes look like libCacheSim records. The position of the next request (at
+   * offset 16) must be plausible in every record, and the object size (at offset 12) must be
+   * positive in at least one.
+   */
   private static boolean isOracleGeneral(ByteBuffer head) {
     boolean anySize = false;
     for (int at = 0; at + ORACLE_BYTES <= head.limit(); at += ORACLE_BYTES) {
@@ -93,17 +99,18 @@ final class FormatDetection {
       upper.add((int) (word >>> Integer.SIZE));
       lower.add((int) word);
     }
-    Set<Integer> inBothPlaces = new HashSet<>(upper);
-    inBothPlaces.retainAll(lower);
+    Set<Integer> inBothHalves = new HashSet<>(upper);
+    inBothHalves.retainAll(lower);
     boolean signsOnly = upper.stream().allMatch(half -> half == 0 || half == -1);
     if ((upper.size() == 1 || signsOnly) && count > 1) {
       return Optional.of(TraceFormat.LONGS);
     }
-    if (inBothPlaces.size() * 10 >= upper.size() && count > 0) {
+    // The keys have 32 bits if at least a tenth of the upper halves also occur as lower halves.
+    if (inBothHalves.size() * 10 >= upper.size() && count > 0) {
       return Optional.of(TraceFormat.INTS);
     }
-    boolean wholeKeysComeAgain = words.size() < count;
-    return wholeKeysComeAgain && inBothPlaces.isEmpty()
+    boolean hasRepeatedWords = words.size() < count;
+    return hasRepeatedWords && inBothHalves.isEmpty()
         ? Optional.of(TraceFormat.LONGS)
         : Optional.empty();
   }

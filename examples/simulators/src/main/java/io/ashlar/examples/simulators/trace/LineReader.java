@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of a stream, trimmed and bounded: a binary file read as text by mistake ends in an error
- * that names it and not in a line of gigabytes.
+ * Reads trimmed lines of limited length from a stream. If a binary file is read as text by mistake,
+ * the limit causes an error that names the file, instead of a line of gigabytes.
  */
 final class LineReader {
-  private static final int MAX_LINE = 1024;
+  private static final int MAX_LINE_BYTES = 1024;
 
   private final String file;
   private final InputStream in;
-  private final byte[] line = new byte[MAX_LINE];
+  private final byte[] line = new byte[MAX_LINE_BYTES];
   private final byte[] buffer = new byte[1 << 16];
   private int position;
   private int limit;
@@ -25,30 +25,30 @@ final class LineReader {
     this.in = in;
   }
 
-  /** Number of the line {@link #next} returned last, from 1. */
+  /** Returns the number of the line that {@link #next} returned last, starting at 1. */
   long number() {
     return number;
   }
 
-  /** The next line without white space around it, or null at the end. */
+  /** Returns the next line without surrounding whitespace, or null at the end of the stream. */
   @Nullable String next() throws IOException {
     int length = 0;
-    boolean any = false;
+    boolean hasStarted = false;
     for (int b = nextByte(); b >= 0; b = nextByte()) {
-      if (!any) {
-        any = true;
+      if (!hasStarted) {
+        hasStarted = true;
         number++;
       }
       if (b == '\n') {
         return text(length);
       }
-      if (length == MAX_LINE) {
+      if (length == MAX_LINE_BYTES) {
         throw new MalformedTraceException(
-            file, number, text(length), "text of at most " + MAX_LINE + " bytes a line");
+            file, number, text(length), "text of at most " + MAX_LINE_BYTES + " bytes a line");
       }
       line[length++] = (byte) b;
     }
-    return any ? text(length) : null;
+    return hasStarted ? text(length) : null;
   }
 
   private String text(int length) {

@@ -3,8 +3,9 @@ package io.ashlar.examples.simulators.trace;
 import java.util.function.LongConsumer;
 
 /**
- * The format of the traces of the LIRS paper (Jiang and Zhang, SIGMETRICS 2002): one block number a
- * line; a line that starts with {@code *} is a mark for the authors' own simulator and is skipped.
+ * The format of the traces of the LIRS paper (Jiang and Zhang, SIGMETRICS 2002): one block number
+ * per line. A line that starts with {@code *} is a marker for the authors' own simulator and is
+ * skipped.
  */
 record LirsText() implements TextFormat {
 

@@ -1,6 +1,6 @@
 package io.ashlar.examples.simulators.trace;
 
-/** A trace file that does not keep to its format: says which file, which line and what it read. */
+/** Thrown if a trace file does not conform to its format. Names the file, the line and its text. */
 public final class MalformedTraceException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final int SHOWN_CHARACTERS = 60;
@@ -15,12 +15,12 @@ public final class MalformedTraceException extends RuntimeException {
   private final String text;
 
   /**
-   * The rejection.
+   * Creates the exception.
    *
    * @param file the trace as the user named it
    * @param line number of the line, or of the record of a binary file, from 1; 0 for the whole file
-   * @param text what was read there; long ones are cut in the message
-   * @param expected what the format wants there
+   * @param text the text that was read; the message truncates it if it is long
+   * @param expected a description of the expected input
    */
   MalformedTraceException(String file, long line, String text, String expected) {
     super(file + (line > 0 ? ":" + line : "") + ": \"" + cut(text) + "\", expected " + expected);
@@ -30,7 +30,7 @@ public final class MalformedTraceException extends RuntimeException {
   }
 
   /**
-   * The trace.
+   * Returns the name of the trace file.
    *
    * @return the file as the user named it
    */
@@ -39,7 +39,7 @@ public final class MalformedTraceException extends RuntimeException {
   }
 
   /**
-   * Where it is.
+   * Returns the position of the error.
    *
    * @return number of the line, or of the record of a binary file, from 1; 0 for the whole file
    */
@@ -50,7 +50,7 @@ public final class MalformedTraceException extends RuntimeException {
   /**
    * Returns the text that was read.
    *
-   * @return the text there, uncut
+   * @return the complete text, which is not truncated
    */
   public String text() {
     return text;

@@ -8,11 +8,11 @@ import java.util.function.LongConsumer;
 sealed interface RequestReader permits TextFormat, BinaryWords, OracleRecords {
 
   /**
-   * Reads a stream to its end without holding more than a buffer of it.
+   * Reads a stream to its end without holding more than one buffer in memory.
    *
    * @param file name for error messages
-   * @param in the unpacked stream; not closed here
-   * @param request told every key, in order
+   * @param in the decompressed stream, which this method does not close
+   * @param request receives each key, in order
    * @throws MalformedTraceException at the first line or record that is not of this format
    */
   void read(String file, InputStream in, LongConsumer request) throws IOException;

@@ -21,7 +21,7 @@ public record SyntheticTrace(Pattern pattern, long requests, long seed) implemen
   private static final long SHIFT_EVERY = 200_000;
 
   /** First key of a range that contains no popular key. */
-  private static final long ELSEWHERE = 1L << 40;
+  private static final long FIRST_SCAN_KEY = 1L << 40;
 
   /** The patterns of a synthetic trace. */
   public enum Pattern {
@@ -34,9 +34,9 @@ public record SyntheticTrace(Pattern pattern, long requests, long seed) implemen
     SCAN,
     /** 3,000 keys in a loop. In a smaller cache, LRU always evicts the key that is needed next. */
     LOOP,
-    /** Zipf, with a burst of 10,000 keys that occur only once in every 40,000 requests. */
+    /** Zipf, but the last 10,000 of every 40,000 requests scan keys that are never used again. */
     ZIPF_SCAN,
-    /** Zipf, with other popular keys after every 200,000 requests. */
+    /** Zipf, with a new set of popular keys after every 200,000 requests. */
     ZIPF_SHIFT
   }
 
@@ -65,7 +65,7 @@ public record SyntheticTrace(Pattern pattern, long requests, long seed) implemen
       case ZIPF -> POPULAR.next(random);
       case SCAN -> i;
       case LOOP -> i % LOOP_KEYS;
-      case ZIPF_SCAN -> i % (4 * BURST) < 3 * BURST ? POPULAR.next(random) : ELSEWHERE + i;
+      case ZIPF_SCAN -> i % (4 * BURST) < 3 * BURST ? POPULAR.next(random) : FIRST_SCAN_KEY + i;
       case ZIPF_SHIFT -> POPULAR.next(random) + i / SHIFT_EVERY * POPULAR_KEYS;
     };
   }

@@ -4,22 +4,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 
-/** A format of one request (or run of requests) a line; blank lines are skipped. */
+/** A text format with one request, or one run of requests, per line. Blank lines are skipped. */
 sealed interface TextFormat extends RequestReader
     permits ArcText, LirsText, AddressText, CommaSeparatedText {
 
-  /** The expected form of a line, for error messages. */
+  /** Returns the expected form of a line, for error messages. */
   String shape();
 
   /**
    * Reads one line that is not blank.
    *
    * @param line without surrounding white space
-   * @throws IllegalArgumentException if the line is not of this format; nothing was shown then
+   * @throws IllegalArgumentException if the line is malformed, in which case no key has been passed
+   *     to {@code request}
    */
   void parse(String line, LongConsumer request);
 
-  /** Whether the first line that is not blank tells of the others and asks for nothing. */
+  /** Returns whether the first non-blank line is a header instead of a request. */
   default boolean isHeader(String firstLine) {
     return false;
   }

@@ -15,11 +15,11 @@ import java.util.zip.GZIPInputStream;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * A trace in a file, unpacked while it is read: {@code .gz} by gzip, {@code .xz} by xz, anything
- * else as it is.
+ * A trace in a file. A file that ends in {@code .gz} or {@code .xz} is decompressed while it is
+ * read.
  *
  * @param path the file
- * @param format its format; empty to tell it by the first bytes (see {@link FormatDetection})
+ * @param format its format; empty to detect it from the first bytes (see {@link FormatDetection})
  */
 record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
   @Override
@@ -56,6 +56,7 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
       in.mark(4);
       String magic = HexFormat.of().formatHex(in.readNBytes(4));
       in.reset();
+      // The magic numbers of zstd, gzip and xz.
       if (magic.matches("28b52ffd|1f8b08..|fd377a58")) {
         throw new IOException("compressed: decompress it first, unless it can be named .gz or .xz");
       }
@@ -107,9 +108,9 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
                 "a known format: name it with --format"));
   }
 
-  /** Apart from the rest: this library is there only if the user added it. */
+  /** A separate class, because the xz library is optional and must be loaded only when needed. */
   private static final class Xz {
-    /** A file may ask for more than this only by a header made to harm. */
+    /** Limits the decoder's memory to 256 MiB. Only a malicious header would request more. */
     private static final int MEMORY_LIMIT_KIB = 256 << 10;
 
     static InputStream unpack(InputStream packed) throws IOException {

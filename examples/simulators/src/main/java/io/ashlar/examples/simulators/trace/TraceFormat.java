@@ -3,31 +3,31 @@ package io.ashlar.examples.simulators.trace;
 import java.util.Locale;
 import java.util.Objects;
 
-/** A way of writing requests into a file: some of text, some of binary words. Immutable. */
+/** The format of a trace file, which is either text or binary. Immutable. */
 public final class TraceFormat {
   /**
    * The format of the traces of the ARC paper (Megiddo and Modha, FAST 2003): {@code start count
-   * ignored number}, where one line asks for {@code count} consecutive blocks from {@code start}.
+   * ignored number}, where one line requests {@code count} consecutive blocks from {@code start}.
    */
   public static final TraceFormat ARC = new TraceFormat("arc", new ArcText());
 
   /**
    * The format of the traces of the LIRS paper (Jiang and Zhang, SIGMETRICS 2002): one block number
-   * a line; a line that starts with {@code *} is skipped.
+   * per line. A line that starts with {@code *} is skipped.
    */
   public static final TraceFormat LIRS = new TraceFormat("lirs", new LirsText());
 
   /** Memory traces: {@code op 0xaddress n}, of which the address is the key. */
   public static final TraceFormat ADDRESS = new TraceFormat("address", new AddressText());
 
-  /** Big-endian 32-bit words, one a request. */
+  /** Big-endian 32-bit words, one per request. */
   public static final TraceFormat INTS = new TraceFormat("ints", BinaryWords.INTS);
 
-  /** Big-endian 64-bit words, one a request. */
+  /** Big-endian 64-bit words, one per request. */
   public static final TraceFormat LONGS = new TraceFormat("longs", BinaryWords.LONGS);
 
   /**
-   * The {@code oracleGeneral} records of libCacheSim: 24 bytes a request, little-endian, of which
+   * The {@code oracleGeneral} records of libCacheSim: 24 bytes per request, little-endian, of which
    * bytes 4 to 11 are the key.
    */
   public static final TraceFormat ORACLE_GENERAL =
@@ -42,11 +42,12 @@ public final class TraceFormat {
   }
 
   /**
-   * Values separated by commas, one request a line. A key that is no whole number is taken by a
-   * 64-bit hash of its text. Lines that start with {@code #} are skipped, and so is a first line
-   * without any digit: it names the columns. A value in quotes may contain commas.
+   * Returns the format of comma-separated values with one request per line. A key that is not an
+   * integer is replaced with its 64-bit hash. Lines that start with {@code #} are skipped, and so
+   * is a first line without any digit, which is assumed to be a header. A value in quotes may
+   * contain commas.
    *
-   * @param column the one with the key, from 1
+   * @param column the column that contains the key, starting at 1
    * @return the format
    * @throws IllegalArgumentException if the column is less than 1
    */
@@ -58,20 +59,20 @@ public final class TraceFormat {
   }
 
   /**
-   * A format by its name.
+   * Returns the format with the given name.
    *
    * @param name one of {@code arc}, {@code lirs}, {@code address}, {@code ints}, {@code longs},
    *     {@code oracle-general}, {@code csv} (the key is in the first column) and {@code csv:N}
    * @return the format
-   * @throws IllegalArgumentException if there is none of that name
+   * @throws IllegalArgumentException if no format has that name
    */
   public static TraceFormat named(String name) {
-    String known = Objects.requireNonNull(name, "name").toLowerCase(Locale.ROOT);
-    if (known.matches("csv(:[1-9][0-9]{0,3})?")) {
-      return csv(known.length() == 3 ? 1 : Integer.parseInt(known.substring(4)));
+    String lowerCaseName = Objects.requireNonNull(name, "name").toLowerCase(Locale.ROOT);
+    if (lowerCaseName.matches("csv(:[1-9][0-9]{0,3})?")) {
+      return csv(lowerCaseName.length() == 3 ? 1 : Integer.parseInt(lowerCaseName.substring(4)));
     }
     for (TraceFormat format : new TraceFormat[] {ARC, LIRS, ADDRESS, INTS, LONGS, ORACLE_GENERAL}) {
-      if (format.name.equals(known)) {
+      if (format.name.equals(lowerCaseName)) {
         return format;
       }
     }
@@ -83,7 +84,7 @@ public final class TraceFormat {
     return reader;
   }
 
-  /** Its name, as {@link #named} takes it. */
+  /** Returns the format's name, which {@link #named} accepts. */
   @Override
   public String toString() {
     return name;

@@ -11,7 +11,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options that all commands which replay traces have in common. */
 public final class TraceOptions {
-  private static final int LARGEST_SIZE = 1 << 28;
+  private static final int MAX_SIZE = 1 << 28;
 
   @Option(
       names = "--sizes",
@@ -35,7 +35,7 @@ public final class TraceOptions {
   /** Returns the maximum numbers of entries, or reports one that is out of range as wrong usage. */
   public List<Integer> sizes(CommandSpec command) {
     for (int size : sizes) {
-      if (size < 1 || size > LARGEST_SIZE) {
+      if (size < 1 || size > MAX_SIZE) {
         throw new ParameterException(
             command.commandLine(), "--sizes=" + size + ", must be from 1 to 2^28");
       }

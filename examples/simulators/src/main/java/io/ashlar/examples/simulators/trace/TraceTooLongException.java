@@ -1,10 +1,10 @@
 package io.ashlar.examples.simulators.trace;
 
-/** A trace that does not fit into the memory it may have. */
+/** Thrown if a trace has too many requests to be loaded into memory. */
 public final class TraceTooLongException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Requests it may have at most. */
+  /** The maximum number of requests. */
   private final int longest;
 
   TraceTooLongException(String trace, int longest) {
@@ -13,9 +13,9 @@ public final class TraceTooLongException extends RuntimeException {
   }
 
   /**
-   * The limit.
+   * Returns the limit that the trace has exceeded.
    *
-   * @return requests it may have at most
+   * @return the maximum number of requests
    */
   public int longest() {
     return longest;

@@ -39,7 +39,7 @@ public final class BPlusTree<K extends Comparable<K>, V> {
 
   // Phase 1: search, and insertion with splits.
 
-  /** Returns the root. That of an empty tree is a leaf without keys. */
+  /** Returns the root. The root of an empty tree is a leaf without keys. */
   public NodeView<K> root() {
     throw new Todo("Write a class for the nodes that implements NodeView, and keep the root.");
   }
