@@ -16,7 +16,8 @@ import org.openjdk.jmh.infra.ThreadParams;
 
 /**
  * Requests to a cache that has a bound, a loader and {@code expireAfterWrite}. The loader returns
- * immediately, so the time is the cache's own. Add {@code -t 2} to measure contention.
+ * immediately, so only the overhead of the cache is measured. Add {@code -t 2} to measure
+ * contention.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

@@ -18,9 +18,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The time in which many threads each write one of four keys through {@code compute}. The function
- * takes a millisecond, as a write-through to a database would, so nearly all threads wait. They are
- * virtual threads, or platform threads before JDK 21.
+ * Measures how long it takes many threads to each write one of four keys through {@code compute}.
+ * The function takes a millisecond, as a write-through to a database would, so nearly all threads
+ * wait. They are virtual threads, or platform threads before JDK 21.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -64,7 +64,10 @@ public class HotKeyWritersBenchmark {
     return counts;
   }
 
-  /** A single park could return early, with a permit that is left from the wait for the key. */
+  /**
+   * Sleeps for a millisecond. It parks in a loop, because a single park could return early with a
+   * permit that is left over from the wait for the key.
+   */
   private static void waitForTheDatabase() {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1);
     for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * The keys that one thread requests, with a Zipf distribution of 0.9. They are sampled and boxed
- * beforehand, because either would take longer than a cache hit. Not thread-safe.
+ * The keys that one thread requests, from a Zipf distribution with the exponent 0.9. They are
+ * sampled and boxed beforehand, because sampling or boxing would take longer than a cache hit. Not
+ * thread-safe.
  */
 final class ZipfRequests {
   private static final int LENGTH = 1 << 20;

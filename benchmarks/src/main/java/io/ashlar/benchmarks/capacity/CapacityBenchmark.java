@@ -13,7 +13,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The Erlang C formula, whose cost grows with the number of servers. It has no peer. */
+/**
+ * The Erlang C formula, whose cost grows with the number of servers. It is not compared with
+ * another library.
+ */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

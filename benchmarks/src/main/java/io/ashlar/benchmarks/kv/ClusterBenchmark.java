@@ -15,7 +15,8 @@ import org.openjdk.jmh.annotations.Warmup;
  * keeps its data in memory.
  *
  * <p>All processes share the cores of one machine, and there is no network delay, so the results
- * cannot size a real cluster. Hazelcast's documentation asks for the {@code --add} flags.
+ * must not be used to size a real cluster. Hazelcast's documentation recommends the {@code --add}
+ * flags.
  */
 @Warmup(iterations = 12, time = 5) // On two slow cores, Hazelcast still gets faster after 50 s.
 @Measurement(iterations = 4, time = 1)

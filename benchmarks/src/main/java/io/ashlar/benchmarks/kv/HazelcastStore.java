@@ -23,8 +23,8 @@ import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hazelcast with two synchronous backups. It does not promise the same as Ashlar: a write waits for
- * all three replicas, and a read asks only the primary one.
+ * Hazelcast with two synchronous backups. Its guarantees differ from Ashlar's: a write waits for
+ * all three replicas, and a read goes only to the primary replica.
  */
 final class HazelcastStore implements ReplicatedStore {
   private static final String HOST = "127.0.0.1";
@@ -72,7 +72,10 @@ final class HazelcastStore implements ReplicatedStore {
     return client;
   }
 
-  /** A replacement is atomic on the key's primary, but not linearizable during a partition. */
+  /**
+   * Compare-and-set is atomic on the key's primary replica, but not linearizable during a network
+   * partition.
+   */
   @Override
   public Registers connectToRegisters(List<Integer> ports) {
     HazelcastInstance client = clientOf(ports);

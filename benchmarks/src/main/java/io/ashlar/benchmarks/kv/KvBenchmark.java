@@ -17,7 +17,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A client reads and writes 10,000 values of 100 bytes. The percentiles are those of a closed loop.
+ * A client reads and writes 10,000 values of 100 bytes. The percentiles are measured in a closed
+ * loop: each call starts when the previous one has returned.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)

@@ -45,7 +45,7 @@ interface ReplicatedStore {
     boolean compareAndSet(long key, byte[] expected, byte[] value);
   }
 
-  /** Writes do not return the previous value. */
+  /** A client of a plain map. Writes do not return the previous value. */
   interface Client extends Closeable {
     byte @Nullable [] get(long key);
 

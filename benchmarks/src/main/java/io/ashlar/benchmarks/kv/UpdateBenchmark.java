@@ -15,9 +15,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
 
 /**
- * As many threads as a web server has increment one counter through one client. Ashlar runs the
- * function of {@code update} in the client, where concurrent calls share a write. Hazelcast sends
- * an entry processor to the key's owner. A call that fails ends the run.
+ * Increments one counter through one client from 200 threads, as many as a web server has. Ashlar
+ * runs the function of {@code update} in the client, where concurrent calls share a write.
+ * Hazelcast sends an entry processor to the key's owner. A call that fails ends the run.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)

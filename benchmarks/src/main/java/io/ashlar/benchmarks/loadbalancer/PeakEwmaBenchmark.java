@@ -14,8 +14,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A call that ends immediately, from the choice among 100 endpoints to the record of its latency.
- * Finagle has no interface for the choice alone.
+ * Measures choosing one of 100 endpoints and recording the latency of a call that ends immediately.
+ * Both steps are included, because Finagle has no API for the choice alone.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

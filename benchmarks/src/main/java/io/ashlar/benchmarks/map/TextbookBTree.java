@@ -3,9 +3,9 @@ package io.ashlar.benchmarks.map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The B-tree of Bayer and McCreight (1972). All nodes have entries, each entry is stored once, and
- * leaves have no links. A lookup may end early; a range query goes up and down. Nodes are split on
- * the way down.
+ * The B-tree of Bayer and McCreight (1972). Unlike in a B+tree, inner nodes hold entries too, each
+ * entry is stored once, and leaves have no links. A lookup may therefore end before it reaches a
+ * leaf, but a range query must move up and down the tree. Nodes are split on the way down.
  */
 final class TextbookBTree implements MeasuredIndex {
   private static final int MAX_KEYS = 63;
@@ -81,7 +81,10 @@ final class TextbookBTree implements MeasuredIndex {
     }
   }
 
-  /** Moves the middle entry up. A B+tree would copy it. */
+  /**
+   * Splits a full child and moves its middle entry to the parent. A B+tree would copy a leaf's key
+   * instead.
+   */
   private static void split(Node parent, int index) {
     Node left = parent.children[index];
     Node right = new Node(left.leaf);

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Sends requests through a proxy, with 64 in flight. wrk, the proxy and the server behind it share
- * the machine. A load generator in Java would take too much of it, so this program takes JMH's
- * place. It understands these of JMH's options:
+ * the machine. A load generator in Java would use too much of its CPU, so this program runs wrk
+ * instead of using JMH. It accepts the following JMH options:
  *
  * <ul>
  *   <li>{@code -p library=ashlar} or {@code nginx}
@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 public final class ProxyBenchmark {
   private static final int CONNECTIONS = 64;
 
-  /** One request at a time leaves a core to the JIT compiler, which then finishes much sooner. */
+  /**
+   * The number of connections in each step of the JVM's warm-up. The steps with one connection
+   * leave a core free for the JIT compiler, which then finishes much sooner.
+   */
   private static final List<Integer> JVM_WARM_UP =
       List.of(CONNECTIONS, 1, 1, CONNECTIONS, 1, CONNECTIONS);
 

@@ -41,7 +41,7 @@ final class AeronMember implements CounterMember {
   /** Confined to the client's thread. Responses arrive in the order of their commands. */
   private final Queue<Proposal> sent = new ArrayDeque<>();
 
-  /** The last one that was started comes first. */
+  /** The running components, most recently started first, which is the order for closing them. */
   private final ArrayDeque<AutoCloseable> components = new ArrayDeque<>();
 
   private final String driverFolder;
@@ -84,7 +84,10 @@ final class AeronMember implements CounterMember {
             config.clusteredServiceContext().idleStrategySupplier(AeronMember::idle)));
   }
 
-  /** Threads that spin would starve each other on a machine with few processors. */
+  /**
+   * Returns an idle strategy that yields twice and then parks for 50 to 200 microseconds. It never
+   * spins, because spinning threads would starve each other on a machine with few cores.
+   */
   private static IdleStrategy idle() {
     return new BackoffIdleStrategy(0, 2, 50_000, 200_000);
   }
@@ -95,7 +98,7 @@ final class AeronMember implements CounterMember {
     private volatile boolean isLeader;
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck") // The client needs a core to make room.
+    @SuppressWarnings("ThreadPriorityCheck") // The client needs a core to drain the buffer.
     public void onSessionMessage(
         ClientSession session,
         long time,

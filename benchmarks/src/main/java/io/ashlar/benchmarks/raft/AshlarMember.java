@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ashlar with its defaults, which include snapshots. With a store, it takes them by time instead of
- * by the size of its log, because SOFAJRaft does.
+ * Ashlar with its defaults, which include snapshots. With a store, it takes snapshots at a fixed
+ * interval instead of by log size, to match SOFAJRaft.
  */
 final class AshlarMember implements CounterMember {
   private final RaftNode node;
@@ -42,7 +42,7 @@ final class AshlarMember implements CounterMember {
       store = new LsmStateMachine(folder.resolve("store"));
       node = RaftNode.builder(cluster).stateMachine(store).maxLogBytes(Long.MAX_VALUE).build();
       long seconds = Workload.SNAPSHOT_SECONDS;
-      // The members take turns, as those of SOFAJRaft do.
+      // Stagger the members' snapshots, as SOFAJRaft does.
       long first = seconds / 2 + index * seconds / (2L * ports.size());
       Future<?> unused =
           snapshots.scheduleAtFixedRate(this::snapshot, first, seconds, TimeUnit.SECONDS);

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class CounterGroup implements Closeable {
   private static final int MEMBERS = 3;
 
-  /** Values are cut from this many random bytes, which is far more than a compressor looks at. */
+  /** Values are slices of this many random bytes, which is far more than a compressor's window. */
   private static final int RANDOM_BYTES = 1 << 24;
 
   private final Random random = new Random(1);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a group that replicates a counter. Each command adds one. It completes when a
- * majority has forced it to disk and the leader has applied it.
+ * majority has fsynced it and the leader has applied it.
  */
 interface CounterMember extends Closeable {
   /** The index of the member that leads the group. */

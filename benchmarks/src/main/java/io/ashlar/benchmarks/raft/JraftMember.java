@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * SOFAJRaft with its log in RocksDB and an fsync for each write. In its favor, it keeps no
+ * SOFAJRaft with its log in RocksDB and an fsync for each write. It is tuned for speed: it keeps no
  * statistics, appends larger batches than it does by default, and takes no snapshots of a counter.
  */
 final class JraftMember implements CounterMember {
@@ -88,7 +88,10 @@ final class JraftMember implements CounterMember {
     }
   }
 
-  /** Only the leader counts the commands, because it never loads a snapshot. */
+  /**
+   * The state machine of {@link Workload#STORE}. Snapshots omit the command count, because only the
+   * leader counts commands, and it never loads a snapshot.
+   */
   private static final class Store extends StateMachineAdapter {
     private static final String CHECKPOINT = "checkpoint";
 

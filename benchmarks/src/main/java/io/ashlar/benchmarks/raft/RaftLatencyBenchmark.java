@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * One durable command of 256 bytes after another, which gains nothing from batching. The three
- * members are separate processes, but they share one disk. The percentiles are those of a closed
+ * members are separate processes, but they share one disk. The percentiles are measured in a closed
  * loop.
  *
  * <p>Aeron requires the {@code --add-opens} flags. The library {@code jraft} runs only through

@@ -2,7 +2,10 @@ package io.ashlar.benchmarks.raft;
 
 import java.util.Arrays;
 
-/** The effect of a group's commands. Each command also counts itself, so that none goes missing. */
+/**
+ * The effect of a group's commands. Each command also increments a counter, so that a lost command
+ * is detected.
+ */
 enum Workload {
   /** Commands of 256 bytes, which have no further effect. */
   COUNTER,

@@ -47,7 +47,7 @@ public final class ServerProcesses implements Closeable {
 
   /** Runs a server in a child process, until the parent closes the child's standard input. */
   public static void serve(Callable<Closeable> starter) throws Exception {
-    // The parent takes the first line of the output as the sign that the server has started.
+    // The parent treats the first line of the output as the signal that the server has started.
     PrintStream parent = System.out;
     System.setOut(System.err);
     Closeable server = starter.call();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Ashlar's guards. The retry keeps its default budget, which the peers do not have. */
+/** Ashlar's guards. The retry keeps its default budget, which the other libraries do not have. */
 final class AshlarGuards implements MeasuredGuards {
   @Override
   public Supplier<String> breaker(Supplier<String> call) {

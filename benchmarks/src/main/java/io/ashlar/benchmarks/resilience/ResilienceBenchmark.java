@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Successful calls through guards. The call does nothing, so the time is that of the guards. Add
- * {@code -t 2} to measure contention.
+ * Successful calls through guards. The call does nothing, so only the overhead of the guards is
+ * measured. Add {@code -t 2} to measure contention.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

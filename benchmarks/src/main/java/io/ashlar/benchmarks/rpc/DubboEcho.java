@@ -17,7 +17,8 @@ import org.apache.dubbo.config.bootstrap.DubboBootstrap;
  * It serves the same interface as Ashlar, without a registry. Dubbo cannot bind to the loopback
  * address alone, so its server listens on all network interfaces.
  *
- * <p>It runs only through {@code ./bench}, because it brings another Netty than the one in the jar.
+ * <p>It runs only through {@code ./bench}, because it needs a different Netty version from the one
+ * in the jar.
  */
 final class DubboEcho implements EchoProtocol {
   @Override
@@ -35,7 +36,8 @@ final class DubboEcho implements EchoProtocol {
 
   @Override
   public Client connect(int port, byte[] payload) throws IOException {
-    // Dubbo caches its own address only if it finds one, which would make it several times slower.
+    // Dubbo caches its own address only if it finds one other than loopback. Otherwise it repeats
+    // the search in every call, which makes it several times slower.
     if (NetUtils.getLocalAddress().isLoopbackAddress()) {
       throw new IOException(
           "Dubbo cannot be measured fairly on a host that has only a loopback device, because it"

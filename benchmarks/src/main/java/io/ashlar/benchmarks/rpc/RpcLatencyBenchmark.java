@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One blocking call after another, to a server in a second process. The percentiles are those of a
- * closed loop. The warm-up is long because gRPC's rate keeps rising for up to 30 seconds.
+ * One blocking call after another, to a server in a second process. The percentiles are measured in
+ * a closed loop. The warm-up is long because gRPC's rate keeps rising for up to 30 seconds.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)

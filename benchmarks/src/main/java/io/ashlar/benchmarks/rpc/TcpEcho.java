@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The physical limit of a round trip: two blocking sockets that exchange a length and a payload. It
- * supports one connection and one calling thread.
+ * A lower bound for the latency of a round trip: two blocking sockets that exchange a length and a
+ * payload. It supports one connection and one calling thread.
  */
 final class TcpEcho implements EchoProtocol {
   @Override

@@ -106,7 +106,10 @@ final class BerkeleyDbStore implements TransactionalStore {
     return value;
   }
 
-  /** The write that follows needs neither a second search nor a second lock. */
+  /**
+   * Positions the cursor at a key with a write lock and returns its value, so that the following
+   * write needs neither a second search nor a second lock.
+   */
   private static byte[] seekForUpdate(Cursor cursor, byte[] key) {
     DatabaseEntry value = new DatabaseEntry();
     cursor.getSearchKey(new DatabaseEntry(key), value, LockMode.RMW);

@@ -64,7 +64,10 @@ public final class DiskSpaceSeries {
     }
   }
 
-  /** Runs one workload, and returns the megabytes of tables by the megabytes written. */
+  /**
+   * Runs one workload, and returns a map from the megabytes written so far to the size of the
+   * tables in megabytes.
+   */
   static NavigableMap<Double, Double> measure(String workload, String library) throws Exception {
     try (TemporaryFolder folder = new TemporaryFolder()) {
       DiskSpaceSeries series = new DiskSpaceSeries(workload + "," + library, folder.path());

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * A store with numbered entries of 16 + 100 bytes, in a folder that is deleted when it is closed.
- * Thread-safe.
+ * A store with numbered entries, each a 16-byte key and a 100-byte value, in a folder that is
+ * deleted when it is closed. Thread-safe.
  */
 final class FilledStore implements AutoCloseable {
   private static final int BATCH = 1_000;
@@ -24,7 +24,8 @@ final class FilledStore implements AutoCloseable {
     for (int first = 0; first < entries; first += BATCH) {
       commit(IntStream.range(first, Math.min(first + BATCH, entries)).toArray());
     }
-    // After a sorted load, an LSM tree has no overlapping tables, which would flatter its reads.
+    // Update a tenth of the entries at random. After a sorted load alone, an LSM tree would have no
+    // overlapping tables, and its reads would be unrealistically fast.
     SplittableRandom random = new SplittableRandom(1);
     for (int updated = 0; updated < entries / 10; updated += BATCH) {
       commit(random.ints(BATCH, 0, entries).toArray());

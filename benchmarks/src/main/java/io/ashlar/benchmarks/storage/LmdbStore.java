@@ -11,7 +11,7 @@ import org.lmdbjava.EnvFlags;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
-/** LMDB. It has no limit on its memory, because its cache is that of the operating system. */
+/** LMDB. It has no limit on its memory, because it uses the operating system's page cache. */
 final class LmdbStore implements TransactionalStore {
   private final Env<ByteBuffer> environment;
   private final Dbi<ByteBuffer> entries;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Measures and draws the front page's chart: the LSM store's disk space under continuous writes
- * beside RocksDB's, and its heap as the data grows. It needs about 6 GB of free disk space.
+ * compared with RocksDB's, and its heap as the data grows. It needs about 6 GB of free disk space.
  */
 public final class LongRunChart {
   private static final int ENTRIES = 4_800_000;

@@ -6,7 +6,7 @@ interface MapLikeStore extends MeasuredStore {
   void put(byte[] key, byte[] value);
 
   /**
-   * Iterates over all entries from a key on, and leaves the loop after some of them, which must
+   * Starts an unbounded iteration at a key, and abandons it after {@code count} entries, which must
    * exist. Returns the last value.
    */
   byte[] iterate(byte[] from, int count);

@@ -12,7 +12,7 @@ interface MeasuredStore extends AutoCloseable {
   int KEY_BYTES = 16;
   int VALUE_BYTES = 100;
 
-  /** The length of a value that is only written. Readers expect {@link #VALUE_BYTES}. */
+  /** The value length in write-only benchmarks. Readers expect {@link #VALUE_BYTES}. */
   int LARGE_VALUE_BYTES = 1_000;
 
   /** LMDB for Java writes the addresses of its pages into buffers of the JDK. */
@@ -70,7 +70,9 @@ interface MeasuredStore extends AutoCloseable {
     /** Returns the value of a key that exists. */
     byte[] get(byte[] key) throws Exception;
 
-    /** Copies some entries, which must exist, from a key on. Returns the last value. */
+    /**
+     * Copies {@code count} entries, which must exist, starting at a key. Returns the last value.
+     */
     byte[] scan(byte[] from, int count) throws Exception;
 
     @Override

@@ -15,7 +15,7 @@ import org.h2.mvstore.type.DataType;
  * without copying or decoding them.
  */
 final class MvStores {
-  /** MVStore's own type for arrays has no order. */
+  /** A key type that compares unsigned bytes, because MVStore's own array type has no order. */
   static final DataType<byte[]> KEYS =
       new BasicDataType<>() {
         @Override

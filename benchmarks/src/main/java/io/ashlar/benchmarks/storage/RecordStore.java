@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 
-/** A store of records by their ids, in the form that each library's guide begins with. */
+/**
+ * A store of records by their ids, implemented as the first example in each library's guide shows.
+ */
 interface RecordStore extends AutoCloseable {
   static RecordStore open(String library, Path folder, long memoryBytes) {
     return switch (library) {
@@ -55,7 +57,7 @@ interface RecordStore extends AutoCloseable {
     }
   }
 
-  /** Returns the objects of its cached pages. */
+  /** Returns the objects that MVStore keeps in its cached pages, without decoding them. */
   final class InMvStore implements RecordStore {
     private final MVStore store;
     private final MVMap<Long, Customer> customers;

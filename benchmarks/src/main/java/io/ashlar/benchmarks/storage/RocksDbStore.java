@@ -44,7 +44,8 @@ final class RocksDbStore implements DeletingStore {
 
   RocksDbStore(Path folder, boolean sync, long memoryBytes) throws RocksDBException {
     long memtableBytes = memoryBytes / 16;
-    // One memtable fills while another is flushed. The others are only a reserve for bursts.
+    // One memtable fills while another is flushed. The others are only a reserve for bursts, so the
+    // block cache gets all memory except for two memtables.
     cache = new HyperClockCache(memoryBytes - 2 * memtableBytes, 0, -1, false);
     writes.setSync(sync);
     options

@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Reads of random keys within one read transaction. The default memory holds a million entries.
- * With less, the files are still in the cache of the operating system. Each thread has a store of
- * its own.
+ * With less memory, the files are still in the operating system's page cache. Each thread has a
+ * store of its own.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

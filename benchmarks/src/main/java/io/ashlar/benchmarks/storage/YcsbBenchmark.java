@@ -28,7 +28,8 @@ import org.openjdk.jmh.infra.Blackhole;
 /**
  * The core workloads of the Yahoo! Cloud Serving Benchmark (Cooper et al., SoCC 2010), with two
  * threads. As in YCSB's own client, a record has 1,000 bytes of random text, which LZ4 cannot
- * compress, its key is "user" and a hash, and requests follow a Zipf distribution of 0.99.
+ * compress, its key is "user" and a hash, and requests follow a Zipf distribution with the exponent
+ * 0.99.
  *
  * <p>The records take twice the store's memory. Its files are still in the cache of the operating
  * system, so a read that misses the store's cache costs a system call, but no disk access. Writes
@@ -138,7 +139,10 @@ public class YcsbBenchmark {
     store.put(key(records.getAndIncrement()), newValue());
   }
 
-  /** The factor is odd, so all keys differ, and they arrive in no particular order. */
+  /**
+   * Returns a record's key. Multiplying by a large odd constant scrambles the order of the keys,
+   * and never maps two numbers to the same key.
+   */
   private static byte[] key(int number) {
     return ("user" + Long.toUnsignedString(number * 0x9E3779B97F4A7C15L)).getBytes(US_ASCII);
   }

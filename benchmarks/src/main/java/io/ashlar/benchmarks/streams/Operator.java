@@ -20,7 +20,10 @@ public enum Operator {
   /** Counts the records of each key in windows of a minute. */
   WINDOWED_COUNT,
 
-  /** Joins the records at even and at odd milliseconds, if they are at most a minute apart. */
+  /**
+   * Joins the records that have even timestamps with those that have odd ones, if they are at most
+   * a minute apart.
+   */
   JOIN;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -31,7 +31,7 @@ import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
  */
 @SuppressWarnings("NullAway.Init") // The driver's constructor initializes the source.
 final class Partition implements AutoCloseable {
-  /** The rest of a value of 100 bytes. */
+  /** The 99 bytes that follow the timestamp's parity digit in a value of 100 bytes. */
   private static final String PAYLOAD = "0123456789abcdefghijklmnopqrstuvw".repeat(3);
 
   private final TopologyTestDriver driver;

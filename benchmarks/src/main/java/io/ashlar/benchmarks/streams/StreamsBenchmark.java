@@ -48,7 +48,7 @@ public class StreamsBenchmark {
   private static final long RECORD_CACHE_BYTES = 10 << 20;
 
   /**
-   * Keeps the records' time close to the clock's. Kafka opens a new RocksDB for each minute of that
+   * Keeps stream time close to wall-clock time. Kafka opens a new RocksDB for each minute of stream
    * time, so sparser records would make it do so far more often than in an application.
    */
   private static final int RECORDS_PER_MILLISECOND = 100;
