@@ -13,10 +13,11 @@ import io.ashlar.resilience.retry.RetryBudget;
 import io.ashlar.resilience.retry.RetryBudgetBuilder;
 import io.ashlar.resilience.retry.RetryBuilder;
 import io.ashlar.resilience.timeout.TimeLimiter;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -173,7 +174,9 @@ record Policies(
     };
   }
 
+  /** Formats a share with at most three significant digits, as in "2.5 %" or "100 %". */
   private static String percent(double share) {
-    return String.format(Locale.ROOT, "%.3g", 100 * share).replaceFirst("\\.?0+$", "") + " %";
+    BigDecimal rounded = new BigDecimal(100 * share, new MathContext(3));
+    return rounded.stripTrailingZeros().toPlainString() + " %";
   }
 }
