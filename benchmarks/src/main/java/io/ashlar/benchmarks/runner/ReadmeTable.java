@@ -18,7 +18,7 @@ record ReadmeTable(String before, List<Row> rows, String after) {
   private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| (.*?) ?\\|.*<!--(.+)-->");
 
   /**
-   * What the author of a README has written in a row.
+   * The hand-written part of a row.
    *
    * @param wording the first cell, which says what was measured
    * @param peer the second cell

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  */
 final class Http2Pool {
   /**
-   * Limits the connections that carry a single request, because servers accept only so many: nginx,
-   * for example, 512 for each worker.
+   * Limits the connections that carry a single request, because servers limit their connections
+   * too. For example, nginx accepts 512 for each worker.
    */
   private static final int MAX_DEDICATED_CONNECTIONS = 32;
 
