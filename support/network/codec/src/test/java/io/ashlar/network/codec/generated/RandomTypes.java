@@ -2,6 +2,7 @@ package io.ashlar.network.codec.generated;
 
 import io.ashlar.network.codec.generated.RandomType.Kind;
 import io.ashlar.network.codec.generated.RandomType.Member;
+import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -219,7 +220,7 @@ final class RandomTypes {
 
   /**
    * Returns pairs of versions that random types rarely form: scalars at the root, narrower numbers,
-   * keys that merge, and dates and collections as keys.
+   * nulls that meet a primitive, keys that merge, and dates and collections as keys.
    */
   List<RandomType> rarePairs() {
     List<RandomType> types = new ArrayList<>();
@@ -244,6 +245,11 @@ final class RandomTypes {
       types.add(
           RandomType.container(
               Kind.ARRAY, RandomType.scalar(primitive == byte.class ? Byte.class : primitive)));
+    }
+    for (Class<?> primitive : List.of(boolean.class, float.class, double.class)) {
+      Class<?> boxed = MethodType.methodType(primitive).wrap().returnType();
+      types.add(RandomType.container(Kind.LIST, RandomType.scalar(boxed)));
+      types.add(RandomType.container(Kind.ARRAY, RandomType.scalar(primitive)));
     }
     List<Member> fields =
         List.of(
