@@ -47,7 +47,7 @@ class CommandExampleTest {
   // end
 
   @Test
-  void respondsImmediatelyWhateverTheServiceDoes() throws IOException {
+  void respondsImmediatelyWhateverTheServiceDoes() throws Exception {
     Command<Integer> stock = new Command<>("stock", 2, Duration.ofSeconds(20), 0);
     Call<Integer, IOException> down =
         () -> {
@@ -66,6 +66,10 @@ class CommandExampleTest {
       return 8;
     });
     assertThat(called.getCount()).as("the service rests").isEqualTo(1);
+
+    Command<Integer> prices = new Command<>("prices", 2, Duration.ofMillis(50), 0);
+    CompletableFuture<Integer> neverAnswered = new CompletableFuture<>();
+    assertThat(prices.execute(neverAnswered::get)).as("the service hangs").isZero();
   }
 
   /** With an unbounded queue, the third call would wait behind the hanging ones. */
