@@ -128,7 +128,7 @@ class BPlusTreeMapExampleTest {
     }
 
     assertThat(found).isEqualTo(scanned).isEqualTo("record");
-    assertThat(searched).isLessThanOrEqualTo(23);
+    assertThat(searched).isPositive().isLessThanOrEqualTo(23);
     assertThat(comparisons[0]).isEqualTo(500_001);
   }
 

@@ -102,14 +102,16 @@ class RecordsExampleTest {
   void schedulerFindsAllDueJobsInOrder() {
     Instant now = Instant.parse("2030-01-01T12:00:00Z");
     store.useTransaction(tx -> {
-      for (long id = 1; id <= 400; id++) {
-        Instant dueAt = now.plusMillis(1_500 * (id - 200));
-        store.tree("jobs", JOB_KEYS, JOBS).in(tx).put(new JobKey(dueAt, id), new Job("job " + id));
+      for (long n = 1; n <= 400; n++) {
+        Instant dueAt = now.plusMillis(1_500 * (n - 200));
+        // The ids decrease, so the jobs are in order only if the key sorts by time first.
+        JobKey key = new JobKey(dueAt, 1_000 - n);
+        store.tree("jobs", JOB_KEYS, JOBS).in(tx).put(key, new Job("job " + n));
       }
     });
 
     assertThat(takeDueJobs(store, now))
-        .isEqualTo(LongStream.rangeClosed(1, 200).mapToObj(id -> new Job("job " + id)).toList());
+        .isEqualTo(LongStream.rangeClosed(1, 200).mapToObj(n -> new Job("job " + n)).toList());
     assertThat(takeDueJobs(store, now)).isEmpty();
   }
 

@@ -76,6 +76,9 @@ class UndoLogExampleTest {
     }
   }
 
+  /** The version that a write has replaced, or null if the write has inserted the row. */
+  record UndoRecord(String key, Row previous) {}
+
   /** One table that is updated in place. Single-threaded: a locked row is an error, not a wait. */
   static final class InPlaceTable {
     final Map<String, Row> rows = new BPlusTreeMap<>();
@@ -118,8 +121,8 @@ class UndoLogExampleTest {
       final long id;
       private final Level level;
 
-      /** The keys that this transaction has changed, the newest first. */
-      private final Deque<String> undoLog = new ArrayDeque<>();
+      /** One record for each write of this transaction, the newest first. */
+      private final Deque<UndoRecord> undoLog = new ArrayDeque<>();
 
       private View view;
 
@@ -153,7 +156,7 @@ class UndoLogExampleTest {
               "T" + id + " must wait for the row lock of T" + row.trxId);
         }
         Row previous = row == null ? null : row.copy();
-        undoLog.push(key);
+        undoLog.push(new UndoRecord(key, previous));
         rows.computeIfAbsent(key, absent -> new Row()).set(value, id, previous);
       }
 
@@ -164,12 +167,12 @@ class UndoLogExampleTest {
 
       /** Restores the old versions, the newest change first. */
       void rollback() {
-        for (String key : undoLog) {
-          Row previous = rows.get(key).rollPointer;
+        for (UndoRecord undo : undoLog) {
+          Row previous = undo.previous();
           if (previous == null) {
-            rows.remove(key);
+            rows.remove(undo.key());
           } else {
-            rows.get(key).set(previous.value, previous.trxId, previous.rollPointer);
+            rows.get(undo.key()).set(previous.value, previous.trxId, previous.rollPointer);
           }
         }
         active.remove(id);
