@@ -5,6 +5,7 @@ import static io.ashlar.testkit.files.CrashPolicy.PROCESS_KILL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -18,6 +19,7 @@ import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import io.ashlar.testkit.files.CrashFileSystem;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -157,6 +159,15 @@ class LsmStoreExampleTest {
       assertThat(number).isEqualTo(42);
       assertThat(length).isEqualTo(8);
       assertThat(ByteBuffer.wrap(target).getLong()).isEqualTo(42);
+
+      store.put(bytes("large"), ByteBuffer.allocate(1_000_000).putLong(7).array());
+      ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      long before = threads.getCurrentThreadAllocatedBytes();
+      Long header = store.get(bytes("large"), ByteBuffer::getLong);
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+      assertThat(header).isEqualTo(7);
+      assertThat(allocated).as("less than a copy of the value").isLessThan(1_000_000);
     }
   }
 

@@ -15,6 +15,7 @@ import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,7 +41,7 @@ class MigrationExampleTest {
   @Test
   void migrationResumesAfterAKill() {
     CrashFileSystem disk = CrashFileSystem.create();
-    CrashFileSystem afterKill;
+    CompletableFuture<CrashFileSystem> afterKill = new CompletableFuture<>();
     try (LsmStore store = LsmStore.open(disk.getPath("/shop"))) {
       for (int id = 0; id < 250; id++) {
         store
@@ -48,10 +49,13 @@ class MigrationExampleTest {
             .put(new OldKey(id), new OldOrder("ann", 100L * id));
       }
       migrateSome(store);
-      afterKill = disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1));
+      // The kill comes when the second step first touches the disk, so that step is lost.
+      disk.onOperation(operation ->
+          afterKill.complete(disk.crash(CrashPolicy.LOSE_UNSYNCED, SeededRandom.of(1))));
+      migrateSome(store);
     }
 
-    try (LsmStore store = LsmStore.open(afterKill.getPath("/shop"))) {
+    try (LsmStore store = LsmStore.open(afterKill.join().getPath("/shop"))) {
       int steps = 0;
       // Run this at each start, before the application uses the orders.
       while (migrateSome(store)) {
