@@ -45,10 +45,14 @@ public class ReplicatedStoreExampleTest {
     /** Only for the tests: shows which commands a member had to replay. */
     private int commandsExecuted;
 
+    /** Only for the tests: shows how much a member found on its disk. */
+    private final long indexAtStart;
+
     public StoreMachine(Path directory) {
       super(TYPES);
       this.directory = directory;
       open();
+      indexAtStart = appliedIndex();
     }
 
     /** A view belongs to one open store, so a restore needs new views too. */
@@ -156,6 +160,7 @@ public class ReplicatedStoreExampleTest {
         Member beta = start("beta", "disk2")) {
       try (Member gamma = start("gamma", "disk3")) {
         gamma.append("owl", "hoo");
+        assertThat(gamma.get("owl")).isEqualTo("hoo");
       }
       for (Member member : List.of(alpha, beta)) {
         assertThat(member.get("owl")).isEqualTo("hoo");
@@ -164,6 +169,7 @@ public class ReplicatedStoreExampleTest {
       alpha.append("owl", "-hoo");
 
       try (Member gamma = start("gamma", "disk4")) {
+        assertThat(gamma.store().indexAtStart).as("the store begins empty").isZero();
         assertThat(gamma.get("owl")).isEqualTo("hoo-hoo");
         assertThat(gamma.commandsExecuted()).as("only the one after the backup").isOne();
       }
