@@ -38,6 +38,9 @@ record Routine(
   private static final int QUIET_SECONDS_BEFORE = 10;
   private static final int QUIET_SECONDS_AFTER = 60;
 
+  /** A server that is down for longer than these ejections gets a fourth one of eight seconds. */
+  private static final double FIRST_THREE_EJECTIONS_SECONDS = 1 + 2 + 4;
+
   enum Event {
     LONG_POLLS,
     @Weight(3)
@@ -141,7 +144,7 @@ record Routine(
   /** After a slow restart, a server is still ejected when the next one stops. */
   private boolean needsItsSlowlyRestartedServer() {
     return event == Event.ROLLING_RESTART
-        && outages.get(0).end() - outages.get(0).start() > QUICK_RESTART_SECONDS
+        && outages.get(0).end() - outages.get(0).start() > FIRST_THREE_EJECTIONS_SECONDS
         && loadWithout(2) > MAX_LOAD;
   }
 
