@@ -1,6 +1,7 @@
 package io.ashlar.storage.btree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.StorageException;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,31 @@ class StoreFilesTest {
       assertThat(store.stats().pagesRead()).isEqualTo(1);
       assertThat(store.verify().entries()).isEqualTo(5_000);
     }
+  }
+
+  /** A kill can leave the data file's name unsynced, and the next process then adds the log. */
+  @Test
+  void storeOpensAfterAKillDuringItsCreationAndAPowerLossDuringTheNextStart() {
+    for (CrashFileSystem killed : crashesWhileOpening(disk, CrashPolicy.PROCESS_KILL)) {
+      for (CrashFileSystem image : crashesWhileOpening(killed, CrashPolicy.RANDOM_SUBSET)) {
+        assertThatNoException().isThrownBy(() -> Stores.open(image).close());
+      }
+    }
+  }
+
+  /** Opens a store, and returns what a crash before each of its syncs would have left. */
+  private static List<CrashFileSystem> crashesWhileOpening(
+      CrashFileSystem disk, CrashPolicy policy) {
+    List<CrashFileSystem> images = new CopyOnWriteArrayList<>();
+    disk.onOperation(operation -> {
+      if (operation.kind() == OperationKind.FORCE) {
+        for (int variant = 0; variant < 3; variant++) {
+          images.add(disk.crash(policy, new SplittableRandom(images.size())));
+        }
+      }
+    });
+    Stores.open(disk).close();
+    return images;
   }
 
   /** Guards against this pitfall: files of different backups are mixed. */

@@ -54,6 +54,10 @@ public final class StoreFiles {
           options.pageBytes(),
           /* version= */ 0,
           pager -> new PageBuilder(pager, /* version= */ 0, page -> {}).emptyRoot());
+    } else if (!options.readOnly() && !StoreDirectory.exists(path.resolve(LOG))) {
+      // The process that created the file may have been killed before it synced the file's name.
+      // A power loss must not remove that name, and keep the log that is created next.
+      directory.force();
     }
     return options.readOnly()
         ? PageFile.openToRead(path.resolve(PAGES))
