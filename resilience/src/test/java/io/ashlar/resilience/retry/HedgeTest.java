@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -305,7 +306,9 @@ class HedgeTest {
   @Test
   void learnsTheDelayFromItsCalls() {
     VirtualTime clock = new VirtualTime();
-    Hedge hedge = Hedge.builder(timer).afterQuantile(0.9, 100).ticker(clock).build();
+    // A real timer would begin a second attempt whenever this thread stalls for the learned delay.
+    ScheduledExecutorService neverFires = Simulation.of(0).executor();
+    Hedge hedge = Hedge.builder(neverFires).afterQuantile(0.9, 100).ticker(clock).build();
     assertThat(hedge.delayNanos()).isEqualTo(-1);
 
     for (int i = 0; i < 200; i++) {
