@@ -67,7 +67,11 @@ class RoundRobinComparisonTest {
     }
   }
 
-  /** The README's limitations name the situations that this test exempts. */
+  /**
+   * The README's limitations name the situations that this test exempts. About one fresh seed in a
+   * thousand still fails, nearly always because an outage overloads the remaining servers. The
+   * limitations name that too, but it is not exempt, because the balancer usually holds its own.
+   */
   @Seeds(value = 1_000, longTier = 60, quick = 5)
   void limitedServersFailNoMoreCallsThanWithRoundRobinAndKeepTheTailShort(SeededRandom random) {
     Routine routine =
