@@ -142,6 +142,9 @@ abstract class GatewayContract {
           .pollInterval(Duration.ofMillis(10))
           .until(() -> application.member(first).has(HealthReason.EJECTED));
       first.become(Condition.HEALTHY);
+      // The running call may have tried the first server while it was dead, and needs the second.
+      int beforeRestart = statuses.size();
+      await().pollInterval(Duration.ofMillis(1)).until(() -> statuses.size() > beforeRestart);
       second.stopGracefully();
       int before = statuses.size();
       await().until(() -> statuses.size() > before + 50);
