@@ -52,7 +52,7 @@ final class Pictures {
 
   /** Returns the upright picture on white, or throws a {@link RequestException} with the reason. */
   static BufferedImage decode(byte[] file) {
-    byte[] pixels = Png.isPng(file) ? Png.withoutMetadata(file) : file;
+    byte[] pixels = withoutMetadata(file);
     try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(pixels))) {
       Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
       ImageReader reader = readers.hasNext() ? readers.next() : null;
@@ -60,7 +60,6 @@ final class Pictures {
         throw new RequestException(415, "The file is no JPEG, PNG or GIF image.");
       }
       try {
-        // The GIF reader would take quadratic time to assemble a long comment.
         reader.setInput(in, /* seekForwardOnly= */ false, /* ignoreMetadata= */ true);
         return Exif.upright(onWhite(read(reader)), file);
       } finally {
@@ -71,6 +70,13 @@ final class Pictures {
     } catch (IOException | RuntimeException e) {
       throw damaged(requireNonNullElse(e.getMessage(), "unexpected end"));
     }
+  }
+
+  private static byte[] withoutMetadata(byte[] file) {
+    if (Png.isPng(file)) {
+      return Png.withoutMetadata(file);
+    }
+    return Gif.isGif(file) ? Gif.withoutMetadata(file) : file;
   }
 
   private static BufferedImage read(ImageReader reader) throws IOException {

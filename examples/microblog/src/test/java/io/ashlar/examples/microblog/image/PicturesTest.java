@@ -25,8 +25,12 @@ import javax.imageio.ImageWriteParam;
 import javax.imageio.ImageWriter;
 import javax.imageio.stream.ImageOutputStream;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("jdk")
 class PicturesTest {
   private static byte[] file(String format, int width, int height, int type) throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -101,20 +105,31 @@ class PicturesTest {
                 .isLessThan(30_000_000));
   }
 
-  @Test
-  void paletteAndTransparencyOfAPngSurviveTheRemovalOfItsMetadata() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"png", "gif"})
+  void paletteAndTransparencySurviveTheRemovalOfMetadata(String format) throws IOException {
     int[] colors = {Color.RED.getRGB(), Color.BLUE.getRGB()};
     IndexColorModel palette =
         new IndexColorModel(8, 2, colors, 0, false, /* trans= */ 1, DataBuffer.TYPE_BYTE);
     BufferedImage indexed = new BufferedImage(2, 1, BufferedImage.TYPE_BYTE_INDEXED, palette);
     indexed.getRaster().setSample(1, 0, 0, 1);
-    ByteArrayOutputStream png = new ByteArrayOutputStream();
-    ImageIO.write(indexed, "png", png);
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    ImageIO.write(indexed, format, file);
 
-    BufferedImage picture = Pictures.decode(png.toByteArray());
+    BufferedImage picture = Pictures.decode(file.toByteArray());
 
     assertThat(picture.getRGB(0, 0)).isEqualTo(Color.RED.getRGB());
     assertThat(picture.getRGB(1, 0)).isEqualTo(Color.WHITE.getRGB());
+  }
+
+  @Test
+  void gifThatEndsBeforeItsPixelsIsRejected() throws IOException {
+    byte[] gif = HostileInputs.images().get("GIF with a comment");
+
+    for (int length = 14; length < 60; length++) {
+      byte[] truncated = Arrays.copyOf(gif, length);
+      assertThatThrownBy(() -> Pictures.decode(truncated)).hasMessageContaining("damaged");
+    }
   }
 
   /** The damaged scan at the end shows whether the reader has come that far. */
