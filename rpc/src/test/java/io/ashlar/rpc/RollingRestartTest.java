@@ -151,7 +151,12 @@ class RollingRestartTest {
     List<CompletableFuture<String>> calls = new ArrayList<>();
     Awaitility.await()
         .until(() -> {
-          Stream.generate(prices::quote).limit(BURST).forEach(calls::add);
+          // If bursts piled up, the kill would fail more calls than the retry budget covers.
+          boolean allHaveArrived =
+              calls.stream().filter(call -> !call.isDone()).count() == held.get();
+          if (allHaveArrived) {
+            Stream.generate(prices::quote).limit(BURST).forEach(calls::add);
+          }
           return held.get() >= FAILURES_TO_EJECT;
         });
 
