@@ -141,7 +141,7 @@ public final class LogRecovery {
     return replayed == 0 ? 0 : end;
   }
 
-  /** Lets {@link #syncAndTruncate} remove the last segment, which has no records. */
+  /** Marks the last segment, which has no records, for removal by {@link #syncAndTruncate}. */
   void dropLastSegment() {
     replayed--;
     end = previousEnd;
