@@ -253,8 +253,8 @@ public final class StoreDirectory implements AutoCloseable {
    * <p>A store into mapped memory cannot report a full disk. The JVM skips the store, and throws an
    * {@link InternalError} some time later, when the write has already been acknowledged. Allocating
    * the file in advance prevents that only if the file system overwrites in place, which btrfs, ZFS
-   * and APFS do not. Every unknown type is therefore excluded, and so is an overlay, which hides
-   * the type below it.
+   * and APFS never do, and XFS does not for a cloned file. Every unknown type is therefore
+   * excluded, and so is an overlay, which hides the type below it.
    *
    * <p>Windows is excluded too, because it can neither truncate nor delete a mapped file, and Java
    * unmaps a file only in a garbage collection.

@@ -26,18 +26,20 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Another program fills a real btrfs while a store writes to it without fsync. Because btrfs copies
- * on write, even overwriting the log needs space. When the log was mapped there, the JVM skipped
- * those writes, and reported that only after several of them had been acknowledged.
+ * Another program copies an open store and fills the real disk, while the store writes without
+ * fsync. Even overwriting the log then needs space: btrfs always copies on write, and XFS does so
+ * for the blocks that {@code cp} has shared with the copy. The test fails if the log is mapped
+ * there, because the JVM would skip those writes, and report that only after several of them had
+ * been acknowledged.
  *
  * <p>The store runs in a child process, which mounts an image file in a namespace of its own. The
  * loss was seen on JDK 17, so the child uses the JDK in {@code JAVA_17_HOME} if that is set.
  */
 @Tag("long")
-class FullBtrfsContractTest {
+class FullCopyOnWriteContractTest {
   private static final int ROUNDS = 4;
 
   @TempDir private Path folder;
@@ -47,14 +49,32 @@ class FullBtrfsContractTest {
     LSM
   }
 
+  enum FileSystem {
+    BTRFS("mkfs.btrfs", "btrfs-progs", 150),
+    XFS("mkfs.xfs", "xfsprogs", 300);
+
+    final String formatter;
+    final String debianPackage;
+
+    /** The size of the image, which is close to the minimum that the formatter accepts. */
+    final int mebibytes;
+
+    FileSystem(String formatter, String debianPackage, int mebibytes) {
+      this.formatter = formatter;
+      this.debianPackage = debianPackage;
+      this.mebibytes = mebibytes;
+    }
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void fullDiskLosesNoAcknowledgedWrite(Engine engine) throws Exception {
-    assumeTrue(canMount(), "needs root, a loop device and btrfs-progs");
+  @CsvSource({"BTRFS, BTREE", "BTRFS, LSM", "XFS, BTREE", "XFS, LSM"})
+  void fullDiskLosesNoAcknowledgedWrite(FileSystem fileSystem, Engine engine) throws Exception {
+    assumeTrue(canMount(fileSystem), "needs root, a loop device and " + fileSystem.debianPackage);
     String jdk = System.getenv().getOrDefault("JAVA_17_HOME", System.getProperty("java.home"));
 
     int status =
-        runOnNewBtrfs(
+        runOnNew(
+            fileSystem,
             Path.of(jdk, "bin", "java").toString(),
             "-Xmx256m",
             "-cp",
@@ -68,27 +88,29 @@ class FullBtrfsContractTest {
     assertThat(output).filteredOn(line -> line.startsWith("lost 0 of ")).hasSize(ROUNDS);
   }
 
-  private boolean canMount() throws InterruptedException {
+  private boolean canMount(FileSystem fileSystem) throws InterruptedException {
     try {
-      return runOnNewBtrfs("true") == 0;
+      return runOnNew(fileSystem, "true") == 0;
     } catch (IOException e) {
       return false;
     }
   }
 
   /**
-   * Mounts an empty btrfs at {@code disk}, runs a command, and returns its exit status. The mount
-   * hides a tmpfs, which the JDK mistakes for the directory's file system.
+   * Mounts an empty file system at {@code disk}, runs a command, and returns its exit status. The
+   * mount hides a tmpfs, which the JDK mistakes for the directory's file system.
    */
-  private int runOnNewBtrfs(String... command) throws IOException, InterruptedException {
+  private int runOnNew(FileSystem fileSystem, String... command)
+      throws IOException, InterruptedException {
     String script =
         """
-        image=$0/image-$$
-        truncate -s 150m "$image" && mkfs.btrfs -q "$image" && mkdir -p "$0/disk" &&
+        image=$0/image-$$ formatter=$1 size=$2 && shift 2
+        truncate -s "$size" "$image" && "$formatter" -q "$image" && mkdir -p "$0/disk" &&
           mount -t tmpfs hidden "$0/disk" && mount -o loop "$image" "$0/disk" && exec "$@"
         """;
     List<String> line =
         new ArrayList<>(List.of("unshare", "-m", "sh", "-c", script, folder.toString()));
+    line.addAll(List.of(fileSystem.formatter, fileSystem.mebibytes + "m"));
     line.addAll(List.of(command));
     Process child =
         new ProcessBuilder(line)
@@ -120,7 +142,7 @@ class FullBtrfsContractTest {
   }
 
   static final class Rounds {
-    /** Far more writes than fit into the space that btrfs finds after it has been filled. */
+    /** Far more writes than fit into the space that is left after the disk has been filled. */
     private static final int MAX_WRITES = 5_000_000;
 
     public static void main(String[] arguments) throws Exception {
@@ -132,6 +154,8 @@ class FullBtrfsContractTest {
         int before = 2_000 + 300 * round;
         LongStream.range(0, before).forEach(store.put);
 
+        Path copy = disk.resolve("copy" + round);
+        run("cp", "-r", "--reflink=always", directory.toString(), copy.toString());
         Path filler = fill(disk);
         long acknowledged = writeUntilRejected(store, before);
         try {
@@ -140,6 +164,7 @@ class FullBtrfsContractTest {
           // Closing writes too, and may report the full disk.
         }
         Files.delete(filler);
+        run("rm", "-r", copy.toString());
         writeBack(disk);
 
         Store reopened = Store.open(engine, directory);
@@ -181,6 +206,10 @@ class FullBtrfsContractTest {
     /** Does what the kernel does every half minute. Overwriting a clean page needs a new block. */
     private static void writeBack(Path disk) throws IOException, InterruptedException {
       new ProcessBuilder("sync", "-f", disk.toString()).inheritIO().start().waitFor();
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+      assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     }
   }
 }
