@@ -3,12 +3,17 @@ package io.ashlar.rpc;
 import static io.ashlar.rpc.SimulatedCluster.PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.network.ConnectionHandler;
 import io.ashlar.network.HandlerFactory;
+import io.ashlar.network.Transport;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.Preface;
+import io.ashlar.rpc.wire.StatusCodes;
+import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
@@ -20,6 +25,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Connections that are idle, old or broken, in virtual time. */
 class KeepAliveTest {
@@ -174,12 +181,35 @@ class KeepAliveTest {
     assertThat(archive.get().engine().connections()).isEmpty();
   }
 
-  /**
-   * It accepts connections, sends its preface, and ends them: only responses to calls are a
-   * success.
-   */
-  @Test
-  void brokenServerDoesNotGetANewConnectionEveryFewMilliseconds() {
+  /** What a broken server sends before it ends each connection. */
+  enum BrokenServer {
+    PREFACE,
+    PREFACE_AND_ERROR,
+    OTHER_PROTOCOL;
+
+    byte[] response() {
+      ByteOutput bytes = new ByteOutput(100);
+      byte[] preface = Preface.of(1 << 20, 10).encode();
+      if (this == OTHER_PROTOCOL) {
+        bytes.writeText("HTTP/1.1 400 Bad Request");
+      } else {
+        bytes.writeBytes(preface, 0, preface.length);
+      }
+      if (this == PREFACE_AND_ERROR) {
+        bytes.writeInt(6 << 8 | FrameLayout.GOAWAY);
+        bytes.writeBytes(new byte[6], 0, 6);
+        bytes.writeInt(0);
+        bytes.writeByte(StatusCodes.numberOf(StatusCode.INVALID_ARGUMENT));
+        bytes.writeText("");
+      }
+      return bytes.toByteArray();
+    }
+  }
+
+  /** Only a response to a call resets the backoff, whose longest pause is 0.5 to 1 second. */
+  @ParameterizedTest
+  @EnumSource
+  void brokenServerGetsAboutOneConnectionASecondAndFewLinesInTheLog(BrokenServer broken) {
     simulation.addNode(
         "broken",
         node ->
@@ -191,8 +221,8 @@ class KeepAliveTest {
                           @Override
                           public void onRead(ByteBuffer bytes) {
                             bytes.position(bytes.limit());
-                            byte[] preface = Preface.of(1 << 20, 10).encode();
-                            connection.write(preface, 0, preface.length);
+                            byte[] response = broken.response();
+                            connection.write(response, 0, response.length);
                             connection.close();
                           }
                         }));
@@ -200,8 +230,61 @@ class KeepAliveTest {
     simulation.runFor(Duration.ofSeconds(1));
     cluster.publish("broken");
 
-    simulation.runFor(Duration.ofSeconds(60));
+    try (LogCapture log = LogCapture.of("io.ashlar.rpc").quiet().level(Level.INFO)) {
+      simulation.runFor(Duration.ofSeconds(60));
+      assertThat(cluster.connects).hasSizeBetween(60, 125);
+      log.clear();
+      simulation.runFor(Duration.ofMinutes(10));
 
-    assertThat(cluster.connects).hasSizeBetween(10, 40);
+      assertThat(log.messages()).as("up to three for every doubling").hasSizeBetween(3, 9);
+    }
+  }
+
+  @Test
+  void serverLogsFewOfTheConnectionsThatSpeakAnotherProtocol() {
+    cluster.startServer("a");
+    simulation.runFor(Duration.ofSeconds(1));
+
+    try (LogCapture log = LogCapture.of("io.ashlar.rpc").quiet().level(Level.INFO)) {
+      simulation.addNode(
+          "misconfigured",
+          node -> {
+            Transport transport = SimulatedTransport.of(node);
+            for (int i = 0; i < 100; i++) {
+              transport.connect(
+                  InetSocketAddress.createUnresolved("a", PORT),
+                  connection ->
+                      new RawHandler() {
+                        @Override
+                        public void onOpen() {
+                          connection.write(new byte[8], 0, 8);
+                          connection.flush();
+                        }
+                      });
+            }
+          });
+      simulation.runFor(Duration.ofSeconds(1));
+
+      assertThat(ends).hasSize(100);
+      assertThat(log.linesWith("another protocol")).hasSize(7);
+    }
+  }
+
+  @Seeds(10)
+  void restartedServerIsFoundWithinASecond(long seed) {
+    SimulatedCluster restarting = new SimulatedCluster(seed);
+    restarting.startClient(options -> options);
+    restarting.simulation.runFor(Duration.ofSeconds(1));
+    restarting.publish("a");
+    restarting.startServer("a");
+    restarting.callFor(Duration.ofMillis(10), false);
+    restarting.simulation.node("a").crash(CrashKind.PROCESS_KILL);
+    restarting.simulation.runFor(Duration.ofSeconds(30));
+    restarting.connects.clear();
+
+    restarting.simulation.node("a").restart();
+    restarting.simulation.runFor(Duration.ofSeconds(1));
+
+    assertThat(restarting.connects).hasSize(1);
   }
 }

@@ -153,6 +153,11 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     super.goAway(code, reason);
   }
 
+  @Override
+  protected void logProtocolError(String reason) {
+    link.logProtocolError(reason, hasServedCall);
+  }
+
   private void reset(String reason) {
     failure = reason;
     connection.reset();
@@ -544,7 +549,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     beginDraining();
     link.retire(this, code == StatusCode.UNAVAILABLE);
     if (code != StatusCode.UNAVAILABLE) {
-      LOG.warn("{} is closing the connection: {}", connection.remoteAddress(), goAwayReason);
+      logProtocolError("the server reports " + goAwayReason);
     }
   }
 

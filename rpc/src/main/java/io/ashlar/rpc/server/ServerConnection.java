@@ -496,6 +496,11 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
     buffers.update();
   }
 
+  @Override
+  protected void logProtocolError(String reason) {
+    server.logProtocolError(connection, reason);
+  }
+
   private void watchPause(long nanos) {
     if (!isPauseCheckScheduled) {
       isPauseCheckScheduled = true;

@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class ServerEngine {
   @GuardedBy("connections")
   private final Set<Drainable> connections = new LinkedHashSet<>();
 
+  private final AtomicLong protocolErrors = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Whether the drain time has passed, so that the server waits for handlers no longer. */
@@ -92,6 +94,18 @@ public final class ServerEngine {
     if (transport instanceof TcpTransport) {
       Threads.nonDaemon("rpc-server-" + listener.address().getPort() + "-open", this::awaitDrained)
           .start();
+    }
+  }
+
+  /** Logs ever fewer protocol errors, because a misconfigured client reconnects every second. */
+  void logProtocolError(Connection connection, String reason) {
+    long count = protocolErrors.incrementAndGet();
+    if (Long.bitCount(count) == 1) {
+      LOG.info(
+          "closing the connection with {}: {}; {} protocol errors so far",
+          connection.remoteAddress(),
+          reason,
+          count);
     }
   }
 

@@ -501,14 +501,20 @@ public abstract class FramedConnection<T>
         reader.read(bytes, this);
       }
     } catch (ProtocolException | CodecException e) {
-      LOG.info("closing the connection with {}: {}", connection.remoteAddress(), e.getMessage());
-      goAway(StatusCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+      String reason = String.valueOf(e.getMessage());
+      logProtocolError(reason);
+      goAway(StatusCode.INVALID_ARGUMENT, reason);
     } finally {
       afterRead();
     }
     if (!connection.isOpen()) {
       runInThread(iteration); // A closed connection does not get onReadComplete.
     }
+  }
+
+  /** Logs why this side closes the connection. */
+  protected void logProtocolError(String reason) {
+    LOG.info("closing the connection with {}: {}", connection.remoteAddress(), reason);
   }
 
   private boolean readPreface(ByteBuffer bytes) throws ProtocolException {
