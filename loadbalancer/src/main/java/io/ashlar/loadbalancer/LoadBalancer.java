@@ -134,24 +134,24 @@ public final class LoadBalancer implements AutoCloseable {
   public Member pick(Predicate<? super Endpoint> allowed) {
     RoutingSnapshot view = cluster.view();
     long randomHash = cluster.context().random().get().nextLong();
-    IntPredicate forbidden = exclusion(view, allowed);
-    int first = view.pick(randomHash, forbidden);
+    IntPredicate rejected = rejected(view, allowed);
+    int first = view.pick(randomHash, rejected);
     if (first == Picker.NONE) {
       return view.snapshot()
-          .member(requirePicked(pickLastResort(view, randomHash, forbidden), view));
+          .member(requirePicked(pickLastResort(view, randomHash, rejected), view));
     }
     BitSet tried = new BitSet();
     int index = first;
     while (index != Picker.NONE && !view.snapshot().isPanic()) {
       Member member = view.snapshot().member(index);
       if (member.wouldAdmit()) {
-        if (view.leavesAChoice(forbidden)) {
+        if (view.leavesAChoice(rejected)) {
           member.markPicked();
         }
         return member;
       }
       tried.set(index);
-      index = view.pick(randomHash, next -> tried.get(next) || forbidden.test(next));
+      index = view.pick(randomHash, next -> tried.get(next) || rejected.test(next));
     }
     return view.snapshot().member(first);
   }
@@ -240,12 +240,12 @@ public final class LoadBalancer implements AutoCloseable {
   public Lease lease(long hash, Predicate<? super Endpoint> allowed) {
     long start = clusterContext.now();
     RoutingSnapshot view = cluster.view();
-    IntPredicate forbidden = exclusion(view, allowed);
-    int index = view.pick(hash, forbidden);
+    IntPredicate rejected = rejected(view, allowed);
+    int index = view.pick(hash, rejected);
     if (index == Picker.NONE) {
       return beginEjected(view, start, hash, allowed);
     }
-    CallOrigin origin = originOf(view, forbidden);
+    CallOrigin origin = originOf(view, rejected);
     Lease lease = begin(view, index, start, origin, /* ignoresCircuit= */ false);
     return lease == null ? beginElsewhere(view, index, start, hash, allowed) : lease;
   }
@@ -275,12 +275,12 @@ public final class LoadBalancer implements AutoCloseable {
                 /* ignoresCircuit= */ false));
   }
 
-  private static IntPredicate exclusion(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {
+  private static IntPredicate rejected(RoutingSnapshot view, Predicate<? super Endpoint> allowed) {
     return index -> !allowed.test(view.snapshot().member(index).endpoint());
   }
 
-  private static CallOrigin originOf(RoutingSnapshot view, IntPredicate forbidden) {
-    return view.leavesAChoice(forbidden) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
+  private static CallOrigin originOf(RoutingSnapshot view, IntPredicate rejected) {
+    return view.leavesAChoice(rejected) ? CallOrigin.CHOSEN : CallOrigin.RETRY;
   }
 
   /**
@@ -306,17 +306,17 @@ public final class LoadBalancer implements AutoCloseable {
    */
   private Lease beginElsewhere(
       RoutingSnapshot view,
-      int rejected,
+      int firstChoice,
       long startNanos,
       long hash,
       Predicate<? super Endpoint> allowed) {
-    IntPredicate forbidden = exclusion(view, allowed);
-    CallOrigin origin = originOf(view, forbidden);
+    IntPredicate rejected = rejected(view, allowed);
+    CallOrigin origin = originOf(view, rejected);
     BitSet tried = new BitSet();
-    int index = rejected;
+    int index = firstChoice;
     while (index != Picker.NONE) {
       tried.set(index);
-      index = view.pick(hash, next -> tried.get(next) || forbidden.test(next));
+      index = view.pick(hash, next -> tried.get(next) || rejected.test(next));
       Lease lease =
           index == Picker.NONE
               ? null
@@ -325,24 +325,22 @@ public final class LoadBalancer implements AutoCloseable {
         return lease;
       }
     }
-    Lease lease = begin(view, rejected, startNanos, origin, /* ignoresCircuit= */ true);
+    Lease lease = begin(view, firstChoice, startNanos, origin, /* ignoresCircuit= */ true);
     return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
   }
 
   /** Serves a call that no healthy member can take. */
   private Lease beginEjected(
       RoutingSnapshot view, long startNanos, long hash, Predicate<? super Endpoint> allowed) {
-    int index = requirePicked(pickLastResort(view, hash, exclusion(view, allowed)), view);
+    int index = requirePicked(pickLastResort(view, hash, rejected(view, allowed)), view);
     Lease lease = begin(view, index, startNanos, CallOrigin.RETRY, /* ignoresCircuit= */ true);
     return lease == null ? leaseAfterDrain(view, hash, allowed) : lease;
   }
 
   /** A hedge's extra attempt is optional, so it must not add load to a member that is failing. */
-  private static int pickLastResort(RoutingSnapshot view, long hash, IntPredicate forbidden) {
+  private static int pickLastResort(RoutingSnapshot view, long hash, IntPredicate rejected) {
     TriedEndpoints tried = CallContext.current().tried();
-    return tried != null && tried.isExtraAttempt()
-        ? Picker.NONE
-        : view.pickEjected(hash, forbidden);
+    return tried != null && tried.isExtraAttempt() ? Picker.NONE : view.pickEjected(hash, rejected);
   }
 
   /**
