@@ -175,6 +175,45 @@ class OutlierDetectorTest {
     assertThat(served).as("round robin serves 2,500").isGreaterThan(4_000);
   }
 
+  /** Fails if the silent member, which has no errors, gets the other one penalized. */
+  @Test
+  void silentMemberAttractsNoCallsBeforeTheFirstSuccess() {
+    LoadBalancer balancer = builder(2, 0).build();
+
+    for (int call = 0; call < 500; call++) {
+      time.advance(Duration.ofMillis(10));
+      Lease lease = balancer.lease();
+      if (lease.endpoint().port() == 1) {
+        lease.closeWithErrorReply(Outcome.SUCCESS);
+      }
+    }
+
+    assertThat(balancer.snapshot().member(0).inFlight()).isLessThan(50);
+  }
+
+  /** No latency is known yet, so every member with outstanding replies counts as stalled. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5})
+  void sharedFailuresEjectNoMemberWhileTheFirstSlowRepliesAreOutstanding(int members) {
+    LoadBalancer balancer = builder(members, 0).policy(Policies.roundRobin()).build();
+    // Quick 404s between the failures show that every member is alive.
+    for (int call = 0; call < 20 * members; call++) {
+      balancer
+          .lease()
+          .closeWithErrorReply(call / members % 2 == 0 ? Outcome.SUCCESS : Outcome.FAILURE);
+    }
+
+    for (int call = 0; call < 2_000; call++) {
+      time.advance(Duration.ofMillis(10));
+      Lease lease = balancer.lease();
+      if (random.nextBoolean()) { // The other calls stay in flight.
+        lease.closeWithErrorReply(random.nextBoolean() ? Outcome.SUCCESS : Outcome.FAILURE);
+      }
+
+      assertThat(balancer.snapshot().availableCount()).as("call %d", call).isEqualTo(members);
+    }
+  }
+
   /** Sends calls that fail with a probability for each port, and returns the calls of each port. */
   private int[] send(LoadBalancer balancer, int count, IntToDoubleFunction failureRate) {
     int[] calls = new int[balancer.snapshot().size()];
