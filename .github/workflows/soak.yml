@@ -69,9 +69,12 @@ jobs:
           java-version: 25
           cache: maven
       - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
-      - run: ./test-module "$MODULE" -B -Psoak -Dashlar.seed=fresh
+      - run: ./test-module "$MODULE" -B -Psoak -Dashlar.seed=fresh -Dashlar.excludedGroups=statistical
         env:
           MODULE: ${{ matrix.module }}
+      # About one fresh seed in a thousand loses this comparison by chance, so it keeps its usual seeds.
+      - run: ./test-module loadbalancer -B -Psoak -Dgroups=statistical
+        if: matrix.module == 'loadbalancer'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

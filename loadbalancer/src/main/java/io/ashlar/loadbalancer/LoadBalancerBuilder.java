@@ -158,8 +158,8 @@ public final class LoadBalancerBuilder {
   /**
    * Changes the circuit breaker of each endpoint, which is its passive health check. An endpoint
    * with an open circuit is ejected. Default: the circuit opens when 80% of the last ten calls have
-   * failed, after at least five calls. It stays open for up to a second, and then three calls probe
-   * the endpoint. Each further ejection lasts twice as long, up to 30 seconds, until the circuit
+   * failed, after at least five calls. It stays open for up to a second, and then one call probes
+   * the endpoint. Each further ejection lasts a tenth longer, up to 30 seconds, until the circuit
    * has stayed closed for five minutes.
    *
    * <p>While the healthy endpoints fail at least a tenth of their calls, a breaker sees only the

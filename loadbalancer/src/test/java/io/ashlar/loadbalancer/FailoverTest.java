@@ -22,9 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Health is evaluated for all endpoints, while priorities confine the calls to some of them. */
 class FailoverTest {
   /**
-   * Up to eight calls eject a dead endpoint, and in 100 seconds it gets eight times three probes.
+   * Up to eight calls eject a dead endpoint. In 100 seconds, it then gets a probe after each of at
+   * most 27 ejections, which begin at 0.8 seconds and grow by a tenth.
    */
-  private static final int MAX_FAILURES_PER_ENDPOINT = 8 + 8 * 3;
+  private static final int MAX_FAILURES_PER_ENDPOINT = 8 + 27;
 
   private final AtomicLong nanos = new AtomicLong();
 

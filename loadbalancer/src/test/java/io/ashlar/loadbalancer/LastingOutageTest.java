@@ -73,9 +73,10 @@ class LastingOutageTest {
         failed += isDead ? 1 : 0;
       }
 
-      // In these ten minutes, a dead endpoint gets five calls, and then three probes after each of
-      // its five short ejections and at most 18 long ones.
-      assertThat(failed).isLessThanOrEqualTo(2 * (5 + 3 * (5 + 18)));
+      // In these ten minutes, a dead endpoint gets five calls, and then a probe after each of its
+      // 36
+      // growing ejections and at most 15 of the longest ones.
+      assertThat(failed).isLessThanOrEqualTo(2 * (5 + 36 + 15));
     }
   }
 

@@ -63,10 +63,10 @@ class LoadBalancerTest {
 
   /**
    * Fails if the pick ignores circuits. A hanging server would then look idle, because calls beyond
-   * its probes get no lease, and it would attract all of them.
+   * its probe get no lease, and it would attract all of them.
    */
   @Test
-  void pickWithAPredicateAvoidsAnEndpointWhoseProbesAreAllRunning() {
+  void pickWithAPredicateAvoidsAnEndpointWhoseProbeIsRunning() {
     VirtualTime time = new VirtualTime();
     LoadBalancer balancer =
         LoadBalancer.builder()
@@ -82,7 +82,7 @@ class LoadBalancerTest {
       balancer.leaseEndpoint("a");
       balancer.leaseEndpoint("b");
     }
-    assertThat(balancer.snapshot().members()).extracting(Member::inFlight).containsExactly(3, 10);
+    assertThat(balancer.snapshot().members()).extracting(Member::inFlight).containsExactly(1, 10);
 
     assertThat(balancer.pick(any -> true).endpoint()).isEqualTo(b);
     assertThat(balancer.pick(a::equals).endpoint()).isEqualTo(a);

@@ -11,19 +11,34 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class EjectionBackoffTest {
+  private static final long ROUNDING_MILLIS = 2;
+
   @Test
-  void ejectionsDoubleUpToThirtySeconds() {
-    assertThat(ejectionSeconds(EjectionBackoff.DEFAULT_FIRST, 7))
-        .containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
+  void ejectionsGrowByATenthUpToThirtySeconds() {
+    assertThat(ejectionMillis(EjectionBackoff.DEFAULT_FIRST, 38))
+        .startsWith(1_000L, 1_100L, 1_210L, 1_331L)
+        .endsWith(28_102L, 30_000L, 30_000L);
+  }
+
+  /** This is the pause that the README asks for between two restarts. */
+  @Test
+  void ejectionLastsAtMostASecondPlusATenthOfTheDowntimeBeforeIt() {
+    long downtimeMillis = 0;
+    for (long millis : ejectionMillis(EjectionBackoff.DEFAULT_FIRST, 50)) {
+      assertThat(millis).isLessThanOrEqualTo(1_000 + downtimeMillis / 10 + ROUNDING_MILLIS);
+      downtimeMillis += millis;
+    }
   }
 
   @Test
-  void longFirstEjectionDoublesOnce() {
-    assertThat(ejectionSeconds(Duration.ofMinutes(1), 3)).containsExactly(60L, 120L, 120L);
+  void longFirstEjectionGrowsToTwiceItsDuration() {
+    assertThat(ejectionMillis(Duration.ofMinutes(1), 10))
+        .startsWith(60_000L, 66_000L)
+        .endsWith(116_923L, 120_000L, 120_000L);
   }
 
   /** Returns the durations of successive ejections of an endpoint whose calls all fail. */
-  private static List<Long> ejectionSeconds(Duration first, int count) {
+  private static List<Long> ejectionMillis(Duration first, int count) {
     AtomicLong nanos = new AtomicLong();
     CircuitBreaker breaker =
         EjectionBackoff.configure(CircuitBreaker.builder(), first)
@@ -32,13 +47,13 @@ class EjectionBackoffTest {
             .waitJitter(0)
             .ticker(nanos::get)
             .build();
-    List<Long> seconds = new ArrayList<>();
+    List<Long> millis = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       breaker.release(breaker.acquire(), breaker.startNanos(), Outcome.FAILURE);
       long ejectionNanos = breaker.retryAfterNanos();
-      seconds.add(Duration.ofNanos(ejectionNanos).toSeconds());
+      millis.add(Math.round(ejectionNanos / 1e6));
       nanos.addAndGet(ejectionNanos);
     }
-    return seconds;
+    return millis;
   }
 }

@@ -340,7 +340,7 @@ class CallModelTest {
   }
 
   @Seeds(30)
-  void ejectionsDoubleFromOneSecondToThirtyWhileBackupsTakeTheCalls(SeededRandom random) {
+  void ejectionsGrowByATenthUpToThirtySecondsWhileBackupsTakeTheCalls(SeededRandom random) {
     feed.publish(
         List.of(
             endpoint(0), endpoint(1).withPriority(1).withWeight(9), endpoint(2).withPriority(1)));
@@ -348,16 +348,17 @@ class CallModelTest {
     for (int i = 0; i < 5; i++) {
       balancer.lease().close(Outcome.FAILURE);
     }
-    for (int seconds : List.of(1, 2, 4, 8, 16, 30, 30)) {
+    for (int ejection = 0; ejection < 40; ejection++) {
+      double seconds = Math.min(Math.pow(1.1, ejection), 30);
       // Jitter shortens an ejection by up to a fifth, and health is evaluated every 100 ms.
-      simulation.runFor(Duration.ofMillis(790L * seconds));
+      simulation.runFor(Duration.ofMillis((long) (790 * seconds)));
       balancer.lease().close(Outcome.SUCCESS);
       assertThat(balancer.pick().endpoint().priority()).isEqualTo(1);
-      simulation.runFor(Duration.ofMillis(210L * seconds + 200));
-      List<Lease> probes = List.of(balancer.lease(), balancer.lease(), balancer.lease());
-      assertThat(probes).allMatch(probe -> probe.endpoint().priority() == 0);
+      simulation.runFor(Duration.ofMillis((long) (210 * seconds) + 200));
+      Lease probe = balancer.lease();
+      assertThat(probe.endpoint().priority()).isZero();
       assertThat(shares(balancer, 200).get(endpoint(1).id())).isBetween(150, 199);
-      probes.forEach(probe -> probe.close(Outcome.FAILURE));
+      probe.close(Outcome.FAILURE);
     }
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param window Number of recent calls from which the failure rate is computed. Default: 10.
  * @param failureRate Share of failed calls that ejects an endpoint, up to 1. Default: 0.8.
- * @param openWait Duration of an endpoint's first ejection. Each further one lasts twice as long,
+ * @param openWait Duration of an endpoint's first ejection. Each further one lasts a tenth longer,
  *     up to 30 seconds or twice this value, whichever is more. Default: 1 second.
  * @param probePath Path that is requested from each endpoint every five seconds, over plain HTTP.
  *     Default: no probes.

@@ -278,7 +278,7 @@ class OutliersTest {
     }
   }
 
-  /** Requests that never end held all probes, so the circuit of a healthy server stayed open. */
+  /** Fails if a request that never ends holds the probe, which would keep the circuit open. */
   @ParameterizedTest
   @CsvSource({"GET /tunnel, Upgrade: tcp", "GET /events, Accept: */*", "POST /, Content-Length: 9"})
   @Tag("long")
@@ -295,7 +295,7 @@ class OutliersTest {
         """
         timeout: none
         tunnelTimeout: none
-        clusters: {a: {endpoints: '%s', responseTimeout: none, ejection: {duration: 1ms, failureRate: 0.5}}}
+        clusters: {a: {endpoints: '%s', responseTimeout: none, ejection: {duration: 1ms}}}
         routes: [{cluster: a}]
         """;
     try (Origin origin = Origin.responding(server);
@@ -303,9 +303,7 @@ class OutliersTest {
       for (int i = 0; i < 10; i++) {
         Proxies.get(proxy, "/fail");
       }
-      // The circuit has the real clock, and admits three probes after a millisecond.
-      // At this failure rate, one successful probe does not close it yet.
-      await().until(() -> Proxies.get(proxy, "/").startsWith("HTTP/1.1 200"));
+      // Only a success would close the circuit, and the next request never ends.
       try (Client probe = new Client(proxy.address())) {
         probe.request(start, "Connection: upgrade", field);
         Proxies.awaitAdmin(proxy, "/status", "\"inFlight\":1");

@@ -151,8 +151,8 @@ final class Attempts {
 
   /**
    * Returns whether the current attempt is the probe of a half-open circuit, and should report its
-   * outcome before it ends. The breaker admits only a few probes, and counts those that take too
-   * long as failures. So tunnels and event streams would keep the circuit from closing.
+   * outcome before it ends. The breaker admits only one probe, and counts it as a failure if it
+   * takes too long. So tunnels and event streams would keep the circuit from closing.
    */
   boolean isOverdueProbe(long now) {
     return lease != null
