@@ -116,6 +116,22 @@ public final class RaftNode implements AutoCloseable {
     return leadership.token().isPresent();
   }
 
+  /**
+   * Returns whether this member could take over from another one, so that a rolling restart may
+   * stop the next member. Use it for a readiness probe. Does not block.
+   *
+   * <p>A member is ready if it {@linkplain NodeStatus#isVoter votes}, knows a leader, and has
+   * replayed its log. The replay is complete once the state machine has come within an election
+   * timeout of the leader's commit index. That has to happen only once after the start, so a member
+   * stays ready if it later falls behind under load.
+   *
+   * @return false while this member replays its log, joins or knows no leader, and if it has failed
+   *     or is closed
+   */
+  public boolean isReady() {
+    return runtime.isReady();
+  }
+
   /** {@return the members as this one sees them, at most half a second old} */
   public List<GroupMember> members() {
     return GroupMember.of(runtime.members());

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * the next round begins, with a new goal.
  *
  * <p>A round belongs to one incarnation and one term, so an outdated goal never promotes a learner.
- * Confined to the event loop.
+ * {@link Replay} applies the same rule to a member's own state machine. Confined to the event loop.
  */
 final class CatchUpRounds {
   private record Round(long term, long goalIndex, long startNanos) {}

@@ -226,6 +226,12 @@ public final class NodeRuntime {
     return engine.roles().status();
   }
 
+  /** Returns whether this member votes, knows a leader, and has replayed its log. */
+  public boolean isReady() {
+    NodeStatus status = status();
+    return status.isVoter() && status.leader().isPresent() && engine.replay().isComplete();
+  }
+
   /** Returns why this member has stopped, or null. */
   public @Nullable Throwable failure() {
     return engine.failure().getNow(null);

@@ -16,6 +16,7 @@ import io.ashlar.raft.core.Role;
 import io.ashlar.raft.core.RoleChange;
 import io.ashlar.raft.core.SnapshotMark;
 import io.ashlar.raft.core.StoredState;
+import io.ashlar.raft.protocol.AppendRequest;
 import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.protocol.Member;
 import io.ashlar.raft.protocol.Membership;
@@ -93,6 +94,7 @@ final class RaftEngine implements Network.Inputs {
   private final LearnerMonitor learners;
   private final Description description;
   private final RoleReporter roles;
+  private final Replay replay;
   private final LeaderListeners listeners;
   private final Forwarding forwarding;
   private final Admission admission;
@@ -213,6 +215,7 @@ final class RaftEngine implements Network.Inputs {
     reconfiguration = new Reconfiguration(settings, core, network);
     description = new Description(name, core, network, bootstrap);
     roles = new RoleReporter(settings.label(), network::nameOf, leadership);
+    replay = new Replay(new CatchUpRounds(settings.ticker(), settings.electionTimeout()));
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(settings, core, network);
     admission =
@@ -452,6 +455,9 @@ final class RaftEngine implements Network.Inputs {
       }
       limits.reportHeapUsage(stopReason == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
       publishMembershipChanges();
+      if (core.role() == Role.LEADER) {
+        replay.onLeaderCommit(core.term(), core.commitIndex());
+      }
       roles.publish(core, network.id(), appliedIndex);
       network.flush();
       timer.wakeWithin(ticksUntilDue());
@@ -530,6 +536,7 @@ final class RaftEngine implements Network.Inputs {
     appliedIndex = last.index();
     backlog.remove(appliedIndex);
     admission.onApplied(appliedIndex);
+    replay.onApplied(last);
     if (stopReason == null) {
       core.onApplied(last.index());
       roles.onApplied(last, core.term());
@@ -563,6 +570,12 @@ final class RaftEngine implements Network.Inputs {
         snapshots.download(offer);
       } else {
         core.step(admitted);
+      }
+      // A bare heartbeat has a commit index of 0, which says nothing about the leader's.
+      if (message instanceof AppendRequest request
+          && request.term() == core.term()
+          && request.commitIndex() > 0) {
+        replay.onLeaderCommit(request.term(), request.commitIndex());
       }
     });
   }
@@ -716,6 +729,10 @@ final class RaftEngine implements Network.Inputs {
 
   RoleReporter roles() {
     return roles;
+  }
+
+  Replay replay() {
+    return replay;
   }
 
   Applier applier() {

@@ -7,7 +7,12 @@ import io.ashlar.raft.NodeStatus;
  * The state of an instance's Raft member and store, from which the liveness, health and readiness
  * probes are derived.
  */
-record Health(NodeStatus member, boolean hasMemberFailed, NodeState store, boolean isStoreReady) {
+record Health(
+    NodeStatus member,
+    boolean hasMemberFailed,
+    boolean isMemberReady,
+    NodeState store,
+    boolean isStoreReady) {
   /** Returns false if only a restart can help. A missing leader is not a reason to restart. */
   boolean isAlive() {
     return !hasMemberFailed && store != NodeState.FAILED;
@@ -23,6 +28,6 @@ record Health(NodeStatus member, boolean hasMemberFailed, NodeState store, boole
 
   /** Returns whether a rolling update may stop the next instance. */
   boolean isReady() {
-    return canServe() && member.isVoter() && isStoreReady;
+    return canServe() && isMemberReady && isStoreReady;
   }
 }

@@ -79,7 +79,8 @@ final class Membership implements AutoCloseable {
   }
 
   private Health health() {
-    return new Health(raft.status(), raft.failure().isPresent(), store.state(), store.isReady());
+    return new Health(
+        raft.status(), raft.failure().isPresent(), raft.isReady(), store.state(), store.isReady());
   }
 
   Operations.Status status(List<CircuitBreaker> breakers, int pullThreshold) {
@@ -88,7 +89,7 @@ final class Membership implements AutoCloseable {
     return new Operations.Status(
         member.leader().orElse(""),
         member.term(),
-        member.isVoter() && cluster.isHealthy(),
+        raft.isReady() && cluster.isHealthy(),
         store.state(),
         cluster.nodes().stream()
             .filter(node -> node.name().equals(store.name()))

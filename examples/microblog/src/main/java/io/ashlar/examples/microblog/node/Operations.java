@@ -13,7 +13,7 @@ public interface Operations {
    * The system as one instance sees it.
    *
    * @param leader of the Raft group; empty if the instance knows none
-   * @param isSettled whether it votes, and all nodes of the store serve their partitions
+   * @param isSettled whether its member is ready, and all nodes of the store serve their partitions
    * @param store the state of its node of the store
    * @param partitions the number of partitions of which it holds a replica
    * @param unreachable the members with which it has no connection
