@@ -1,6 +1,9 @@
 package io.ashlar.raft;
 
-/** Thrown when no leader served a call in time. The call had no effect and can be retried. */
+/**
+ * Thrown when no leader served a call in time, or when the group is too overloaded to do so. The
+ * call had no effect and can be retried. After an overload, back off first.
+ */
 public final class NoLeaderException extends RaftException {
   private static final long serialVersionUID = 1;
 

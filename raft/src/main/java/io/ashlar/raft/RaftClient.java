@@ -33,6 +33,10 @@ import java.util.function.Supplier;
  * a {@link CallRejectedException}. Commands, queries and results are limited to 8 MiB for a
  * member's own client, and to 1,000,000 bytes for a client outside the group.
  *
+ * <p>If the group is overloaded, so that queueing makes this client's commands take more than half
+ * of a command's timeout, that command fails early with a {@link NoLeaderException}, and has no
+ * effect. This keeps the backlog short enough for the other commands to succeed.
+ *
  * <p>Thread-safe. Futures complete on one of the client's threads, where dependent stages may
  * block. Blocking methods throw a {@link CallAbandonedException} if their thread is interrupted,
  * and an {@link IllegalStateException} if they are called on the state machine thread.

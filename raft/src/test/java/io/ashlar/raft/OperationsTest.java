@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,10 +83,25 @@ class OperationsTest {
   }
 
   private void awaitReady(String name) {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() ->
-            nodes.get(name).status().isVoter() && nodes.get(name).status().leader().isPresent());
+    await().atMost(Duration.ofMinutes(1)).until(nodes.get(name)::isReady);
+  }
+
+  /** Each caller sends its next command when it gets a result, so the session's window is full. */
+  @Test
+  void clientWithAFullWindowOfQuickCommandsFailsNone() {
+    startAll();
+    nodes.keySet().forEach(this::awaitReady);
+    try (RaftClient client = RaftClient.connect(Cluster.ofClient(members("a")))) {
+      KeyValueStore.Client store = new KeyValueStore.Client(client);
+      CompletableFuture<?>[] callers = new CompletableFuture<?>[1_024];
+      Arrays.fill(callers, CompletableFuture.completedFuture(null));
+
+      for (int round = 0; round < 20; round++) {
+        Arrays.setAll(callers, i -> callers[i].thenCompose(done -> store.putAsync("k" + i, VALUE)));
+      }
+
+      assertThat(CompletableFuture.allOf(callers)).succeedsWithin(Duration.ofMinutes(2));
+    }
   }
 
   @Test

@@ -179,20 +179,27 @@ public final class Caller {
 
   /**
    * Sends a command that renews or releases what an earlier one has acquired, such as a lease. A
-   * closing caller still accepts it, or the lease would remain until it expires.
+   * closing caller still accepts it, or the lease would remain until it expires. It never fails
+   * early in an overload, but it waits in the same queue as other commands.
    */
   public CompletableFuture<byte[]> maintain(byte[] command, long timeoutNanos) {
-    return submit(Request.Kind.SESSION, command, timeoutNanos).thenApply(Objects::requireNonNull);
+    ClientCall call = new ClientCall(Request.Kind.SESSION, command, timeoutNanos, settings.ticker);
+    call.isSheddable = false;
+    return submit(call).thenApply(Objects::requireNonNull);
   }
 
   private CompletableFuture<byte @Nullable []> submit(Request.Kind kind, byte[] bytes, long nanos) {
-    ClientCall call = new ClientCall(kind, bytes, nanos, settings.ticker);
+    return submit(new ClientCall(kind, bytes, nanos, settings.ticker));
+  }
+
+  private CompletableFuture<byte @Nullable []> submit(ClientCall call) {
     long size = call.size();
-    if (bytes.length < 1 || bytes.length > settings.maxBytes) {
+    int length = call.bytes.length;
+    if (length < 1 || length > settings.maxBytes) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "a request has " + bytes.length + " bytes, must be from 1 to " + settings.maxBytes));
-    } else if (nanos <= 0) {
+              "a request has " + length + " bytes, must be from 1 to " + settings.maxBytes));
+    } else if (call.timeoutNanos() <= 0) {
       return CompletableFuture.failedFuture(new DeadlineExceededException(settings.name));
     } else if (queuedBytes.addAndGet(size) > MAX_QUEUED_BYTES) {
       queuedBytes.addAndGet(-size);
@@ -206,7 +213,7 @@ public final class Caller {
         call.result.whenComplete((value, failure) -> {
           queuedBytes.addAndGet(-size);
           if (failure != null) {
-            route.failed(kind);
+            route.failed(call.kind);
           }
         });
     added.add(call);

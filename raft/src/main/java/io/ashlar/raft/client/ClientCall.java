@@ -23,6 +23,10 @@ final class ClientCall implements Timeouts.Call {
   final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
   private final long timeoutNanos;
   private final LongSupplier ticker;
+  private final long startNanos;
+
+  /** Whether the call may fail early in an overload. False for renewals and releases. */
+  boolean isSheddable = true;
 
   /** The command's sequence number in its session, or 0 before the first attempt. */
   long sequence;
@@ -50,6 +54,7 @@ final class ClientCall implements Timeouts.Call {
 
   ClientCall(Request.Kind kind, byte[] bytes, long timeoutNanos, LongSupplier ticker) {
     this.ticker = ticker;
+    this.startNanos = ticker.getAsLong();
     this.kind = kind;
     this.bytes = bytes;
     this.timeoutNanos = timeoutNanos;
@@ -57,6 +62,10 @@ final class ClientCall implements Timeouts.Call {
 
   long size() {
     return (long) bytes.length + OVERHEAD_BYTES;
+  }
+
+  long elapsedNanos() {
+    return ticker.getAsLong() - startNanos;
   }
 
   /** Returns the kind of the next attempt. */
@@ -142,6 +151,16 @@ final class ClientCall implements Timeouts.Call {
   void fail(String reason) {
     result.completeExceptionally(
         maybeExecuted() ? new UnknownOutcomeException(reason) : new NoLeaderException(reason));
+  }
+
+  /** Fails a command that has had no effect, because others have recently taken this long. */
+  void shed(long latencyNanos) {
+    fail(
+        "the group is overloaded: commands take "
+            + TimeUnit.NANOSECONDS.toMillis(latencyNanos)
+            + " ms, and this one has a timeout of "
+            + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+            + " ms; the request had no effect");
   }
 
   /** Fails the call because its client has ended. */

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * it. If the session has expired, the commands that certainly had no effect move to a new session,
  * and the other commands fail with an unknown outcome.
  *
+ * <p>While the {@link OverloadDetector} expects a command to time out, it fails instead of being
+ * sent, provided that it has certainly had no effect.
+ *
  * <p>Confined to the event loop.
  */
 final class Session {
@@ -52,6 +55,11 @@ final class Session {
 
   private boolean mustResend;
 
+  /** The number of attempts whose replies are outstanding, even if their callers have given up. */
+  private int attemptsInFlight;
+
+  private final OverloadDetector overload = new OverloadDetector();
+
   Session(Route route, long windowBytes, Runnable pause) {
     this.route = route;
     this.windowBytes = windowBytes;
@@ -59,6 +67,9 @@ final class Session {
   }
 
   void add(ClientCall call) {
+    if (attemptsInFlight == 0 && unsent.isEmpty() && !mustResend) {
+      overload.reset();
+    }
     unsent.add(call);
   }
 
@@ -78,16 +89,31 @@ final class Session {
       return;
     } else if (mustResend) {
       mustResend = false;
+      open.forEach(this::shedIfTooLate);
+      removeFinished();
       open.stream().filter(call -> !call.isConsumed).forEach(this::send);
     }
-    while (!unsent.isEmpty() && hasCapacity(unsent.element())) {
-      ClientCall call = unsent.remove();
+    for (ClientCall call = unsent.peek(); call != null; call = unsent.peek()) {
+      shedIfTooLate(call);
       if (!call.isDone()) {
+        if (!hasCapacity(call)) {
+          return;
+        }
         call.sequence = ++lastSequence;
         open.add(call);
         openBytes += call.size();
         send(call);
       }
+      unsent.remove();
+    }
+  }
+
+  private void shedIfTooLate(ClientCall call) {
+    if (overload.isTooSlowFor(call.timeoutNanos())
+        && call.isSheddable
+        && call.inDoubtAttempts == 0
+        && !call.isDone()) {
+      call.shed(overload.latestNanos());
     }
   }
 
@@ -127,10 +153,12 @@ final class Session {
         new SessionCommand(
             id, call.sequence, open.element().sequence, /* isVoid= */ false, call.bytes);
     call.inDoubtAttempts++;
+    attemptsInFlight++;
     route.send(
         Request.Kind.SESSION,
         (call.isDone() ? command.voided("its caller has given up") : command).encode(),
         reply -> {
+          attemptsInFlight--;
           if (sentInSession == id) {
             received(call, sentInRound, reply);
           }
@@ -138,6 +166,9 @@ final class Session {
   }
 
   private void received(ClientCall call, int sentInRound, Reply reply) {
+    if (!call.isConsumed && reply.status() == Reply.Status.OK) {
+      overload.onSuccess(call.elapsedNanos());
+    }
     if (call.isConsumed || call.tryFinish(reply)) {
       call.isConsumed = true;
     } else if (reply.status() == Reply.Status.EXPIRED) {
@@ -145,6 +176,9 @@ final class Session {
     } else if (sentInRound == resendRound) {
       resendRound++;
       mustResend = true;
+      if (reply.status() != Reply.Status.BUSY) {
+        overload.reset(); // The wait for another leader is not a sign of overload.
+      }
       pause.run();
     }
   }

@@ -3,6 +3,7 @@ package io.ashlar.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.SessionExpiredException;
 import io.ashlar.raft.UnknownOutcomeException;
 import io.ashlar.raft.wire.Reply;
@@ -21,6 +22,8 @@ class SessionTest implements Route {
 
   private final Deque<Sent> sent = new ArrayDeque<>();
   private final Session session = new Session(this, 1 << 20, () -> {});
+
+  private long now;
 
   @Override
   public boolean tryPrepare(Request.Kind kind) {
@@ -45,11 +48,25 @@ class SessionTest implements Route {
     return "";
   }
 
+  private ClientCall newCall() {
+    return new ClientCall(Request.Kind.SESSION, new byte[1], /* timeoutNanos= */ 100, () -> now);
+  }
+
+  private ClientCall submit(ClientCall call) {
+    session.add(call);
+    session.pump();
+    return call;
+  }
+
+  private void succeedAt(long... times) {
+    for (long time : times) {
+      now = time;
+      respond(Reply.Status.OK);
+    }
+  }
+
   private List<ClientCall> start(int count) {
-    List<ClientCall> calls =
-        Stream.generate(() -> new ClientCall(Request.Kind.SESSION, new byte[1], 1, () -> 0))
-            .limit(count)
-            .toList();
+    List<ClientCall> calls = Stream.generate(this::newCall).limit(count).toList();
     calls.forEach(session::add);
     session.pump();
     respond(Reply.Status.RETRY);
@@ -91,9 +108,64 @@ class SessionTest implements Route {
   }
 
   @Test
+  void overloadShedsNewCommandsButNoRenewal() {
+    start(3);
+    succeedAt(1, 60);
+    ClientCall renewal = newCall();
+    renewal.isSheddable = false;
+
+    ClientCall command = submit(newCall());
+    submit(renewal);
+
+    assertThatThrownBy(command.result::join)
+        .hasCauseInstanceOf(NoLeaderException.class)
+        .hasMessageContaining("had no effect");
+    assertThat(renewal.result).isNotDone();
+    assertThat(sent).extracting(next -> next.command.sequence()).containsExactly(3L, 4L);
+  }
+
+  @Test
+  void overloadShedsARejectedCommandButNoneInDoubt() {
+    List<ClientCall> calls = start(4);
+    succeedAt(1, 60);
+
+    respond(Reply.Status.BUSY, Reply.Status.UNKNOWN);
+
+    assertThatThrownBy(calls.get(2).result::join).hasCauseInstanceOf(NoLeaderException.class);
+    assertThat(calls.get(3).result).isNotDone();
+  }
+
+  @Test
+  void longRoundTripIsNoOverload() {
+    start(3);
+    succeedAt(70, 75);
+
+    assertThat(submit(newCall()).result).isNotDone();
+  }
+
+  @Test
+  void waitForAnotherLeaderIsNoOverload() {
+    start(3);
+    succeedAt(1);
+    respond(Reply.Status.UNKNOWN, Reply.Status.UNKNOWN);
+    succeedAt(70);
+
+    assertThat(submit(newCall()).result).isNotDone();
+  }
+
+  @Test
+  void burstBeyondTheWindowIsNotShedWithinHalfOfItsTimeout() {
+    List<ClientCall> calls = start(SessionCommand.WINDOW + 10);
+
+    succeedAt(0, 50);
+
+    assertThat(calls).noneMatch(call -> call.result.isCompletedExceptionally());
+  }
+
+  @Test
   void closedSessionTellsCallersWhetherTheyMayHaveHadAnEffect() {
     ClientCall doubtful = start(1).get(0);
-    ClientCall unsent = new ClientCall(Request.Kind.SESSION, new byte[1], 1, () -> 0);
+    ClientCall unsent = newCall();
     session.add(unsent);
 
     session.abort("closed");

@@ -64,24 +64,33 @@ final class Callers {
     ledger = group.ledger;
     random = simulation.random("callers");
     if (group.options.servesClients()) {
-      simulation.addNode(OUTSIDE, this::connect);
+      simulation.addNode(OUTSIDE, node -> outside = connect(node, OUTSIDE_TIMEOUT));
     }
     simulation
         .executor()
         .scheduleAtFixedRate(this::step, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void connect(SimulatedNode node) {
+  /** Starts a further outside client, which makes no calls by itself. */
+  Caller addOutside(Duration timeout) {
+    CompletableFuture<Caller> added = new CompletableFuture<>();
+    simulation.addNode(
+        OUTSIDE + simulation.nodes().size(), node -> added.complete(connect(node, timeout)));
+    group.await("the start of a client", 1, added::isDone);
+    return added.join();
+  }
+
+  private static Caller connect(SimulatedNode node, Duration timeout) {
     RaftClient client =
         RaftClient.builder(Cluster.ofClient(GeneratedGroup.ADDRESSES))
             .transport(SimulatedTransport.of(node))
             .ticker(node.clock().ticker())
             .executor(node.executor())
             .random(node.random())
-            .timeout(OUTSIDE_TIMEOUT)
+            .timeout(timeout)
             .build();
     int incarnation = node.incarnations();
-    outside = new Caller(client, node, () -> node.isUp() && node.incarnations() == incarnation);
+    return new Caller(client, node, () -> node.isUp() && node.incarnations() == incarnation);
   }
 
   /** Returns the clients of the running members, and last the outside client if there is one. */

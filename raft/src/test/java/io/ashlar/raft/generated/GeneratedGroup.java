@@ -1,5 +1,8 @@
 package io.ashlar.raft.generated;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.network.simulation.SimulatedTransport;
@@ -15,6 +18,7 @@ import io.ashlar.raft.engine.Tuning;
 import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.raft.wire.SessionCommand;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
@@ -33,16 +37,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Six simulated machines, some of which run the members of a group with a {@link Ledger}. */
@@ -66,6 +72,9 @@ final class GeneratedGroup {
 
   /** Whether leaders must stop admitting commands in time. A paused process cannot. */
   boolean checksWaitingTime;
+
+  /** How long a state machine takes for one command. */
+  long commandMillis;
 
   /** Tokens must exceed this one, which belongs to a group before a recovery. */
   long tokenFloor;
@@ -252,6 +261,9 @@ final class GeneratedGroup {
     /** The index and the time of each entry that waits at this leader. */
     private final Queue<long[]> waiting = new ArrayDeque<>();
 
+    /** The commands for which the state machine has taken its time. */
+    private final Set<String> chargedCommands = new HashSet<>();
+
     Process(Host host) {
       this.host = host;
       machine = ledger.machine(host.version, host.stored);
@@ -281,7 +293,7 @@ final class GeneratedGroup {
           throw e;
         }
         simulation.reached("a start failed on a full disk");
-        host.node().executor().schedule(this::start, 300, TimeUnit.MILLISECONDS);
+        host.node().executor().schedule(this::start, 300, MILLISECONDS);
         return;
       }
       ledger.require(
@@ -360,6 +372,10 @@ final class GeneratedGroup {
 
     @Override
     public void drained(RaftCore core, Output output) {
+      if (commandMillis > 0) {
+        thread("state").nextTaskMillis +=
+            commandMillis * output.committed().stream().filter(this::isNewCommand).count();
+      }
       if (core.role() != Role.LEADER || !output.roleChanges().isEmpty()) {
         waiting.clear();
       }
@@ -372,6 +388,18 @@ final class GeneratedGroup {
           waiting.add(new long[] {entry.index(), now()});
         }
       }
+    }
+
+    /** Returns false for a repetition, and for a command that a durable state machine has. */
+    private boolean isNewCommand(Entry entry) {
+      if (entry.index() <= machine.state.index()) {
+        return false;
+      } else if (entry.type() == Entry.Type.SESSION) {
+        SessionCommand command = SessionCommand.decode(entry.command());
+        return !command.isVoid()
+            && chargedCommands.add(command.session() + "/" + command.sequence());
+      }
+      return entry.hasCommand();
     }
 
     private void checkAdmission(long uncommitted) {
@@ -409,15 +437,23 @@ final class GeneratedGroup {
     }
   }
 
-  /** A thread whose tasks can be late, but keep their order. */
+  /** A thread whose tasks can be late or take time, but keep their order. */
   static final class SlowThread implements Executor {
     long delayMillis;
+
+    /** How long the next task occupies the thread. All its effects appear at the end. */
+    long nextTaskMillis;
+
+    private long busyUntilNanos;
+    private final LongSupplier ticker;
     private final ScheduledExecutorService thread;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean runsInCaller;
 
     SlowThread(SimulatedNode node, String purpose) {
       thread = node.executor(purpose);
+      ticker = node.clock().ticker();
+      busyUntilNanos = ticker.getAsLong();
     }
 
     @Override
@@ -426,7 +462,11 @@ final class GeneratedGroup {
       if (runsInCaller) {
         runInCaller();
       } else {
-        thread.schedule(this::runNext, delayMillis, TimeUnit.MILLISECONDS);
+        long now = ticker.getAsLong();
+        long busyNanos = Math.max(0, busyUntilNanos - now) + MILLISECONDS.toNanos(nextTaskMillis);
+        busyUntilNanos = now + busyNanos;
+        nextTaskMillis = 0;
+        thread.schedule(this::runNext, busyNanos + MILLISECONDS.toNanos(delayMillis), NANOSECONDS);
       }
     }
 

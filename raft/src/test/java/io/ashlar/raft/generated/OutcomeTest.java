@@ -12,6 +12,7 @@ import io.ashlar.testkit.simulation.SweepPlan;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,31 @@ class OutcomeTest {
     if (plan.seeds() >= Regions.Layout.values().length) {
       assertThat(reached.keySet()).containsAll(DistantOperations.situations());
     }
+  }
+
+  @Test
+  void rollingRestartThatWaitsForReadinessFailsNoCall() {
+    SweepPlan plan = Sweeps.seeds(Tier.select(2, 12, 500));
+
+    Map<String, Integer> reached = sweep(SlowCommands::restartInTurn, plan);
+
+    System.out.println(plan.seeds() + " rolling restarts: " + reached);
+    if (plan.seeds() >= 12) {
+      assertThat(reached.keySet()).containsAll(SlowCommands.restarts());
+    }
+  }
+
+  @Test
+  void overloadedGroupStillServesItsClients() {
+    SweepPlan plan = Sweeps.seeds(Tier.select(2, 12, 500));
+
+    Map<String, Integer> reached = sweep(SlowCommands::overload, plan);
+
+    System.out.println(plan.seeds() + " overloads: " + reached);
+  }
+
+  private static Map<String, Integer> sweep(Consumer<SlowCommands> script, SweepPlan plan) {
+    return sweep(SimulationCheck.of(simulation -> SlowCommands.run(simulation, script)), plan);
   }
 
   /** Returns how often each situation was reached. */

@@ -84,10 +84,7 @@ final class LockQueue {
   private final class Waiter {
     private final String thread = Thread.currentThread().getName();
     private final long begin = System.nanoTime();
-
-    /** How long the backend may take to respond after the wait is over. */
-    private final long graceNanos = scope.options().timeout().toNanos() / 10;
-
+    private final long graceNanos = scope.lockGraceNanos();
     private final long earlierProbe = lastSentProbe.get();
     private final @Nullable BackendUnavailableException earlierFailure = failures.latest;
     private final @Nullable BackendUnavailableException earlierOutage = failures.outage;

@@ -51,6 +51,11 @@ public final class Scope {
     return options;
   }
 
+  /** Returns how long the backend may take to respond after the wait for a lock is over. */
+  public long lockGraceNanos() {
+    return options.timeout().toNanos() / 10;
+  }
+
   /** Returns the monotonic time by which leases are measured. */
   public long nanoTime() {
     return options.ticker().getAsLong();

@@ -31,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,27 @@ class MapFailuresTest {
   void stop() {
     real.close();
     node.close();
+  }
+
+  /** The client sheds load by each request's timeout, so that must be the time of its caller. */
+  @Test
+  void lockRequestHasTheGracePeriodAsItsTimeout() {
+    CoordinationOptions options =
+        CoordinationOptions.ofDefaults().withTimeToLive(LONG).withTimeout(Duration.ofSeconds(9));
+    MapLocks locks = new MapLocks(new Scope(options, "test"), real);
+    real.lock("other", LONG).acquire().join(); // Obtains the lease that both locks share.
+    CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
+    node.readAsync(() -> isBlocked.complete(true) && resume.join());
+    isBlocked.join();
+
+    try {
+      assertThatThrownBy(() -> locks.acquire("report", 0))
+          .isInstanceOf(BackendUnavailableException.class)
+          .hasMessageFindingMatch("no result within \\d{1,3} ms");
+    } finally {
+      resume.complete(true);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ashlar.raft.map;
 
+import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.CallAbandonedException;
@@ -174,10 +175,11 @@ public final class FencedLock {
                   }
                 });
         // Withdraw the request if the attempt ends without a hold. The session orders commands, so
-        // the release cannot overtake the request.
+        // the release cannot overtake the request. A request that had no effect needs no release,
+        // which would add a command to an overloaded group for each one that was shed.
         Object unusedToo =
             result.whenComplete((hold, failure) -> {
-              if (failure != null || hold.isEmpty()) {
+              if (failure == null ? hold.isEmpty() : !(failure instanceof NoLeaderException)) {
                 release(lease, requestNumber);
               }
             });

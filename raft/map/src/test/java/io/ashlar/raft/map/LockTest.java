@@ -54,6 +54,25 @@ class LockTest {
         .noneMatch(task -> task instanceof Delayed timer && timer.getDelay(TimeUnit.MINUTES) > 10);
   }
 
+  /** Releases are never shed, so one for each shed request would keep a group overloaded. */
+  @Test
+  void requestThatHadNoEffectIsNotWithdrawn() {
+    FencedLock lock = group.map("alpha").lock("report", Duration.ofMinutes(1));
+    group.result(lock.acquire()).close();
+    group.run(100);
+    List.of("beta", "gamma").forEach(group::kill);
+    group.run(3_000);
+    long lastIndex = group.node("alpha").status().lastIndex();
+    List<CompletableFuture<FencedLock.Hold>> requests =
+        Stream.generate(lock::acquire).limit(500).toList();
+    group.await(() -> requests.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+
+    group.restart("beta");
+    group.result(lock.acquire());
+
+    assertThat(group.node("alpha").status().lastIndex()).isLessThan(lastIndex + 250);
+  }
+
   @Test
   void requestsKeepTheirOrderAcrossAnElection() {
     group.result(group.map("alpha").lock("report").acquire()).close();

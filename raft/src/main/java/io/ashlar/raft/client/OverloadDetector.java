@@ -1,0 +1,45 @@
+package io.ashlar.raft.client;
+
+/**
+ * Decides from the latency of a session's commands whether a further one would be too late.
+ *
+ * <p>A session sends its oldest command first. Under a lasting overload, that command is the one
+ * whose caller is about to give up, so the group would work at its full rate and nearly every call
+ * would time out (congestion collapse). The leader cannot prevent that, because it does not know
+ * the deadlines.
+ *
+ * <p>The lowest latency since the session became busy is the cost of the round trip and the disks,
+ * and what exceeds it is queueing delay. A command is shed if the queueing delay of the latest
+ * success takes more than half of the time that its timeout leaves for queueing. The other half is
+ * the margin for the commands that were sent since, which have a longer queue ahead of them. It
+ * follows that nothing is shed while calls succeed within half of their timeout, or while a long
+ * round trip alone makes them slow.
+ *
+ * <p>Only successes count as evidence, because a group that does not respond may be holding an
+ * election, and a command should wait for that. Confined to the event loop.
+ */
+final class OverloadDetector {
+  private long latestNanos;
+  private long minNanos = Long.MAX_VALUE;
+
+  /** Records the time from a call until its success, including its wait in the client. */
+  void onSuccess(long latencyNanos) {
+    latestNanos = latencyNanos;
+    minNanos = Math.min(minNanos, latencyNanos);
+  }
+
+  /** Forgets the latencies, because the backlog that caused them is gone. */
+  void reset() {
+    latestNanos = 0;
+    minNanos = Long.MAX_VALUE;
+  }
+
+  /** Returns whether a command with this timeout would probably time out. */
+  boolean isTooSlowFor(long timeoutNanos) {
+    return latestNanos > minNanos && latestNanos - minNanos > (timeoutNanos - minNanos) / 2;
+  }
+
+  long latestNanos() {
+    return latestNanos;
+  }
+}
