@@ -7,6 +7,7 @@
 module io.ashlar.raft.tool {
   requires info.picocli;
   requires io.ashlar.raft.map;
+  requires jdk.httpserver;
   requires static org.jspecify;
 
   exports io.ashlar.raft.tool;

@@ -2,6 +2,7 @@ package io.ashlar.raft.tool;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -52,7 +53,16 @@ final class ClusterOptions {
     return cluster
         .withName(name)
         .withTls(
-            Tls.ofIdentity(Path.of(files.get(0)), Path.of(files.get(1)))
-                .withTrust(Path.of(files.get(2))));
+            Tls.ofIdentity(existingFile(files.get(0)), existingFile(files.get(1)))
+                .withTrust(existingFile(files.get(2))));
+  }
+
+  /** Returns the path of an argument that names an input file. */
+  static Path existingFile(String name) {
+    Path file = Path.of(name);
+    if (!Files.exists(file)) {
+      throw new IllegalArgumentException("the file " + name + " does not exist");
+    }
+    return file;
   }
 }

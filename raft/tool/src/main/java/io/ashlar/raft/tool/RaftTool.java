@@ -2,8 +2,10 @@ package io.ashlar.raft.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.GroupMember;
+import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.RaftRecovery;
@@ -14,14 +16,19 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Watch;
 import io.ashlar.raft.map.WatchEvent;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -87,7 +94,7 @@ public final class RaftTool {
         .setExecutionStrategy(RaftTool::execute)
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           err.println(failure.getMessage());
-          return 1;
+          return failure instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : 1;
         })
         .execute(arguments);
   }
@@ -114,12 +121,15 @@ public final class RaftTool {
   }
 
   @Command(description = "Runs a member until it is stopped or fails.")
+  @SuppressWarnings("try") // The probes only have to be closed.
   int server(
       @Mixin ClusterOptions group,
       @Option(names = "--self", required = true, description = SELF_HELP) String self,
       @Option(names = "--directory", required = true, description = DIRECTORY_HELP) Path directory,
       @Option(names = "--listen", description = "The local host:port, if it differs.")
           Optional<String> listen,
+      @Option(names = "--http", description = "The local host:port of /ready and /health.")
+          Optional<String> http,
       @Option(
               names = "--administrators",
               defaultValue = "",
@@ -131,16 +141,18 @@ public final class RaftTool {
           boolean bootstraps) {
     Cluster member = group.ofMember(self, directory);
     Cluster cluster = bootstraps ? member.withBootstrap() : member;
+    Optional<InetSocketAddress> probeAddress = http.map(Addresses::parse);
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     try (RaftNode node =
-        RaftNode.builder(listen.map(cluster::withListenAddress).orElse(cluster))
-            .stateMachine(new MapStateMachine())
-            .serveClients()
-            .administrators(
-                Stream.of(administrators.split(",", -1))
-                    .filter(Predicate.not(String::isEmpty))
-                    .toArray(String[]::new))
-            .build()) {
+            RaftNode.builder(listen.map(cluster::withListenAddress).orElse(cluster))
+                .stateMachine(new MapStateMachine())
+                .serveClients()
+                .administrators(
+                    Stream.of(administrators.split(",", -1))
+                        .filter(Predicate.not(String::isEmpty))
+                        .toArray(String[]::new))
+                .build();
+        Probes unused = probeAddress.map(address -> new Probes(node, address)).orElse(null)) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       node.onFailure(failure::complete);
       out.println(self + " has failed: " + failure.get());
@@ -158,7 +170,7 @@ public final class RaftTool {
           out.println(
               textOf(bytes)
                   .orElseThrow(() ->
-                      new IllegalArgumentException(
+                      new IllegalStateException(
                           "the value of "
                               + key
                               + " is not UTF-8 text: read it with ReplicatedMap"))));
@@ -214,6 +226,9 @@ public final class RaftTool {
       @Parameters(paramLabel = "PREFIX") String prefix,
       @Option(names = "--changes", description = "Ends after this many changes.")
           Optional<Long> changes) {
+    if (changes.orElse(0L) < 0) {
+      throw new IllegalArgumentException("--changes=" + changes.get() + ", must be >= 0");
+    }
     try (ReplicatedMap map = ReplicatedMap.connect(group.ofClient())) {
       Listing listing = map.list(prefix);
       listing.entries().forEach(entry -> print(new WatchEvent(entry, false)));
@@ -245,15 +260,33 @@ public final class RaftTool {
           Optional<String> remove,
       @Option(names = "--leader", description = "The member that is to lead.")
           Optional<String> leader) {
-    try (RaftClient client = RaftClient.connect(group.ofClient())) {
-      if (add.isPresent() && remove.isPresent()) {
-        client.replace(remove.get(), add.get());
-      } else {
-        add.ifPresent(client::add);
-        remove.ifPresent(client::remove);
-      }
-      leader.ifPresent(client::transferLeadership);
-      client.members().forEach(member -> out.println(lineOf(member)));
+    // Creating the changes validates all arguments, before the first change is made.
+    List<MembershipChange> changes = new ArrayList<>();
+    if (add.isPresent() && remove.isPresent()) {
+      changes.add(MembershipChange.replace(remove.get(), add.get()));
+    } else {
+      add.map(MembershipChange::add).ifPresent(changes::add);
+      remove.map(MembershipChange::remove).ifPresent(changes::add);
+    }
+    leader.map(MembershipChange::transferLeadership).ifPresent(changes::add);
+    administer(
+        group,
+        client -> {
+          changes.forEach(change -> client.changeAsync(change).join());
+          client.members().forEach(member -> out.println(lineOf(member)));
+        });
+  }
+
+  /**
+   * Makes requests whose arguments are valid. If the group rejects one, for example for lack of a
+   * permission or a majority, that is a failure rather than wrong usage.
+   */
+  private static void administer(ClusterOptions group, Consumer<RaftClient> requests) {
+    RaftClient client = RaftClient.connect(group.ofClient());
+    try (client) {
+      requests.accept(client);
+    } catch (IllegalArgumentException | CompletionException e) {
+      throw new IllegalStateException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
     }
   }
 
@@ -288,9 +321,7 @@ public final class RaftTool {
 
   @Command(description = "Writes a backup while the group runs.")
   void backup(@Mixin ClusterOptions group, @Parameters(paramLabel = "FILE") Path file) {
-    try (RaftClient client = RaftClient.connect(group.ofClient())) {
-      out.println(file + " covers revision " + client.backup(file));
-    }
+    administer(group, client -> out.println(file + " covers revision " + client.backup(file)));
   }
 
   @Command(description = "Creates the directory of one member of a new group from a backup.")
@@ -298,8 +329,8 @@ public final class RaftTool {
       @Mixin ClusterOptions group,
       @Option(names = "--self", required = true, description = SELF_HELP) String self,
       @Option(names = "--directory", required = true, description = DIRECTORY_HELP) Path directory,
-      @Parameters(paramLabel = "FILE") Path file) {
-    RaftRecovery.restore(file, group.ofMember(self, directory));
+      @Parameters(paramLabel = "FILE") String file) {
+    RaftRecovery.restore(ClusterOptions.existingFile(file), group.ofMember(self, directory));
     printNextStep();
   }
 

@@ -10,16 +10,21 @@ import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.testkit.process.FreePorts;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.net.HttpURLConnection;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +40,7 @@ class RaftToolTest {
   private final String a = "a=localhost:" + FreePorts.next();
   private final String b = "b=localhost:" + FreePorts.next();
   private final List<Thread> servers = new ArrayList<>();
+  private final Map<String, Integer> probePorts = new HashMap<>();
   private final StringWriter out = new StringWriter();
 
   @BeforeEach
@@ -70,7 +76,14 @@ class RaftToolTest {
   private int runAs(String name, String... words) {
     String tls =
         "--tls=%1$s.crt,%1$s.key,%2$s".formatted(directory.resolve(name), directory.resolve("ca"));
-    return execute(Stream.concat(Stream.of(words), Stream.of(tls)).toArray(String[]::new));
+    return execute(withOption(tls, words));
+  }
+
+  /** Inserts an option after the name of the command. */
+  private static String[] withOption(String option, String... words) {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.add(1, option);
+    return all.toArray(String[]::new);
   }
 
   private int execute(String... words) {
@@ -79,12 +92,22 @@ class RaftToolTest {
   }
 
   private int run(String... words) {
-    return runAs(
-        "client",
-        Stream.concat(Stream.of(words), Stream.of("--members=" + a)).toArray(String[]::new));
+    return runAs("client", withOption("--members=" + a, words));
+  }
+
+  private int probe(String name, String path) throws IOException {
+    URI address = URI.create("http://localhost:" + probePorts.get(name) + path);
+    HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
+    try {
+      return connection.getResponseCode();
+    } finally {
+      connection.disconnect();
+    }
   }
 
   private void serve(String name, String members) {
+    probePorts.put(name, FreePorts.next());
+    String http = "--http=localhost:" + probePorts.get(name);
     Thread server =
         new Thread(() ->
             runAs(
@@ -93,6 +116,7 @@ class RaftToolTest {
                 "--self",
                 name,
                 "--bootstrap",
+                http,
                 "--members",
                 members,
                 "--directory",
@@ -137,6 +161,51 @@ class RaftToolTest {
   }
 
   @Test
+  void memberIsHealthyAtOnceAndReadyWhenItHasJoined() throws IOException {
+    serve("b", a + "," + b);
+    await().ignoreExceptions().until(() -> probe("b", "/health") == 200);
+    assertThat(probe("b", "/ready")).isEqualTo(503);
+    assertThat(probe("b", "/metrics")).isEqualTo(404);
+
+    serve("a", a);
+    assertThat(run("members", "--add", b)).as("%s", out).isZero();
+
+    try (Socket stalled = new Socket("localhost", probePorts.get("b"))) {
+      stalled.getOutputStream().write('G');
+      await().until(() -> probe("b", "/ready") == 200);
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void everyInvalidArgumentIsAUsageError() {
+    serve("a", a);
+    String own = "--directory=" + directory.resolve("other");
+    List<List<String>> commands =
+        List.of(
+            List.of("get", "key", "--cluster-id=xyz"),
+            List.of("get", "key", "--cluster="),
+            List.of("put", "key", "x".repeat(2_000_000)),
+            List.of("quota", "--", "-1"),
+            List.of("watch", "key", "--changes=-1"),
+            List.of("members", "--add=nonsense"),
+            List.of("members", "--remove=a", "--leader="),
+            List.of("server", "--self=unlisted", own),
+            List.of("server", "--self=a", own, "--listen=nonsense"),
+            List.of("server", "--self=a", own, "--http=nonsense"),
+            List.of("restore", "--self=a", own, "no-such-file"),
+            List.of("recover", "--self=unlisted", own));
+
+    for (List<String> command : commands) {
+      assertThat(run(command.toArray(String[]::new)))
+          .as("%s: %s", command.get(0), out)
+          .isEqualTo(2);
+    }
+    assertThat(execute("get", "key", "--members=nonsense")).isEqualTo(2);
+    assertThat(execute("get", "key", "--members", a, "--tls=no,such,files")).isEqualTo(2);
+  }
+
+  @Test
   void backsUpRestoresAndRecovers() throws InterruptedException {
     String backup = directory.resolve("backup").toString();
     String own = "--directory=" + directory.resolve("a");
@@ -157,7 +226,7 @@ class RaftToolTest {
   @Test
   void wrongUsageIsExplained() {
     assertThat(execute("get")).isEqualTo(2);
-    assertThat(execute("get", "key", "--members", a, "--tls=one")).isOne();
+    assertThat(execute("get", "key", "--members", a, "--tls=one")).isEqualTo(2);
     assertThat(execute("server", "--help")).isZero();
     assertThat(out.toString()).contains("must be CERTIFICATE,KEY,AUTHORITY", "--directory");
   }
@@ -230,7 +299,8 @@ class RaftToolTest {
     String own = "--directory=" + directory.resolve("a");
 
     for (String tls : List.of("--tls=,,", "--tls=", "--tls=a.crt,a.key,")) {
-      assertThat(execute("server", "--self=a", "--bootstrap", "--members", a, own, tls)).isOne();
+      assertThat(execute("server", "--self=a", "--bootstrap", "--members", a, own, tls))
+          .isEqualTo(2);
       assertThat(out.toString()).contains(tls + ", must be CERTIFICATE,KEY,AUTHORITY");
     }
   }
