@@ -149,8 +149,13 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    *
    * <p>The function runs in this process, and again whenever another write came first, so it should
    * have no side effects. At most one of its results is written. If it throws, the call has no
-   * effect. Each attempt has its own timeout. A call that still loses to other writes after one
+   * effect. Each attempt has its own timeout. A call that keeps losing to other writes for a whole
    * timeout fails with an {@link OverloadedException}, and had no effect.
+   *
+   * <p>An update that has lost twice gets its turn: other writes of the key wait for its next
+   * attempt, for at most two fifths of the timeout. A function that takes more than a tenth of the
+   * {@linkplain KvStoreBuilder#timeout timeout} may still keep losing, and so may the updates that
+   * share its write.
    *
    * <p><b>Concurrent updates of a key through this object share writes</b>, whether they block or
    * not, so share the object among your threads. Updates through other objects compete with them.
@@ -162,8 +167,9 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    *
    * <p>A waiting update counts toward {@link KvStoreBuilder#maxCalls} and the memory budget. It has
    * no effect if its deadline passes before its write is sent, or if its thread is interrupted
-   * while it waits for its turn. After waiting for a whole timeout, it fails with an {@link
-   * OverloadedException}.
+   * while it waits for its turn. It fails with an {@link OverloadedException}, also without effect,
+   * after waiting for a whole timeout, or if its deadline leaves too little time for a write that
+   * it would share with more patient updates.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

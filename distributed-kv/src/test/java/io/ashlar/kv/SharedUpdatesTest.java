@@ -403,6 +403,27 @@ class SharedUpdatesTest {
     }
 
     @Test
+    void hurriedUpdateFailsEarlyInsteadOfSpoilingTheWrite() {
+      Scripts.run(
+          BucketStorage.MEMORY,
+          script -> {
+            List<String> replicas = replicasOfTheKey(script);
+            String caller = replicas.get(2);
+            script.call(caller, at -> at.conditional().putAsync("key", ""));
+            script.simulation.network().conditions(caller, replicas.get(0), Scripts.delay(200));
+            append(script, caller, "first ");
+            script.runFor(100);
+
+            CompletableFuture<String> hurried = appendWithin(script, caller, "hurried ", 200);
+            CompletableFuture<String> patient = append(script, caller, "patient");
+            script.runFor(400);
+
+            assertFails(hurried, OverloadedException.class);
+            assertThat(patient).isCompletedWithValue("first patient");
+          });
+    }
+
+    @Test
     void updatesDoNotWaitBehindAWriteWhoseProposerWasKilled() {
       Scripts.run(
           BucketStorage.MEMORY,

@@ -146,8 +146,9 @@ public final class Coordinator {
     return settings.ticker().getAsLong();
   }
 
+  /** Returns whether {@link #tick} has anything to do. */
   public boolean isBusy() {
-    return freeSlotCount < slots.size();
+    return freeSlotCount < slots.size() || proposer.needsTicks();
   }
 
   /** Returns whether no quorum has formed yet, and calls still wait for one. For any thread. */
@@ -381,6 +382,7 @@ public final class Coordinator {
         bind(operation);
       }
     });
+    proposer.tick();
   }
 
   /** Fails a call whose deadline has passed, and returns true if it did so. */

@@ -51,10 +51,18 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
    * @param topologyVersion the version of the topology by which the sender chose this node as the
    *     proposer
    * @param bytes the memory that is reserved for the call
+   * @param turnaroundNanos how long after its last loss the call has arrived; see {@link
+   *     Reservations}
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Call(
-      Neighbor sender, long number, long topologyVersion, byte[] key, Swap swap, int bytes) {}
+      Neighbor sender,
+      long number,
+      long topologyVersion,
+      byte[] key,
+      Swap swap,
+      int bytes,
+      long turnaroundNanos) {}
 
   /** The effect of a call on its key. */
   enum Outcome {

@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
  * outcome. All callers therefore choose the key's first live replica, so that proposals compete
  * only while processes disagree about which replica that is. Safety rests on the ballots alone.
  * Planned changes of the proposer cause no competition: see {@link Handover} and {@link #stop}.
+ *
+ * <p>A write that keeps losing to other writes gets its turn through {@link Reservations}.
  */
 final class Proposer {
   private final Coordinator coordinator;
   private final Map<ByteBuffer, Proposal> proposals = new HashMap<>();
   private final Map<Integer, Binding> bindings = new HashMap<>();
   private final Handover handover;
+  private final Reservations reservations;
 
   /**
    * The running proposals for keys that now have another proposer. The new proposer waits until
@@ -58,6 +61,7 @@ final class Proposer {
   Proposer(Coordinator coordinator, Links links) {
     this.coordinator = coordinator;
     this.handover = new Handover(links);
+    this.reservations = new Reservations(coordinator.timeoutNanos());
   }
 
   void adopt(Topology next) {
@@ -73,6 +77,7 @@ final class Proposer {
           dispatchAgain(proposal.waiting);
         }
       }
+      reservations.releaseAll().forEach(this::dispatch);
     }
     reviewHandover();
   }
@@ -114,6 +119,16 @@ final class Proposer {
   void stop() {
     isStopping = true;
     dispatchAgain(deferred);
+    reservations.releaseAll().forEach(this::dispatch);
+  }
+
+  /** Proposes the writes that have waited in vain for the retry of a loser. */
+  void tick() {
+    reservations.releaseExpired(coordinator.now).forEach(this::dispatch);
+  }
+
+  boolean needsTicks() {
+    return !reservations.isEmpty();
   }
 
   boolean isProposing() {
@@ -138,8 +153,13 @@ final class Proposer {
     } else if (coordinator.admission.tryGrow(/* held= */ 0, bytes) != null) {
       reject(sender, request.call, Rejection.BUSY, Message.NO_CULPRIT);
     } else {
-      dispatch(
-          new Proposal.Call(sender, request.call, request.topologyVersion(), key, swap, bytes));
+      long turnaroundNanos = reservations.turnaroundOf(key, sender, swap, coordinator.now);
+      Proposal.Call call =
+          new Proposal.Call(
+              sender, request.call, request.topologyVersion(), key, swap, bytes, turnaroundNanos);
+      List<Proposal.Call> released = reservations.releaseFor(call, coordinator.now);
+      dispatch(call);
+      released.forEach(this::dispatch);
     }
   }
 
@@ -152,6 +172,8 @@ final class Proposer {
     } else if (call.swap().isOverdue(coordinator.now)) {
       // Its prepare round would only disturb the proposer to which the caller has turned.
       reject(call, Rejection.OVERDUE, Message.NO_CULPRIT);
+    } else if (call.swap().isWrite() && reservations.isReserved(call.key())) {
+      reservations.addWaiting(call);
     } else if (running != null) {
       running.waiting.add(call);
     } else if (isStopping) {
@@ -214,7 +236,7 @@ final class Proposer {
     if (failure instanceof NotEnoughReplicasException) {
       // The next proposal would fail too, and its callers still have time for another proposer.
       proposal.waiting.forEach(call -> reject(call, proposal, failure));
-    } else if (isStopping) {
+    } else if (isStopping || reservations.isReserved(proposal.key)) {
       dispatchAgain(toRetry);
       dispatchAgain(proposal.waiting);
     } else if (!toRetry.isEmpty()) {
@@ -231,6 +253,9 @@ final class Proposer {
         && coordinator.links.isCongested(call.sender().name)) {
       reject(call, Rejection.BUSY, Message.NO_CULPRIT);
       return;
+    }
+    if (call.swap().isWrite() && !verdict.isApplied() && !isStopping) {
+      reservations.onLost(call, coordinator.now);
     }
     coordinator.admission.shrink(call.bytes());
     ByteOutput batch = coordinator.links.to(call.sender(), Lane.COORDINATOR, found.length);

@@ -54,6 +54,9 @@ public final class Update extends Operation<@Nullable Throwable> {
   /** How many of its writes have lost to other writes. */
   int conflicts;
 
+  /** When the first of those writes lost. */
+  long firstConflictNanos;
+
   boolean hasJoinedABatch;
   private boolean hasBegun;
 

@@ -41,8 +41,15 @@ import org.jspecify.annotations.Nullable;
  *       overwrite a write that began after one of them had failed. The others still wait for the
  *       response.
  * </ul>
+ *
+ * <p>Two rules let a steady stream of updates make progress. An update with too little time left
+ * fails before its function runs ({@link #dropHurried}). A write that keeps losing gets its turn
+ * from the proposer ({@link Reservations}).
  */
 final class UpdateQueue implements Operation.Sharers {
+  /** One quick attempt says little about the next, which may have to wait for a rival's turn. */
+  private static final double REQUIRED_TIME_DECAY = 0.9;
+
   private final Updater updater;
   private final Coordinator coordinator;
   private final Binding binding;
@@ -69,6 +76,18 @@ final class UpdateQueue implements Operation.Sharers {
 
   /** The memory of the last step, whose values are still in use. */
   private long heldBytes;
+
+  /**
+   * How many writes in a row have lost, which gives the next one precedence. The queue keeps that
+   * precedence even if the updates that have earned it expire.
+   */
+  private int losses;
+
+  /** When the last <i>attempt</i> began, which is an evaluation and the write of its result. */
+  private long attemptStartNanos;
+
+  /** The time that an update must have left to join an attempt: the longest recent attempt. */
+  private long requiredNanos;
 
   UpdateQueue(Updater updater, byte[] key) {
     this.updater = updater;
@@ -127,6 +146,10 @@ final class UpdateQueue implements Operation.Sharers {
     coordinator.beginShared(next);
   }
 
+  private Stream<Update> updates() {
+    return Stream.concat(batch.stream(), waiting.stream());
+  }
+
   private Stream<Long> timesLeft() {
     return batch.stream().map(update -> update.deadlineNanos - coordinator.now);
   }
@@ -154,10 +177,12 @@ final class UpdateQueue implements Operation.Sharers {
   private void evaluate(Cell found, int typeVersion) {
     latecomers = admitWaiting();
     dropAbandoned();
+    dropHurried();
     if (batch.isEmpty()) {
       read();
       return;
     }
+    attemptStartNanos = coordinator.now;
     evaluation = new Evaluation(coordinator, this, List.copyOf(batch), found, typeVersion);
     Update first = batch.iterator().next();
     if (batch.size() > 1) {
@@ -169,6 +194,15 @@ final class UpdateQueue implements Operation.Sharers {
       coordinator.runFunctions(evaluation);
     } else {
       first.callerTask().complete(evaluation);
+    }
+  }
+
+  /** Learns from the duration of the current attempt, if there is one, whatever its outcome. */
+  private void endAttempt() {
+    if (evaluation != null) {
+      evaluation = null;
+      long attemptNanos = coordinator.now - attemptStartNanos;
+      requiredNanos = Math.max(attemptNanos, (long) (requiredNanos * REQUIRED_TIME_DECAY));
     }
   }
 
@@ -214,11 +248,10 @@ final class UpdateQueue implements Operation.Sharers {
   private void write(Evaluation done, Cell result) {
     releaseMemory(); // The write reserves it again.
     long timeToLiveMillis = result.isTombstone() ? 0 : updater.timeToLiveMillis;
-    int conflicts = batch.stream().mapToInt(update -> update.conflicts).max().orElseThrow();
     long earliestDeadline = coordinator.now + timesLeft().min(Long::compare).orElseThrow();
     begin(
         new ConditionalWrite(coordinator, binding, key, result, timeToLiveMillis)
-            .expecting(done.found, conflicts, done.keepsExpiry)
+            .expecting(done.found, losses, done.keepsExpiry)
             .shared(earliestDeadline, done.earlierResultBytes));
   }
 
@@ -243,6 +276,7 @@ final class UpdateQueue implements Operation.Sharers {
   }
 
   private void onWritten(Evaluation done) {
+    losses = 0;
     List<Outcome> outcomes = outcomesOfBatch(done);
     // The results occupy memory until the last caller has received its own.
     outcomes.get(outcomes.size() - 1).update().reservedBytes += heldBytes;
@@ -252,10 +286,12 @@ final class UpdateQueue implements Operation.Sharers {
   }
 
   private void onConflict(Cell found, int typeVersion) {
+    losses++;
     for (Update update : List.copyOf(batch)) {
-      update.conflicts++;
-      if (update.conflicts > 1
-          && coordinator.now - update.startNanos > coordinator.timeoutNanos()) {
+      if (++update.conflicts == 1) {
+        update.firstConflictNanos = coordinator.now;
+      }
+      if (coordinator.now - update.firstConflictNanos > coordinator.timeoutNanos()) {
         String reason = "other writes of its key came first " + update.conflicts + " times";
         takeOut(update).fail(update.overloaded(reason));
       } else {
@@ -263,6 +299,7 @@ final class UpdateQueue implements Operation.Sharers {
       }
     }
     isRepeating = false;
+    endAttempt();
     evaluate(found, typeVersion);
   }
 
@@ -332,6 +369,22 @@ final class UpdateQueue implements Operation.Sharers {
     }
   }
 
+  /**
+   * Fails the updates that would probably expire during the attempt, and so make its write overdue
+   * for all. Repeating that write does not help in a backlog, where the next update is then about
+   * to expire. The most patient updates always stay, so that their attempt corrects the estimate.
+   */
+  private void dropHurried() {
+    long maxLeftNanos =
+        updates().mapToLong(update -> update.deadlineNanos - coordinator.now).max().orElse(0);
+    requiredNanos = Math.min(requiredNanos, maxLeftNanos / 2);
+    for (Update update : List.copyOf(batch)) {
+      if (update.callerDeadlineNanos - coordinator.now < requiredNanos) {
+        takeOut(update).fail(update.overloaded("its deadline left too little time for the write"));
+      }
+    }
+  }
+
   private void failBatch(Throwable failure) {
     List.copyOf(batch).forEach(update -> takeOut(update).fail(failure));
     read();
@@ -347,7 +400,7 @@ final class UpdateQueue implements Operation.Sharers {
   private void abandonStep() {
     QuorumOperation<?> abandoned = step;
     step = null;
-    evaluation = null;
+    endAttempt();
     latecomers = Set.of();
     releaseMemory();
     if (abandoned != null) {
@@ -364,8 +417,6 @@ final class UpdateQueue implements Operation.Sharers {
 
   @Override
   public long reservedBytes() {
-    return Stream.concat(batch.stream(), waiting.stream())
-        .mapToLong(update -> update.reservedBytes)
-        .sum();
+    return updates().mapToLong(update -> update.reservedBytes).sum();
   }
 }

@@ -44,6 +44,10 @@ public record Swap(
     }
   }
 
+  public boolean isWrite() {
+    return next != null;
+  }
+
   /**
    * Returns whether this is a write whose condition holds for the value with the given fingerprint.
    */

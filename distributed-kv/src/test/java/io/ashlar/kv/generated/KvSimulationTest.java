@@ -164,6 +164,17 @@ class KvSimulationTest {
   }
 
   @Test
+  void busyKeyMakesProgress() {
+    SweepPlan plan = SweepPlan.ofProperties(0, Tier.select(2, UpdateStreams.CI_SEEDS, 2_000));
+
+    Map<String, Integer> reached = sweep(UpdateStreams.check(), plan);
+
+    if (isExhaustive(plan, UpdateStreams.CI_SEEDS)) {
+      assertThat(reached.keySet()).containsAll(UpdateStreams.situations());
+    }
+  }
+
+  @Test
   void sameSeedGivesTheSameTrace() {
     System.out.println(SimulatedCluster.check().checkReproducible(FIRST));
   }

@@ -2,6 +2,7 @@ package io.ashlar.kv.generated;
 
 import io.ashlar.conventions.SourcePatch;
 import io.ashlar.kv.BucketStorage;
+import io.ashlar.testkit.simulation.SimulationCheck;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -42,7 +43,7 @@ enum Mutant {
       "replica/ShardPull",
       "return floor > shard.purged() ? floor : NO_FLOOR;",
       "return 0;"),
-  ACCEPTS_A_WRITE_BELOW_THE_FLOOR(
+  ACCEPTS_A_WRITE_BELOW_THE_SEAL(
       episodic(Episode.DELAYED_WRITE, "lacks"),
       "replica/CallServer",
       "if (isDelayed(shard, stored, cell)) {",
@@ -167,6 +168,13 @@ enum Mutant {
       "coordinator/QuorumOperation",
       "!isForwarding()",
       "true"),
+  LETS_HURRIED_UPDATES_SPOIL_A_WRITE(
+      streaming("the successes of"), "coordinator/UpdateQueue", "    dropHurried();", ""),
+  LETS_A_SLOW_WRITE_STARVE(
+      streaming("with enough time"),
+      "coordinator/Proposer",
+      "reservations.onLost(call, coordinator.now);",
+      ""),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",
@@ -200,13 +208,19 @@ enum Mutant {
 
   /** Returns the very seeds of an episode that {@link KvSimulationTest} runs in the long tier. */
   private static Check episodic(Episode episode, String symptom) {
-    IntConsumer attempt =
-        round -> {
-          Throwable failure = Episode.check().run(episode.seedIn(round)).failure();
-          if (failure != null) {
-            throw new AssertionError("round " + round + ": " + failure, failure);
-          }
-        };
+    IntConsumer attempt = round -> run(Episode.check(), episode.seedIn(round));
     return new Check(attempt, KvSimulationTest.CI_ROUNDS, symptom);
+  }
+
+  /** Returns the seeds of {@link UpdateStreams} that run in the long tier. */
+  private static Check streaming(String symptom) {
+    return new Check(seed -> run(UpdateStreams.check(), seed), UpdateStreams.CI_SEEDS, symptom);
+  }
+
+  private static void run(SimulationCheck check, long seed) {
+    Throwable failure = check.run(seed).failure();
+    if (failure != null) {
+      throw new AssertionError("seed " + seed + ": " + failure, failure);
+    }
   }
 }

@@ -130,7 +130,7 @@ public final class SimulatedNodes implements NodeProgram {
     @Override
     public ScheduledExecutorService executor() {
       ScheduledExecutorService loop = transport.executor();
-      return isClosable ? inlineWhileClosing(loop) : loop;
+      return isClosable || hasSlowFunctions ? intercepted(loop) : loop;
     }
 
     @Override
@@ -170,6 +170,9 @@ public final class SimulatedNodes implements NodeProgram {
   /** Whether the code of a blocking call is running, outside all event loops. */
   private boolean isInCaller;
 
+  /** How far the thread that is running the functions of updates is ahead of the simulation. */
+  private long spentNanos;
+
   /** The free space that some disks report. The others are unlimited. */
   public final Map<String, ToLongFunction<Path>> freeSpace = new HashMap<>();
 
@@ -189,6 +192,9 @@ public final class SimulatedNodes implements NodeProgram {
 
   /** Whether processes that start from now on support {@link #close}, which slows them down. */
   public boolean isClosable;
+
+  /** Whether processes that start from now on support {@link #spend}, which slows them down. */
+  public boolean hasSlowFunctions;
 
   /** Changes the options of the processes that start from now on. */
   public Consumer<KvStoreBuilder<?>> options = builder -> {};
@@ -335,15 +341,29 @@ public final class SimulatedNodes implements NodeProgram {
                 : method.invoke(connection, arguments));
   }
 
-  private ScheduledExecutorService inlineWhileClosing(ScheduledExecutorService loop) {
+  /**
+   * Lets the function of an update take virtual time. Its thread sees the ticker advance, and the
+   * task with which that thread returns its results to the event loop arrives that much later.
+   */
+  public void spend(Duration time) {
+    spentNanos += time.toNanos();
+  }
+
+  private ScheduledExecutorService intercepted(ScheduledExecutorService loop) {
     return proxyOf(
         ScheduledExecutorService.class,
         (proxy, method, arguments) -> {
-          if (isClosing && method.getName().equals("execute")) {
-            ((Runnable) arguments[0]).run();
-            return null;
+          if (!method.getName().equals("execute") || (!isClosing && spentNanos == 0)) {
+            return method.invoke(loop, arguments);
           }
-          return method.invoke(loop, arguments);
+          Runnable task = (Runnable) arguments[0];
+          if (isClosing) {
+            task.run();
+          } else {
+            loop.schedule(task, spentNanos, TimeUnit.NANOSECONDS);
+            spentNanos = 0;
+          }
+          return null;
         });
   }
 
@@ -390,7 +410,7 @@ public final class SimulatedNodes implements NodeProgram {
         .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0))
         .transport(new CallerAwareTransport(SimulatedTransport.of(node)))
         .clock(node.clock())
-        .ticker(node.clock().ticker())
+        .ticker(() -> node.clock().nanoTime() + spentNanos)
         .random(node.random());
     Internals.setMachine(
         builder,

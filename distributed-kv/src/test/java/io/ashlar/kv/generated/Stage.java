@@ -74,6 +74,7 @@ final class Stage {
   int partitions;
   boolean hasDirectories;
   boolean isClosable;
+  boolean hasSlowFunctions;
 
   /** The zone of each node, as one letter for each; empty if there are no zones. */
   String zones;
@@ -137,6 +138,7 @@ final class Stage {
     nodes.bucketOptions = BucketOptions.ofDefaults().withReplicas(replicas);
     nodes.hasDirectories = hasDirectories;
     nodes.isClosable = isClosable;
+    nodes.hasSlowFunctions = hasSlowFunctions;
     nodes.isClientLocal = true;
     nodes.options = this::configure;
     started.addAll(nodes.form().founders);

@@ -1,0 +1,137 @@
+package io.ashlar.kv.coordinator;
+
+import io.ashlar.kv.coordinator.Proposal.Call;
+import io.ashlar.kv.link.Neighbor;
+import io.ashlar.kv.protocol.Swap;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/**
+ * Keeps a slow conditional write from starving. A write that has lost returns only after its caller
+ * has computed a new value, and a faster rival would have changed the key again by then. Confined
+ * to the event loop.
+ *
+ * <ol>
+ *   <li>When a write loses, the {@link Proposer} notes the time. When its retry arrives, the
+ *       proposer knows the caller's <i>turnaround</i>: a round trip, plus the time of its
+ *       functions.
+ *   <li>If the retry loses too, the key is reserved for the next one, and other writes wait. Of
+ *       several losers in one batch, the one with the most retries gets the reservation.
+ *   <li>When that retry arrives, it is proposed in one batch with the writes that have waited.
+ * </ol>
+ *
+ * <p>A caller may never return, because it has died or given up, so a reservation expires after
+ * twice the turnaround. Nothing is remembered for longer than {@link #MAX_WAIT_FRACTION} of the
+ * timeout. Reads never wait, and safety does not depend on any of this.
+ */
+final class Reservations {
+  /**
+   * Leaves time for the longest {@link Evaluation} whose functions each take at most a tenth of the
+   * timeout. A write that has waited this long still has most of its own timeout left.
+   */
+  private static final double MAX_WAIT_FRACTION = 0.4;
+
+  /** The next retry may be slower than the last, because further updates have joined it. */
+  private static final int TURNAROUNDS_PER_RESERVATION = 2;
+
+  /** The turnaround of a first attempt, or of a retry that is too slow for a reservation. */
+  private static final long UNKNOWN_TURNAROUND = -1;
+
+  /** Identifies one attempt of a write, as far as the proposer can tell. */
+  private record Attempt(ByteBuffer key, Neighbor sender, int retries) {
+    static Attempt of(Call call) {
+      return new Attempt(ByteBuffer.wrap(call.key()), call.sender(), call.swap().retries());
+    }
+
+    Attempt next() {
+      return new Attempt(key, sender, retries + 1);
+    }
+  }
+
+  private record Reservation(Attempt holder, long endNanos, List<Call> waiting) {
+    boolean hasExpired(long now) {
+      return now - endNanos >= 0;
+    }
+  }
+
+  private final long maxWaitNanos;
+
+  /** For each retry that may arrive, the time at which the attempt before it lost. */
+  private final Map<Attempt, Long> lossNanos = new HashMap<>();
+
+  private final Map<ByteBuffer, Reservation> reservations = new HashMap<>();
+
+  Reservations(long timeoutNanos) {
+    maxWaitNanos = (long) (timeoutNanos * MAX_WAIT_FRACTION);
+  }
+
+  /** Returns the turnaround of a call that has just arrived, for {@link Call#turnaroundNanos}. */
+  long turnaroundOf(byte[] key, Neighbor sender, Swap swap, long now) {
+    Long lostNanos = lossNanos.get(new Attempt(ByteBuffer.wrap(key), sender, swap.retries()));
+    return lostNanos == null ? UNKNOWN_TURNAROUND : now - lostNanos;
+  }
+
+  /** Notes that the condition of a write has failed. Called in the order of the write's batch. */
+  void onLost(Call call, long now) {
+    Attempt retry = Attempt.of(call).next();
+    lossNanos.put(retry, now);
+    if (call.turnaroundNanos() != UNKNOWN_TURNAROUND) {
+      long waitNanos = Math.min(TURNAROUNDS_PER_RESERVATION * call.turnaroundNanos(), maxWaitNanos);
+      reservations.putIfAbsent(
+          retry.key, new Reservation(retry, now + waitNanos, new ArrayList<>()));
+    }
+  }
+
+  boolean isReserved(byte[] key) {
+    return reservations.containsKey(ByteBuffer.wrap(key));
+  }
+
+  /** Lets a write wait until the reservation of its key ends. The key must be reserved. */
+  void addWaiting(Call call) {
+    Objects.requireNonNull(reservations.get(ByteBuffer.wrap(call.key()))).waiting.add(call);
+  }
+
+  /**
+   * Ends the reservation of a call's key, if it was made for that call or has expired. Returns the
+   * writes that have waited.
+   */
+  List<Call> releaseFor(Call call, long now) {
+    Attempt attempt = Attempt.of(call);
+    Reservation reservation = reservations.get(attempt.key);
+    if (reservation == null
+        || !(reservation.holder.equals(attempt) || reservation.hasExpired(now))) {
+      return List.of();
+    }
+    reservations.remove(attempt.key);
+    return reservation.waiting;
+  }
+
+  /**
+   * Forgets the callers that have not returned in time, and returns the writes that have waited.
+   */
+  List<Call> releaseExpired(long now) {
+    lossNanos.values().removeIf(lostNanos -> now - lostNanos >= maxWaitNanos);
+    return releaseIf(reservation -> reservation.hasExpired(now));
+  }
+
+  /** Ends all reservations, and returns the writes that have waited. */
+  List<Call> releaseAll() {
+    return releaseIf(reservation -> true);
+  }
+
+  private List<Call> releaseIf(Predicate<Reservation> condition) {
+    List<Reservation> ended = reservations.values().stream().filter(condition).toList();
+    ended.forEach(reservation -> reservations.remove(reservation.holder.key));
+    return ended.stream().flatMap(reservation -> reservation.waiting.stream()).toList();
+  }
+
+  /** Returns whether nothing is left for {@link #releaseExpired}. */
+  boolean isEmpty() {
+    return lossNanos.isEmpty() && reservations.isEmpty();
+  }
+}
