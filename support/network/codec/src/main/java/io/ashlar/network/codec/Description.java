@@ -4,8 +4,10 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,9 @@ final class Description {
   Kind kind = Kind.SCALAR;
   final List<String> names = new ArrayList<>();
   final List<Description> parts = new ArrayList<>();
+
+  /** The first index of each name. A hostile writer can have 20,000, too many for a search. */
+  private Map<String, Integer> indexes = Map.of();
 
   private Description() {}
 
@@ -102,6 +107,7 @@ final class Description {
         each.parts.add(all.get(readBelow(all.size(), in)));
       }
       require(each.isWellFormed());
+      each.indexPartsByName();
     }
     require(!all.isEmpty());
     return all.get(0);
@@ -127,6 +133,21 @@ final class Description {
       case ENUM -> true;
       case RECORD, UNION, PARAMETERS -> names.size() == parts.size();
     };
+  }
+
+  private void indexPartsByName() {
+    if (kind == Kind.RECORD || kind == Kind.UNION || kind == Kind.PARAMETERS) {
+      // Unlike Map.of, a HashMap stays fast if the writer chooses names with equal hash codes.
+      indexes = new HashMap<>();
+      for (int i = 0; i < names.size(); i++) {
+        indexes.putIfAbsent(names.get(i), i);
+      }
+    }
+  }
+
+  /** Returns the index of a field, a variant or a parameter, or -1 if the writer lacks it. */
+  int indexOf(String name) {
+    return indexes.getOrDefault(name, -1);
   }
 
   /** Reads the tag of an enum or a union. Returns -1 for null. */

@@ -526,7 +526,7 @@ final class JsonReader {
   }
 
   private static @Nullable Description partOf(@Nullable Description writer, String name) {
-    int index = writer == null ? -1 : writer.names.indexOf(name);
+    int index = writer == null ? -1 : writer.indexOf(name);
     return index < 0 ? null : partOf(writer, index);
   }
 

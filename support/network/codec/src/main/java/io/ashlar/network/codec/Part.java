@@ -98,7 +98,7 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
       List<Part> parts, Description writer, SchemaResolver resolution, String prefix) {
     // For each of our parts, sources holds its index in the writer's version. targets is the
     // inverse mapping. In both, -1 means that the other version lacks the part.
-    int[] sources = parts.stream().mapToInt(part -> writer.names.indexOf(part.name)).toArray();
+    int[] sources = parts.stream().mapToInt(part -> writer.indexOf(part.name)).toArray();
     int[] targets = new int[writer.parts.size()];
     Arrays.fill(targets, -1);
     List<Decoder<Object>> decoders = new ArrayList<>();

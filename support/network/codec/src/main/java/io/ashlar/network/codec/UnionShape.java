@@ -67,7 +67,7 @@ final class UnionShape extends Shape implements TypeModel.Union {
   Decoder<Object> resolve(Description writer, SchemaResolver resolution, String place) {
     Map<String, Decoder<Object>> known = new HashMap<>();
     for (Part variant : variants) {
-      int tag = writer.names.indexOf(variant.name());
+      int tag = writer.indexOf(variant.name());
       if (tag >= 0) {
         known.put(
             variant.name(), resolution.of(variant.shape(), writer.parts.get(tag), variant.name()));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import java.time.LocalDate;
@@ -118,4 +119,20 @@ class HostileValuesTest {
     assertThatThrownBy(() -> CODEC.format(Node.class).decoderOf(description.toByteArray()))
         .hasMessageContaining("malformed");
   }
+
+  /** Fails if a name is searched for in the list, whose length the sender chooses. */
+  @Test
+  void descriptionFindsAFieldWithoutItsListOfNames() {
+    Description writer = Description.decode(CODEC.format(Point.class).description());
+    writer.names.replaceAll(name -> "searched");
+    byte[] json = "{\"y\":1}".getBytes(UTF_8);
+
+    try (JsonTokens tokens = new Jackson3Tokens(new ByteInput(json, 0, json.length))) {
+      // Only the writer's type of y shows that it is not a double.
+      assertThatThrownBy(() -> JsonReader.read(tokens, CODEC.shape(Height.class), writer))
+          .hasMessageContaining("Height.y has another type");
+    }
+  }
+
+  record Height(double y) {}
 }
