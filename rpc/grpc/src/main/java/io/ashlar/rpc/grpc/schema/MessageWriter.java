@@ -67,12 +67,12 @@ record MessageWriter(int depth) {
       FieldDescriptor valueField = entry.findFieldByName(ProtoTypes.VALUE);
       mapping
           .entriesOf(value)
-          .forEach((key, mapped) ->
+          .forEach(pair ->
               message.addRepeatedField(
                   field,
                   DynamicMessage.newBuilder(entry)
-                      .setField(keyField, element(keyField, mapping.key(), key))
-                      .setField(valueField, element(valueField, mapping.value(), mapped))
+                      .setField(keyField, element(keyField, mapping.key(), pair.getKey()))
+                      .setField(valueField, element(valueField, mapping.value(), pair.getValue()))
                       .buildPartial()));
     } else {
       message.setField(field, element(field, model, value));

@@ -2,12 +2,13 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.bytes.CodecException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +40,26 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
       out.writeByte(0);
       return;
     }
-    Collection<?> elements = elementsOf(value);
-    int size = elements.size();
-    out.writeVarint(size + 1L);
-    int written = 0;
+    @Nullable Object[] elements = snapshotOf((Collection<?>) value);
+    out.writeVarint(elements.length + 1L);
     for (Object each : elements) {
       element.write(each, out);
-      written++;
     }
-    if (written != size) {
-      throw new CodecException("a collection changed while it was encoded");
+  }
+
+  /**
+   * Copies the elements, because the size of a concurrent collection or a cache can differ from
+   * what its iterator returns. A synchronized collection also holds its lock for the copy.
+   */
+  private @Nullable Object[] snapshotOf(Collection<?> collection) {
+    // A key that is removed and added again during the iteration can be returned twice.
+    boolean mayRepeat = collection instanceof ConcurrentHashMap.KeySetView;
+    @Nullable Object[] elements =
+        (mayRepeat ? new LinkedHashSet<>(collection) : collection).toArray();
+    if (isSet) {
+      HashCollisions.requireReadable(Arrays.asList(elements), each -> each);
     }
+    return elements;
   }
 
   @Override
@@ -120,11 +130,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
 
   @Override
   public Collection<?> elementsOf(Object value) {
-    Collection<?> elements = (Collection<?>) value;
-    if (isSet) {
-      HashCollisions.requireReadable(elements);
-    }
-    return elements;
+    return Arrays.asList(snapshotOf((Collection<?>) value));
   }
 
   @Override

@@ -1,11 +1,12 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.CodecException;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +21,14 @@ final class HashCollisions {
   private @Nullable Map<Integer, Integer> counts;
 
   /**
-   * Fails if a reader would reject these keys, so that a store never accepts an unreadable value.
+   * Fails if a reader would reject the keys of these items, so that a store never accepts an
+   * unreadable value.
    */
-  static void requireReadable(Collection<?> keys) {
-    if (keys.size() > MAX_COLLISIONS) {
-      keys.forEach(new HashCollisions()::check);
+  static <T extends @Nullable Object> void requireReadable(
+      List<T> items, Function<T, @Nullable Object> keyOf) {
+    if (items.size() > MAX_COLLISIONS) {
+      HashCollisions collisions = new HashCollisions();
+      items.forEach(item -> collisions.check(keyOf.apply(item)));
     }
   }
 

@@ -69,10 +69,10 @@ final class JsonTreeWriter {
     return members;
   }
 
-  private static Object map(TypeModel.Mapping mapping, Map<?, ?> map, int depth) {
+  private static Object map(TypeModel.Mapping mapping, List<Map.Entry<?, ?>> entries, int depth) {
     List<List<@Nullable Object>> pairs = new ArrayList<>();
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    for (Map.Entry<?, ?> entry : map.entrySet()) {
+    for (Map.Entry<?, ?> entry : entries) {
       Object key = write(mapping.key(), entry.getKey(), depth);
       Object value = write(mapping.value(), entry.getValue(), depth);
       pairs.add(Arrays.<@Nullable Object>asList(key, value));

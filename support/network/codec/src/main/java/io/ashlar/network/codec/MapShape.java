@@ -2,10 +2,12 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
-import io.ashlar.network.bytes.CodecException;
+import java.util.AbstractMap.SimpleImmutableEntry;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A map: the number of entries plus one, then each key before its value. */
@@ -24,17 +26,11 @@ final class MapShape extends Shape implements TypeModel.Mapping {
       out.writeByte(0);
       return;
     }
-    Map<?, ?> entries = entriesOf(map);
-    int size = entries.size();
-    out.writeVarint(size + 1L);
-    int written = 0;
-    for (Map.Entry<?, ?> entry : entries.entrySet()) {
+    List<Map.Entry<?, ?>> entries = entriesOf(map);
+    out.writeVarint(entries.size() + 1L);
+    for (Map.Entry<?, ?> entry : entries) {
       key.write(entry.getKey(), out);
       value.write(entry.getValue(), out);
-      written++;
-    }
-    if (written != size) {
-      throw new CodecException("a map changed while it was encoded");
     }
   }
 
@@ -88,10 +84,22 @@ final class MapShape extends Shape implements TypeModel.Mapping {
     return value;
   }
 
+  /**
+   * Copies the entries, because the size of a concurrent map or a cache can differ from what its
+   * iterator returns. A synchronized map holds its lock in {@code forEach}. The map's own entry
+   * objects would not do, because a removal from a {@code TreeMap} can give one another key.
+   */
   @Override
-  public Map<?, ?> entriesOf(Object map) {
-    Map<?, ?> entries = (Map<?, ?>) map;
-    HashCollisions.requireReadable(entries.keySet());
+  public List<Map.Entry<?, ?>> entriesOf(Object map) {
+    // A key that is removed and added again during the iteration can be returned twice.
+    Map<?, ?> source =
+        map instanceof ConcurrentHashMap<?, ?> mayRepeat
+            ? new LinkedHashMap<>(mayRepeat)
+            : (Map<?, ?>) map;
+    List<Map.Entry<?, ?>> entries = new ArrayList<>(source.size());
+    source.forEach(
+        (eachKey, eachValue) -> entries.add(new SimpleImmutableEntry<>(eachKey, eachValue)));
+    HashCollisions.requireReadable(entries, Map.Entry::getKey);
     return entries;
   }
 

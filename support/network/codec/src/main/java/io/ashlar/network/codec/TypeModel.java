@@ -54,7 +54,7 @@ public interface TypeModel {
     TypeModel element();
 
     /**
-     * {@return the elements of a value}
+     * {@return a copy of the elements of a value}
      *
      * @param value an array or a collection of the declared type
      */
@@ -77,11 +77,11 @@ public interface TypeModel {
     TypeModel value();
 
     /**
-     * {@return the entries of a value}
+     * {@return a copy of the entries of a value}
      *
      * @param map a map of the declared type
      */
-    Map<?, ?> entriesOf(Object map);
+    List<Map.Entry<?, ?>> entriesOf(Object map);
 
     /**
      * {@return a new map of the declared type}
