@@ -176,6 +176,28 @@ class CodecContractTest {
     }
   }
 
+  public interface Pages {
+    CloseableIterator<String> repeat(String page, int times);
+  }
+
+  /** A stream decodes its messages in place, in the middle of a frame. */
+  @ParameterizedTest
+  @MethodSource("codecs")
+  void streamDeliversMessagesOfAnySize(Codec codec) {
+    Pages served = (page, times) -> CloseableIterator.of(Collections.nCopies(times, page).stream());
+    RpcServer server =
+        resources.closing(RpcServer.builder().codec(codec).service(Pages.class, served).build());
+    Pages pages =
+        resources.closing(Resources.clientOf(server).codec(codec).build()).service(Pages.class);
+
+    for (int size : List.of(0, 100, 8_000, 9_000, 20_000, 50_000, 200_000)) {
+      String page = "x".repeat(size);
+      try (CloseableIterator<String> received = pages.repeat(page, 10)) {
+        assertThat(received).toIterable().hasSize(10).allMatch(page::equals);
+      }
+    }
+  }
+
   public interface Documents {
     Path find();
   }

@@ -82,7 +82,8 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
     @Override
     public @Nullable Object read(ByteInput in) {
       try {
-        Object value = reader.readValue(in.array(), in.position(), in.remaining());
+        ByteInput text = JacksonCodec.withoutTrailingBytes(in);
+        Object value = reader.readValue(text.array(), text.position(), text.remaining());
         in.skip(in.remaining());
         return value;
       } catch (JacksonException | NumberFormatException e) {

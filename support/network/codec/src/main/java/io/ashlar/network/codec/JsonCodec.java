@@ -119,7 +119,7 @@ public final class JsonCodec implements Codec {
     @Override
     public @Nullable Object read(ByteInput in) {
       requireUtf8(in); // Jackson would replace invalid bytes without an error.
-      try (JsonTokens tokens = parser.apply(in)) {
+      try (JsonTokens tokens = parser.apply(JacksonCodec.withoutTrailingBytes(in))) {
         Object value = JsonReader.read(tokens, shape, writer);
         in.skip(in.remaining());
         return value;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON for people and partners. */
@@ -21,11 +23,18 @@ class JacksonCodecTest {
   record Item(int id, String name) {}
 
   private final JacksonCodec codec;
+  private final List<Format<Object>> formatsWithoutATableOfNames;
 
   JacksonCodecTest(int version) {
     codec =
         JacksonCodec.of(
             version == 2 ? new ObjectMapper() : new tools.jackson.databind.ObjectMapper());
+    JsonCodec json =
+        version == 2 ? Internals.jsonOnJackson2(CompactCodec.ofDefaults()) : JsonCodec.ofDefaults();
+    formatsWithoutATableOfNames =
+        List.of(
+            json.format((Type) int.class),
+            version == 2 ? Jackson2Formats.ofTrees() : Jackson3Formats.ofTrees());
   }
 
   /** A bean whose getter throws. */
@@ -75,5 +84,20 @@ class JacksonCodecTest {
   void untypedDocumentKeepsItsDigits() {
     assertThat(JacksonCodec.untyped().decode(json("{\"a\":[10.10]}")))
         .isEqualTo(Map.of("a", List.of(new BigDecimal("10.10"))));
+  }
+
+  /** Fails if Jackson gets the slice itself, because it then takes later digits for its own. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\ufeff"})
+  void longTextIsNotReadBeyondItsEnd(String byteOrderMark) {
+    byte[] text = json(byteOrderMark + " ".repeat(9_000) + "1");
+    for (int offset : List.of(0, 5)) {
+      byte[] frame = json("7".repeat(offset + text.length + 5));
+      System.arraycopy(text, 0, frame, offset, text.length);
+
+      for (Format<Object> format : formatsWithoutATableOfNames) {
+        assertThat(format.read(new ByteInput(frame, offset, text.length))).isEqualTo(1);
+      }
+    }
   }
 }

@@ -148,7 +148,7 @@ final class RandomTypes {
         : random.nextGaussian() * number();
   }
 
-  /** The lengths straddle those at which a length prefix grows. */
+  /** The lengths straddle those at which a length prefix grows, or Jackson's buffer ends. */
   String text() {
     List<String> pieces =
         List.of(
@@ -168,7 +168,14 @@ final class RandomTypes {
     int length =
         random.nextInt(8) > 0
             ? 0
-            : pick(List.of(42, 63, 16_382, 115 + random.nextInt(15), 115 + random.nextInt(15)));
+            : pick(
+                List.of(
+                    42,
+                    63,
+                    16_382,
+                    8_180 + random.nextInt(15),
+                    115 + random.nextInt(15),
+                    115 + random.nextInt(15)));
     String filler = pick(List.of("x", "x", "é", "✓")).repeat(length);
     return random.nextBoolean() ? filler + pick(pieces) : pick(pieces) + filler + pick(pieces);
   }

@@ -3,6 +3,7 @@ package io.ashlar.network.codec.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.Codec;
@@ -28,6 +29,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,6 +38,7 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,6 +64,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomTypesTest {
   private static final int TYPES = 150;
   private static final int VALUES = 12;
+
+  /** Jackson reads a longer text in another way. */
+  private static final int JACKSON_BUFFER_BYTES = 8 << 10;
+
   private static final int CORRUPTIONS = Tier.select(1, 5, 60);
   private static final List<String> OUTSIDERS =
       List.of(
@@ -117,8 +125,8 @@ class RandomTypesTest {
         List<Object> values =
             Stream.generate(() -> generator.value(writer.type)).limit(VALUES).toList();
         for (Codec codec : CODECS) {
-          send(codec, values, writer, writer);
-          send(codec, values, writer, other);
+          send(codec, values, writer, writer, random);
+          send(codec, values, writer, other, random);
           corrupt(
               codec,
               values.stream().filter(Objects::nonNull).findFirst().orElse(null),
@@ -131,10 +139,10 @@ class RandomTypesTest {
 
     assertThat(outcomes)
         .contains("delivered", "another type", "null", "too large", "unknown name", "missing")
-        .contains("duplicate", "too precise", "corrupt");
+        .contains("duplicate", "too precise", "corrupt", "short slice", "long slice");
   }
 
-  private void send(Codec codec, List<Object> values, Version writer, Version reader)
+  private void send(Codec codec, List<Object> values, Version writer, Version reader, Random random)
       throws ReflectiveOperationException {
     Format<Object> format = codec.format(writer.javaType());
     Decoder<Object> decoder = codec.format(reader.javaType()).decoderOf(format.description());
@@ -158,7 +166,10 @@ class RandomTypesTest {
       outcomes.add("delivered");
       Object received;
       try {
-        received = decoder.decode(bytes);
+        received =
+            random.nextBoolean()
+                ? decoder.decode(bytes)
+                : decodeAmongNeighbors(decoder, bytes, random);
       } catch (CodecException e) {
         throw new AssertionError(story.get(), e);
       }
@@ -166,6 +177,19 @@ class RandomTypesTest {
           .as(story)
           .isEqualTo(contentOf(create(reader.type, reader.javaType(), expected)));
     }
+  }
+
+  /** Decodes from the middle of an array, as a stream does with the messages of one frame. */
+  private Object decodeAmongNeighbors(Decoder<Object> decoder, byte[] bytes, Random random) {
+    int offset = random.nextInt(20);
+    byte[] frame = new byte[offset + bytes.length + random.nextInt(20)];
+    random.nextBytes(frame);
+    System.arraycopy(bytes, 0, frame, offset, bytes.length);
+    ByteInput slice = new ByteInput(frame, offset, bytes.length);
+    Object value = decoder.read(slice);
+    assertThat(slice.remaining()).isZero();
+    outcomes.add(bytes.length > JACKSON_BUFFER_BYTES ? "long slice" : "short slice");
+    return value;
   }
 
   private enum Target {
@@ -455,11 +479,42 @@ class RandomTypesTest {
       return array;
     }
     return switch (type.kind()) {
-      case MAP -> entries;
-      case SET -> new LinkedHashSet<>(elements);
-      case COLLECTION -> Collections.unmodifiableCollection(elements); // neither a list nor a set
+      case MAP ->
+          new AbstractMap<>() {
+            @Override
+            public Set<Entry<Object, Object>> entrySet() {
+              return new ApproximateSet<>(entries.entrySet());
+            }
+          };
+      case SET -> new ApproximateSet<>(new LinkedHashSet<>(elements));
+      // This is neither a list nor a set.
+      case COLLECTION -> Collections.unmodifiableCollection(new ApproximateSet<>(elements));
       default -> elements;
     };
+  }
+
+  /**
+   * Reports a size that may be off by one, like a concurrent collection that another thread
+   * changes, or a cache with an expired entry.
+   */
+  private static final class ApproximateSet<E> extends AbstractSet<E> {
+    private static final int[] ERRORS = {0, 1, -1, 0};
+
+    private final Collection<E> elements;
+
+    ApproximateSet(Collection<E> elements) {
+      this.elements = elements;
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+      return elements.iterator();
+    }
+
+    @Override
+    public int size() {
+      return elements.size() + ERRORS[elements.size() % ERRORS.length];
+    }
   }
 
   private static Object createStruct(RandomType type, Class<?> java, Map<?, ?> fields)
