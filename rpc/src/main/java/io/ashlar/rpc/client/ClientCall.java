@@ -109,8 +109,11 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The assigned connection, or null. Volatile because a caller that gives up reads it. */
   private volatile @Nullable Carrier connection;
 
-  /** The latest load balancer lease. It is kept after closing, to name the endpoint in errors. */
-  private @Nullable Lease lease;
+  /**
+   * The latest load balancer lease. It is kept after closing, to name the endpoint in errors.
+   * Volatile because a caller that gives up reads it while another thread may assign the call.
+   */
+  private volatile @Nullable Lease lease;
 
   /** How many times the call was taken back from a connection before the server read it. */
   int moves;
@@ -299,7 +302,8 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Returns the endpoint of the last connection that the call was assigned to, or null. */
   final @Nullable Endpoint endpoint() {
-    return lease == null ? null : lease.endpoint();
+    Lease latest = lease;
+    return latest == null ? null : latest.endpoint();
   }
 
   private @Nullable InetSocketAddress server() {

@@ -236,11 +236,15 @@ public final class Inbound {
 
   /** Returns the credit for everything that was taken so far. */
   private void release() {
-    consumed.lazySet(position);
-    if (position - reported >= window / 4) {
-      reported = position;
-      wake.run();
+    if (position - reported < window / 4) {
+      consumed.lazySet(position);
+      return;
     }
+    reported = position;
+    // This needs the full fence of a volatile write. Waking does nothing if the connection's thread
+    // is about to look at this stream anyway, so that thread must then see the new position.
+    consumed.set(position);
+    wake.run();
   }
 
   private synchronized boolean tryNextChunk() {
