@@ -13,13 +13,22 @@ import io.ashlar.rpc.RpcName;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.ServerInterceptor;
 import io.ashlar.rpc.StatusCode;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.sql.Timestamp;
+import java.time.DayOfWeek;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What an interface that was written for Dubbo needs, and the two surprises of a migration. */
@@ -140,19 +149,45 @@ class DubboMigrationExampleTest {
   @Test
   void converterSendsAnObjectAsJson() {
     // snippet: object
-    JsonMapper json = new JsonMapper();
+    JsonMapper json =
+        JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
     Function<String, Object> parse = text -> json.readValue(text, Object.class);
     CompactCodec codec =
         CompactCodec.ofDefaults()
             .withConverter(Object.class, String.class, json::writeValueAsString, parse);
     // end
-    Map<String, Object> values = Map.of("retries", 3, "tags", List.of("new", "red"));
+    BigDecimal price = new BigDecimal("12345678901234567.890");
+    Map<String, Object> values =
+        Map.of("retries", 3, "tags", List.of("new", "red"), "price", price);
 
     try (RpcServer server =
             RpcServer.builder().codec(codec).service(Settings.class, same -> same).build();
         RpcClient client =
             RpcClient.builder().codec(codec).address("localhost", server.port()).build()) {
-      assertThat(client.service(Settings.class).echo(values)).isEqualTo(values);
+      Settings settings = client.service(Settings.class);
+      UnaryOperator<Object> send = value -> settings.echo(Map.of("value", value)).get("value");
+
+      assertThat(settings.echo(values)).isEqualTo(values);
+      // Other values lose their class.
+      assertThat(
+              Stream.of((byte) 7, (short) 7, 7L, BigInteger.valueOf(7), new BigDecimal("7"))
+                  .map(send))
+          .containsOnly(7);
+      assertThat(Stream.of(2.5f, 2.5).map(send)).containsOnly(new BigDecimal("2.5"));
+      assertThat(
+              Stream.of(
+                      Double.NaN,
+                      new Date(),
+                      new Timestamp(0),
+                      Instant.EPOCH,
+                      new UUID(1, 2),
+                      'c',
+                      DayOfWeek.MONDAY,
+                      new byte[1])
+                  .map(send))
+          .hasOnlyElementsOfType(String.class);
+      assertThat(Stream.of(Set.of(7), new int[] {7}).map(send)).containsOnly(List.of(7));
+      assertThat(send.apply(Map.of(1, true))).isEqualTo(Map.of("1", true));
     }
   }
 
