@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Lua script with one key that returns an integer. It is invoked by its hash ({@code EVALSHA}).
  * If the server has not cached the script, for example after a restart, the full text is sent
- * ({@code EVAL}).
+ * ({@code EVAL}). Both commands share one timeout, after which neither is sent.
  */
 final class Script {
   private final RedisScriptingAsyncCommands<String, String> redis;
@@ -60,10 +60,11 @@ final class Script {
    */
   long run(String key, String... arguments) {
     String[] keys = {key};
+    long endNanos = System.nanoTime() + timeoutNanos;
     try {
-      return await(redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments));
+      return await(redis.evalsha(hash, ScriptOutputType.INTEGER, keys, arguments), endNanos);
     } catch (RedisNoScriptException unknown) {
-      return await(redis.eval(text, ScriptOutputType.INTEGER, keys, arguments));
+      return await(redis.eval(text, ScriptOutputType.INTEGER, keys, arguments), endNanos);
     }
   }
 
@@ -76,6 +77,8 @@ final class Script {
       byHash.handle((result, failure) -> {
         if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
           RedisFuture<Long> byText = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
+          // After a timeout, the client must not send this command either when it reconnects.
+          var unused = response.handle((ignored, timeout) -> byText.cancel(true));
           return byText.handle(
               (retryResult, retryFailure) -> settle(response, retryResult, retryFailure));
         }
@@ -103,8 +106,9 @@ final class Script {
     return failure == null ? response.complete(result) : response.completeExceptionally(failure);
   }
 
-  private long await(RedisFuture<Long> response) {
-    return LettuceFutures.awaitOrCancel(response, timeoutNanos, TimeUnit.NANOSECONDS);
+  private static long await(RedisFuture<Long> response, long endNanos) {
+    long leftNanos = Math.max(1, endNanos - System.nanoTime()); // Lettuce reads 0 as no limit.
+    return LettuceFutures.awaitOrCancel(response, leftNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Returns {@code maxWait} after checking that it is from 1 millisecond to 1 minute. */
