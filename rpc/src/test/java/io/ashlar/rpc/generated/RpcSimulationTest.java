@@ -80,7 +80,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0xf9693b7ed02a2941L);
+    assertThat(result.traceHash()).isEqualTo(0x889c58c2790d6ae8L);
   }
 
   /** With this seed, an overdue call finds no connection, and used to wait for another tick. */
