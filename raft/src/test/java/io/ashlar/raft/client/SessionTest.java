@@ -109,8 +109,8 @@ class SessionTest implements Route {
 
   @Test
   void overloadShedsNewCommandsButNoRenewal() {
-    start(3);
-    succeedAt(1, 60);
+    start(6);
+    succeedAt(1, 20, 40, 60, 80);
     ClientCall renewal = newCall();
     renewal.isSheddable = false;
 
@@ -121,34 +121,41 @@ class SessionTest implements Route {
         .hasCauseInstanceOf(NoLeaderException.class)
         .hasMessageContaining("had no effect");
     assertThat(renewal.result).isNotDone();
-    assertThat(sent).extracting(next -> next.command.sequence()).containsExactly(3L, 4L);
+    assertThat(sent).extracting(next -> next.command.sequence()).containsExactly(6L, 7L);
   }
 
   @Test
   void overloadShedsARejectedCommandButNoneInDoubt() {
-    List<ClientCall> calls = start(4);
-    succeedAt(1, 60);
+    List<ClientCall> calls = start(7);
+    succeedAt(1, 20, 40, 60, 80);
 
     respond(Reply.Status.BUSY, Reply.Status.UNKNOWN);
 
-    assertThatThrownBy(calls.get(2).result::join).hasCauseInstanceOf(NoLeaderException.class);
-    assertThat(calls.get(3).result).isNotDone();
+    assertThatThrownBy(calls.get(5).result::join).hasCauseInstanceOf(NoLeaderException.class);
+    assertThat(calls.get(6).result).isNotDone();
   }
 
   @Test
   void longRoundTripIsNoOverload() {
-    start(3);
-    succeedAt(70, 75);
+    start(4);
+    succeedAt(70, 73, 76);
 
     assertThat(submit(newCall()).result).isNotDone();
   }
 
   @Test
-  void waitForAnotherLeaderIsNoOverload() {
-    start(3);
-    succeedAt(1);
-    respond(Reply.Status.UNKNOWN, Reply.Status.UNKNOWN);
-    succeedAt(70);
+  void singleStallIsNoOverload() {
+    start(5);
+    succeedAt(1, 10, 55, 60);
+
+    assertThat(submit(newCall()).result).isNotDone();
+  }
+
+  @Test
+  void backlogOfAFormerLeaderIsNoOverload() {
+    start(6);
+    succeedAt(1, 20, 40, 60, 80);
+    respond(Reply.Status.UNKNOWN);
 
     assertThat(submit(newCall()).result).isNotDone();
   }
@@ -157,7 +164,7 @@ class SessionTest implements Route {
   void burstBeyondTheWindowIsNotShedWithinHalfOfItsTimeout() {
     List<ClientCall> calls = start(SessionCommand.WINDOW + 10);
 
-    succeedAt(0, 50);
+    succeedAt(0, 10, 20, 30, 40, 50);
 
     assertThat(calls).noneMatch(call -> call.result.isCompletedExceptionally());
   }

@@ -85,7 +85,10 @@ final class SlowCommands {
 
   /** Starts calls of random clients, at a multiple of the capacity. */
   private Future<?> startLoad(double load) {
-    long nanos = (long) (TimeUnit.MILLISECONDS.toNanos(group.commandMillis) / load);
+    return startCallsEvery((long) (TimeUnit.MILLISECONDS.toNanos(group.commandMillis) / load));
+  }
+
+  private Future<?> startCallsEvery(long nanos) {
     return group
         .simulation
         .executor()
@@ -183,6 +186,22 @@ final class SlowCommands {
     if (time.equals(DEFAULT_TIMEOUT)) {
       requireSuccessesThroughAnElection();
     }
+    requireSuccessesThroughAStall(time);
+  }
+
+  /** The leader stalls once, for more than half of a call's time. Meanwhile the window fills up. */
+  private void requireSuccessesThroughAStall(Duration time) {
+    group.commandMillis = 0;
+    clients.subList(1, clients.size()).clear();
+    // With slower disks, some command is always in flight, so the session never becomes idle.
+    group.running().forEach(member -> member.thread("disk").delayMillis = 10);
+    Future<?> arrivals = startCallsEvery(time.toNanos() / 3_000);
+    group.run(200);
+    troubles.leader().thread("state").nextTaskMillis =
+        time.toMillis() * random.nextInt(52, 70) / 100;
+    group.run(time.toMillis());
+    arrivals.cancel(false);
+    requireSuccesses();
   }
 
   private Client anyClient(Duration time) {
