@@ -24,6 +24,8 @@ import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.storage.log.file.RetryingFiles;
+import io.ashlar.storage.log.file.StoreDirectory;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -34,7 +36,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,6 +96,7 @@ public final class Backup {
   public long write(Path file) throws IOException {
     // A backup contains all data, so we rely on createTempFile's owner-only permissions.
     Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".tmp");
+    RetryingFiles.Cleanup cleanup = new RetryingFiles.Cleanup();
     long values = 0;
     try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
       DataOutputStream out =
@@ -107,18 +109,17 @@ public final class Backup {
       writeRecord(out, Kind.END, body -> {});
       out.flush();
       channel.force(true);
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      cleanup.rename(temporary, file);
       fsyncDirectory(file.toAbsolutePath().getParent());
     } finally {
-      Files.deleteIfExists(temporary);
+      cleanup.delete(temporary);
     }
     return values;
   }
 
   /** Makes a rename survive a power loss. Windows cannot open a directory for that. */
   private static void fsyncDirectory(@Nullable Path directory) throws IOException {
-    if (directory != null && !directory.getFileSystem().getSeparator().equals("\\")) {
+    if (directory != null && !StoreDirectory.isWindows(directory)) {
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
         names.force(true);
       }

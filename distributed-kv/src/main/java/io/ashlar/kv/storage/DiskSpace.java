@@ -1,6 +1,7 @@
 package io.ashlar.kv.storage;
 
 import io.ashlar.kv.memory.Watermark;
+import io.ashlar.storage.log.file.RetryingFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ public final class DiskSpace {
     dataBytes = storedBytes;
     freeBytes = usableBytes.getAsLong();
     if (freeBytes < MIN_FREE_BYTES) {
-      tryReleaseReserve();
+      tryReleaseReserve(RetryingFiles.Cleanup.withoutRetries()); // The next measurement retries.
     } else if (!hasReserve && freeBytes < AMPLE_BYTES) {
       maybeCreateReserve();
     }
@@ -93,9 +94,13 @@ public final class DiskSpace {
 
   /** Deletes the reserve file, and returns whether that has freed any space. */
   boolean tryReleaseReserve() {
+    return tryReleaseReserve(new RetryingFiles.Cleanup());
+  }
+
+  private boolean tryReleaseReserve(RetryingFiles.Cleanup cleanup) {
     try {
       hasReserve = false;
-      boolean isDeleted = Files.deleteIfExists(reserve);
+      boolean isDeleted = cleanup.delete(reserve);
       freeBytes = usableBytes.getAsLong();
       return isDeleted;
     } catch (IOException e) {

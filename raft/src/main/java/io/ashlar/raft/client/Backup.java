@@ -8,6 +8,7 @@ import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SnapshotFetch;
 import io.ashlar.raft.wire.SnapshotPiece;
 import io.ashlar.storage.log.CorruptionException;
+import io.ashlar.storage.log.file.RetryingFiles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.function.UnaryOperator;
 
 /** Downloads a new snapshot of the group into one file. */
@@ -44,6 +44,7 @@ public final class Backup {
     try {
       // A backup contains the whole state, so we rely on createTempFile's owner-only permissions.
       Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "backup", ".partial");
+      RetryingFiles.Cleanup cleanup = new RetryingFiles.Cleanup();
       try {
         for (int attempt = 1; !tryDownload(sendRequest, partial); attempt++) {
           if (attempt == MAX_ATTEMPTS) {
@@ -54,11 +55,11 @@ public final class Backup {
           }
         }
         long index = verify(partial);
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        cleanup.rename(partial, file);
         SnapshotStore.fsync(file.toAbsolutePath().getParent());
         return index;
       } finally {
-        Files.deleteIfExists(partial);
+        cleanup.delete(partial);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the backup " + file, e);

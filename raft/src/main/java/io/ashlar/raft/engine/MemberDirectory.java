@@ -7,12 +7,12 @@ import io.ashlar.raft.storage.MemberRecord;
 import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,7 +99,7 @@ record MemberDirectory(
           quarantine,
           e.getMessage());
       SnapshotStore.delete(quarantine);
-      Files.move(directory, quarantine, StandardCopyOption.ATOMIC_MOVE);
+      RetryingFiles.rename(directory, quarantine);
       SnapshotStore.fsync(parent);
       return recoverAndRecordStart(settings, directory, /* mayBootstrap= */ false);
     }
@@ -166,9 +166,9 @@ record MemberDirectory(
   }
 
   /** Deletes the snapshots of a member without a durable log. */
-  static void deleteTemporary(@Nullable Path folder) {
+  static void deleteTemporary(@Nullable Path folder, RetryingFiles.Cleanup cleanup) {
     try {
-      SnapshotStore.delete(folder);
+      SnapshotStore.delete(folder, cleanup);
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("cannot delete {}", folder, e);
     }

@@ -10,6 +10,7 @@ import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.concurrent.Threads;
+import io.ashlar.storage.log.file.RetryingFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public final class NodeRuntime {
       }
       threads.close();
       directory.storage().close();
-      MemberDirectory.deleteTemporary(directory.temporary());
+      MemberDirectory.deleteTemporary(directory.temporary(), new RetryingFiles.Cleanup());
       throw e;
     }
   }
@@ -326,7 +327,11 @@ public final class NodeRuntime {
         .completeOnTimeout(false, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
     engine.applier().close(name + " is closed");
-    MemberDirectory.deleteTemporary(temporary);
+    MemberDirectory.deleteTemporary(
+        temporary,
+        peers.transport().isTransportThread()
+            ? RetryingFiles.Cleanup.withoutRetries()
+            : new RetryingFiles.Cleanup());
     leadership.awaitTasks(CLOSE_TIMEOUT_MILLIS);
     if (settings.sharedPeers() == null) {
       peers.close();

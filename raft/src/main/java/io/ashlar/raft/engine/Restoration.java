@@ -17,12 +17,12 @@ import io.ashlar.raft.storage.MemberStorage;
 import io.ashlar.raft.wire.EncodedEntries;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.RetryingFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -94,8 +94,8 @@ public final class Restoration {
     }
     Snapshot old = receiver.complete();
     Path state = store.begin();
-    Files.delete(state);
-    Files.move(old.state(), state, StandardCopyOption.ATOMIC_MOVE);
+    RetryingFiles.delete(state);
+    RetryingFiles.rename(old.state(), state);
     // A durable state machine can contain entries beyond its snapshot's index, so we skip one
     // epoch as a margin.
     long maxIndexOrTerm = Math.max(old.mark().index(), old.mark().term()) + (1L << EPOCH_SHIFT);
@@ -129,7 +129,7 @@ public final class Restoration {
         finish(store, state, replayed.membership(), maxIndexOrTerm);
       }
       SnapshotStore.delete(old);
-      Files.move(directory, old, StandardCopyOption.ATOMIC_MOVE);
+      RetryingFiles.rename(directory, old);
       install();
     } catch (IOException e) {
       throw new StorageException("cannot recover " + directory, e);
@@ -183,7 +183,7 @@ public final class Restoration {
   }
 
   private void install() throws IOException {
-    Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
+    RetryingFiles.rename(draft, directory);
     SnapshotStore.fsync(directory.toAbsolutePath().getParent());
   }
 }

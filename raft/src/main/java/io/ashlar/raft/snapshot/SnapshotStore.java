@@ -2,6 +2,7 @@ package io.ashlar.raft.snapshot;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -262,7 +262,7 @@ public final class SnapshotStore {
         fsync(path);
       }
     }
-    Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
+    RetryingFiles.rename(unfinished, folder);
     syncNameOrDelete(folder);
     return folder;
   }
@@ -306,7 +306,7 @@ public final class SnapshotStore {
   /** Makes a file, or the names in a folder, durable. Windows cannot fsync a folder. */
   public static void fsync(@Nullable Path path) throws IOException {
     boolean isFolder = path == null || Files.isDirectory(path);
-    if (path == null || (isFolder && path.getFileSystem().getSeparator().equals("\\"))) {
+    if (path == null || (isFolder && StoreDirectory.isWindows(path))) {
       return;
     }
     StandardOpenOption mode = isFolder ? StandardOpenOption.READ : StandardOpenOption.WRITE;
@@ -374,9 +374,15 @@ public final class SnapshotStore {
 
   /** Deletes a folder with its content, if it exists. */
   public static void delete(@Nullable Path folder) throws IOException {
+    delete(folder, new RetryingFiles.Cleanup());
+  }
+
+  /** Deletes a folder with its content, if it exists, as a part of a cleanup. */
+  public static void delete(@Nullable Path folder, RetryingFiles.Cleanup cleanup)
+      throws IOException {
     if (folder != null && Files.exists(folder)) {
       for (Path path : walkDeepestFirst(folder)) {
-        Files.delete(path);
+        cleanup.delete(path);
       }
     }
   }

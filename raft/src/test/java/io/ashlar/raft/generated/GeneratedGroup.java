@@ -22,7 +22,9 @@ import io.ashlar.raft.wire.SessionCommand;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.files.VirusScanner;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.NodeProgram;
@@ -80,6 +82,7 @@ final class GeneratedGroup {
   long tokenFloor;
 
   private final SeededRandom random;
+  private final VirusScanner scanner;
   private final Tuning tuning;
   private final Map<String, Host> hosts = new TreeMap<>();
   private final TreeMap<Long, String> leaders = new TreeMap<>();
@@ -91,6 +94,8 @@ final class GeneratedGroup {
     this.options = options;
     random = simulation.random("group");
     ledger = new Ledger(options.machine());
+    scanner = new VirusScanner(simulation.random("scanner"));
+    simulation.always("each held file is awaited", () -> scanner.refused().isEmpty());
     voters = new ArrayList<>(NAMES.subList(0, options.founders()));
     tuning = sizes.apply(random);
     window = tuning.core().apply(CoreOptions.of(1)).maxInflightEntries();
@@ -111,6 +116,15 @@ final class GeneratedGroup {
         16_000,
         1 << 9,
         Long.MAX_VALUE);
+  }
+
+  /** Returns whether the engine is running. It closes its files from another thread. */
+  private static boolean isInEventLoop() {
+    return StackWalker.getInstance()
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().endsWith(".RaftEngine")
+                    && !frame.getMethodName().equals("closeFiles")));
   }
 
   static String address(String name) {
@@ -181,6 +195,9 @@ final class GeneratedGroup {
     /** What a durable state machine has stored. */
     Ledger.State stored = Ledger.State.EMPTY;
 
+    /** On Windows, the disk that the scanner watches. A crash replaces the disk. */
+    private @Nullable CrashFileSystem scannedDisk;
+
     Host(String name) {
       this.name = name;
     }
@@ -190,7 +207,36 @@ final class GeneratedGroup {
     }
 
     CrashFileSystem disk() {
-      return (CrashFileSystem) node().fileSystem();
+      CrashFileSystem disk = (CrashFileSystem) node().fileSystem();
+      if (disk.isWindows() && disk != scannedDisk) {
+        scannedDisk = disk;
+        disk.inject(FileFault.sharingViolation(), this::isHeld);
+      }
+      return disk;
+    }
+
+    private boolean isHeld(FileOperation operation) {
+      if (process != null && process.isClosing && options.isInMemory()) {
+        // The member deletes its temporary folder, and a simulation closes it in the event loop.
+        boolean isDeletion = OperationKind.DELETE.test(operation);
+        process.deletionsInClose += isDeletion ? 1 : 0;
+        ledger.require(process.deletionsInClose <= 1, "%s retries %s in close()", name, operation);
+        return isDeletion;
+      }
+      boolean isHeld = scanner.holds(operation);
+      if (isHeld) {
+        simulation.reached("a held file");
+        ledger.require(!isInEventLoop(), "%s waits in its event loop for %s", name, operation);
+      }
+      return isHeld;
+    }
+
+    /** Ends the faults of the disk. Files are still held. */
+    void free() {
+      isFull = false;
+      disk().clearFaults();
+      scannedDisk = null;
+      disk();
     }
 
     boolean runs() {
@@ -255,6 +301,8 @@ final class GeneratedGroup {
     final Ledger.Machine machine;
     @Nullable RaftNode raft;
     boolean mayFail;
+    private boolean isClosing;
+    private int deletionsInClose;
     private final Map<String, SlowThread> threads = new HashMap<>();
     private @Nullable Peers peers;
 
@@ -356,7 +404,9 @@ final class GeneratedGroup {
     /** Closes the member. That waits for the disk thread, which must therefore run meanwhile. */
     void close() {
       thread("disk").runInCaller();
+      isClosing = true;
       raft.close();
+      isClosing = false;
     }
 
     private void gained(long token) {

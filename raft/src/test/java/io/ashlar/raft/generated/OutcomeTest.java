@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("generated")
 class OutcomeTest {
+  /** These runs have the disks of Windows, where another program briefly holds files. */
+  private static final int SEEDS_PER_WINDOWS_RUN = 5;
+
   @Test
   void committedCommandsAreExecutedOnceAndRejectedOnesNever() {
     int combinations = GroupOptions.ALL_PAIRS.size();
@@ -48,6 +51,7 @@ class OutcomeTest {
               "call: SessionExpiredException",
               "query",
               "read",
+              "a held file",
               "a leader removed itself",
               "a start failed on a full disk",
               "a backup in several pieces",
@@ -95,11 +99,14 @@ class OutcomeTest {
 
   /** Returns how often each situation was reached. */
   private static Map<String, Integer> sweep(SimulationCheck script, SweepPlan plan) {
-    SimulationCheck check =
-        script.withOptions(options -> options.disk(node -> CrashFileSystem.create()));
     Map<String, Integer> reached = new TreeMap<>();
     for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
-      SimulationResult result = check.run(seed);
+      CrashFileSystem.Builder disks = CrashFileSystem.builder();
+      if (Math.floorMod(seed, SEEDS_PER_WINDOWS_RUN) == 0) {
+        disks.windows();
+      }
+      SimulationResult result =
+          script.withOptions(options -> options.disk(node -> disks.build())).run(seed);
       if (!result.passed()) {
         throw new AssertionError(
             "seed " + seed + ": " + result.failure() + "\n" + String.join("\n", result.notes()),

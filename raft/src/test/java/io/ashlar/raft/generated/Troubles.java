@@ -500,10 +500,7 @@ final class Troubles {
       }
       pause(2);
     }
-    for (Process victim : victims) {
-      victim.host.isFull = false;
-      victim.host.disk().clearFaults();
-    }
+    victims.forEach(victim -> victim.host.free());
   }
 
   private void failSnapshot() {

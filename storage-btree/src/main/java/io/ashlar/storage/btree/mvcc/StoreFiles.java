@@ -10,6 +10,7 @@ import io.ashlar.storage.btree.page.Pager;
 import io.ashlar.storage.btree.page.SpaceMapFormat;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
@@ -17,7 +18,6 @@ import io.ashlar.storage.log.segment.LogRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
@@ -133,14 +133,14 @@ public final class StoreFiles {
       Function<Pager, Page> tree) {
     Path unfinished = directory.resolve(name);
     try {
-      Files.deleteIfExists(unfinished);
+      RetryingFiles.delete(unfinished);
       try {
         write(unfinished, pageBytes, version, tree);
       } catch (RuntimeException e) {
         Files.write(unfinished, new byte[0]); // Frees the space, and keeps the name as a warning.
         throw e;
       }
-      Files.move(unfinished, directory.resolve(PAGES), StandardCopyOption.ATOMIC_MOVE);
+      RetryingFiles.rename(unfinished, directory.resolve(PAGES));
     } catch (IOException e) {
       throw new StorageException("cannot create a store in " + directory, e);
     }

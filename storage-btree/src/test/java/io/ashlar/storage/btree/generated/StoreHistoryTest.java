@@ -69,6 +69,7 @@ class StoreHistoryTest extends FaultHistoryContract<BTreeStore, NavigableMap<Int
     for (FileDamage.Kind kind : FileDamage.Kind.values()) {
       require(kind.name());
     }
+    includeWindows();
     require(MAPPED_MEMORY);
     operation("transaction beyond its limit", 1, this::exceedLimit);
     operation("synced commit that changes nothing", 1, this::confirm);

@@ -153,6 +153,6 @@ final class OutputTables implements CompactionMerge.Output {
     if (table != null) {
       table.close();
     }
-    finished.forEach(tables::discard);
+    tables.discard(finished);
   }
 }

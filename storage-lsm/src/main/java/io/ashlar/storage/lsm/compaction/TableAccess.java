@@ -19,6 +19,6 @@ public interface TableAccess {
    */
   TableOutput create(boolean isBottommost);
 
-  /** Deletes a finished table that will not become part of the store. */
-  void discard(FileMetadata file);
+  /** Deletes finished tables that will not become part of the store. */
+  void discard(List<FileMetadata> files);
 }

@@ -5,6 +5,7 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.file.StoreRestore;
@@ -122,7 +123,7 @@ public final class Backup {
     try {
       for (Path file : target.files()) {
         if (!unrelated.contains(file)) {
-          Files.delete(file);
+          RetryingFiles.delete(file);
         }
       }
     } catch (IOException | StorageException e) {

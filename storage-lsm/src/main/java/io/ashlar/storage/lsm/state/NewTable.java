@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.log.file.AppendableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.lsm.cache.ObjectPool;
 import io.ashlar.storage.lsm.compaction.TableOutput;
@@ -12,7 +13,6 @@ import io.ashlar.storage.lsm.table.TableWriter;
 import io.ashlar.storage.lsm.version.FileMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 
 /**
  * A table that is being written to a file of the store. The file is deleted if the table is not
@@ -83,7 +83,7 @@ final class NewTable implements TableOutput {
     end();
     file.close();
     try {
-      Files.deleteIfExists(directory.table(number));
+      RetryingFiles.delete(directory.table(number));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + file.path(), e);
     }

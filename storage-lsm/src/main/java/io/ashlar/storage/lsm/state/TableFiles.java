@@ -6,6 +6,7 @@ import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.OpenFiles;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.lsm.cache.BlockCache;
 import io.ashlar.storage.lsm.compaction.TableAccess;
@@ -22,7 +23,6 @@ import io.ashlar.storage.lsm.version.RangeTombstones;
 import io.ashlar.storage.lsm.version.Version;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -115,9 +115,12 @@ public final class TableFiles implements TableAccess {
   }
 
   @Override
-  public void discard(FileMetadata file) {
-    close(file);
-    delete(file.number());
+  public void discard(List<FileMetadata> files) {
+    RetryingFiles.Cleanup cleanup = new RetryingFiles.Cleanup();
+    for (FileMetadata file : files) {
+      close(file);
+      delete(file.number(), cleanup);
+    }
   }
 
   /** Closes a table that no table set contains. */
@@ -221,23 +224,27 @@ public final class TableFiles implements TableAccess {
     tables.values().forEach(table -> table.reader.close());
   }
 
-  private void dispose(OpenTable table) {
-    disposal.execute(() -> {
-      tables.remove(table.file.number());
-      table.reader.close();
-      if (table.isObsolete()) {
-        delete(table.file.number());
-      }
-    });
+  private void dispose(List<OpenTable> unused) {
+    RetryingFiles.Cleanup cleanup = new RetryingFiles.Cleanup();
+    // The executor runs one task at a time, under a lock, so the tasks can share the cleanup.
+    unused.forEach(table -> disposal.execute(() -> dispose(table, cleanup)));
+  }
+
+  private void dispose(OpenTable table, RetryingFiles.Cleanup cleanup) {
+    tables.remove(table.file.number());
+    table.reader.close();
+    if (table.isObsolete()) {
+      delete(table.file.number(), cleanup);
+    }
   }
 
   /** Deletes a file. A failure is harmless: the file is deleted when the store is next opened. */
-  private void delete(long number) {
+  private void delete(long number, RetryingFiles.Cleanup cleanup) {
     if (directory.isClosed()) {
       return; // An iterator has outlived the store, and the name may belong to a restored table.
     }
     try {
-      Files.deleteIfExists(directory.table(number));
+      cleanup.delete(directory.table(number));
     } catch (IOException | StorageException e) {
       Path file = directory.path().resolve(FileKind.TABLE.name(number));
       LOG.warn("{} could not be deleted", file, e);

@@ -25,7 +25,7 @@ public final class TableSet {
   private final RangeTombstones[] deletions;
 
   private final Function<FileMetadata, OpenTable> open;
-  private final Consumer<OpenTable> whenUnused;
+  private final Consumer<List<OpenTable>> whenUnused;
 
   /** The number of read states that use this set. */
   private final AtomicInteger uses = new AtomicInteger();
@@ -35,10 +35,12 @@ public final class TableSet {
    *
    * @param version the version
    * @param open returns the open table of a file
-   * @param whenUnused receives each table that no set uses any more
+   * @param whenUnused receives the tables that no set uses any more once this one is released
    */
   TableSet(
-      Version version, Function<FileMetadata, OpenTable> open, Consumer<OpenTable> whenUnused) {
+      Version version,
+      Function<FileMetadata, OpenTable> open,
+      Consumer<List<OpenTable>> whenUnused) {
     this.version = version;
     this.open = open;
     this.whenUnused = whenUnused;
@@ -89,10 +91,9 @@ public final class TableSet {
 
   public void release() {
     if (uses.decrementAndGet() == 0) {
-      for (OpenTable table : all()) {
-        if (table.release()) {
-          whenUnused.accept(table);
-        }
+      List<OpenTable> unused = all().stream().filter(OpenTable::release).toList();
+      if (!unused.isEmpty()) {
+        whenUnused.accept(unused);
       }
     }
   }

@@ -143,7 +143,7 @@ public final class Tree implements AutoCloseable {
     try {
       edit.added().forEach(addition -> files.open(addition.file()));
     } catch (RuntimeException | Error e) {
-      created(edit).forEach(files::discard);
+      files.discard(created(edit).toList());
       throw e;
     }
   }

@@ -5,12 +5,11 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
@@ -52,7 +51,7 @@ final class CurrentFile {
   static AppendableFile createNext(StoreDirectory directory) {
     Path next = next(directory);
     try {
-      Files.deleteIfExists(next);
+      RetryingFiles.delete(next);
     } catch (IOException e) {
       throw new StorageException("cannot delete " + next, e);
     }
@@ -71,7 +70,7 @@ final class CurrentFile {
       next.force();
     }
     try {
-      Files.move(next.path(), directory.current(), StandardCopyOption.ATOMIC_MOVE);
+      RetryingFiles.rename(next.path(), directory.current());
     } catch (IOException e) {
       throw new StorageException("cannot replace " + directory.current(), e);
     }

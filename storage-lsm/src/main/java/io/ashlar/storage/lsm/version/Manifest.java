@@ -7,12 +7,12 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.record.RecordReader;
 import io.ashlar.storage.log.record.RecordWriter;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -511,7 +511,7 @@ public final class Manifest implements AutoCloseable {
 
   private static void delete(Path path) {
     try {
-      Files.deleteIfExists(path);
+      RetryingFiles.delete(path);
     } catch (IOException e) {
       throw new StorageException("cannot delete " + path, e);
     }

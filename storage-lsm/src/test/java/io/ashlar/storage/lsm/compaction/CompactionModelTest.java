@@ -231,7 +231,7 @@ class CompactionModelTest {
     Running done = running.remove(index);
     version = version.apply(done.edit());
     if (done.plan().action() == CompactionPlan.Action.MERGE) {
-      done.plan().files().forEach(tables::discard);
+      tables.discard(done.plan().files());
     }
     check();
   }

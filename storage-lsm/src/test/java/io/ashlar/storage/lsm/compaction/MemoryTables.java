@@ -46,8 +46,8 @@ final class MemoryTables implements TableAccess {
   }
 
   @Override
-  public void discard(FileMetadata file) {
-    tables.remove(file.number());
+  public void discard(List<FileMetadata> files) {
+    files.forEach(file -> tables.remove(file.number()));
   }
 
   /** Has a table as if it had been flushed. */

@@ -99,6 +99,7 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     operation("writes while no flush runs", 2, this::writeUntilStalled);
     operation("estimate", 1, this::estimate);
     operation("other stores use up the budget", 3, this::exhaustBudget);
+    includeWindows();
     require(MAPPED_MEMORY, "stall", "flush that the budget requests");
     for (FileLoss.Kind kind : FileLoss.Kind.values()) {
       require("loss of " + kind);

@@ -4,6 +4,8 @@ import static io.ashlar.storage.log.Logs.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.OperationKind;
@@ -83,13 +85,28 @@ class LogSegmentsTest extends StandaloneLogFixture {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logKeepsSpareSegmentsExceptOnWindows(boolean isWindows) {
+    CrashFileSystem.Builder builder = CrashFileSystem.builder();
+    Path home = (isWindows ? builder.windows() : builder).build().getPath("/log");
+    try (WriteAheadLog log =
+        WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> {})) {
+      log.append(new byte[10]);
+
+      log.release(log.roll());
+
+      assertThat(StoreDirectory.readOnly(home).numbers(FileKind.SPARE)).hasSize(isWindows ? 0 : 1);
+    }
+  }
+
   /** Windows cannot truncate a mapped file, so a log that had mapped one could not be reopened. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void logMapsItsSegmentsExceptOnWindows(boolean isWindows) throws IOException {
-    CrashFileSystem volume = CrashFileSystem.builder().mapping().build();
-    Path real = Files.createDirectory(volume.getPath("/log"));
-    Path home = isWindows ? WindowsDirectory.of(real) : real;
+    CrashFileSystem.Builder builder = CrashFileSystem.builder().mapping();
+    CrashFileSystem volume = (isWindows ? builder.windows() : builder).build();
+    Path home = Files.createDirectory(volume.getPath("/log"));
     try (WriteAheadLog log =
         WriteAheadLog.open(home, LogOptions.buffered(), (bytes, offset, length) -> {})) {
       log.append(new byte[10]);

@@ -99,6 +99,7 @@ public final class CrashFileSystem extends FileSystem {
   private final InstantSource time;
   private final LongConsumer sleeper;
   private final boolean allowsMapping;
+  private final boolean isWindows;
 
   /** Also guards everything on the disk, and the positions of the channels. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -133,7 +134,12 @@ public final class CrashFileSystem extends FileSystem {
   private volatile boolean open = true;
 
   private CrashFileSystem(
-      Disk disk, InstantSource time, LongConsumer sleeper, boolean allowsMapping) {
+      Disk disk,
+      InstantSource time,
+      LongConsumer sleeper,
+      boolean allowsMapping,
+      boolean isWindows) {
+    this.isWindows = isWindows;
     this.disk = disk;
     this.allowsMapping = allowsMapping;
     this.time = time;
@@ -161,6 +167,7 @@ public final class CrashFileSystem extends FileSystem {
     private InstantSource time = InstantSource.fixed(Instant.EPOCH);
     private LongConsumer sleeper = CrashFileSystem::sleep;
     private boolean allowsMapping;
+    private boolean isWindows;
 
     private Builder() {}
 
@@ -209,12 +216,25 @@ public final class CrashFileSystem extends FileSystem {
     }
 
     /**
+     * Imitates Windows, for code that takes other branches there. {@link FileSystem#getSeparator}
+     * returns a backslash, although paths are still written with slashes. A directory cannot be
+     * opened as a channel, and changes of names are durable without that. Add a {@link
+     * VirusScanner} for files that another program holds.
+     *
+     * @return this builder
+     */
+    public Builder windows() {
+      isWindows = true;
+      return this;
+    }
+
+    /**
      * Builds the file system.
      *
      * @return a new empty file system
      */
     public CrashFileSystem build() {
-      return new CrashFileSystem(new Disk(), time, sleeper, allowsMapping);
+      return new CrashFileSystem(new Disk(), time, sleeper, allowsMapping, isWindows);
     }
   }
 
@@ -249,11 +269,14 @@ public final class CrashFileSystem extends FileSystem {
     lock.lock();
     try {
       collectMappedStores();
+      if (isWindows) {
+        disk.syncDirectories();
+      }
       Disk after =
           policy == CrashPolicy.PROCESS_KILL
               ? disk.processKill(inFlight, choices, time.instant())
               : disk.powerLoss(policy, choices);
-      return new CrashFileSystem(after, time, sleeper, allowsMapping);
+      return new CrashFileSystem(after, time, sleeper, allowsMapping, isWindows);
     } finally {
       lock.unlock();
     }
@@ -486,6 +509,11 @@ public final class CrashFileSystem extends FileSystem {
     return disk;
   }
 
+  /** {@return whether this file system {@linkplain Builder#windows imitates Windows}} */
+  public boolean isWindows() {
+    return isWindows;
+  }
+
   boolean allowsMapping() {
     return allowsMapping;
   }
@@ -660,7 +688,7 @@ public final class CrashFileSystem extends FileSystem {
 
   @Override
   public String getSeparator() {
-    return "/";
+    return isWindows ? "\\" : "/";
   }
 
   /** Returns whether it is open, and how many operations it has had. */

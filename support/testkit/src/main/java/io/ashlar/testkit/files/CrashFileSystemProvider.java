@@ -224,12 +224,12 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     return disk.createFile(place.parent, place.name, fileSystem.now());
   }
 
-  private static void requireOpenable(Inode inode, CrashPath path, ChannelMode mode)
+  private void requireOpenable(Inode inode, CrashPath path, ChannelMode mode)
       throws FileSystemException {
     if (mode.mustCreate()) {
       throw new FileAlreadyExistsException(path.toString());
     }
-    if (mode.writes() && inode instanceof Inode.OfDirectory) {
+    if ((mode.writes() || fileSystem.isWindows()) && inode instanceof Inode.OfDirectory) {
       throw new FileSystemException(path.toString(), null, "Is a directory");
     }
   }

@@ -398,6 +398,15 @@ final class Disk {
     }
   }
 
+  /** Makes the entries of all directories durable, but not the content of files. */
+  void syncDirectories() {
+    for (Inode inode : List.copyOf(unsettled.values())) {
+      if (inode instanceof Inode.OfDirectory directory) {
+        force(directory);
+      }
+    }
+  }
+
   void release(Inode inode) {
     inode.handles--;
     releaseIfPossible(inode.number);

@@ -67,6 +67,14 @@ public final class FileFault {
   }
 
   /**
+   * {@return a sharing violation, with which Windows refuses to rename or delete a file that
+   * another program has open}
+   */
+  public static FileFault sharingViolation() {
+    return new FileFault("used by another process", 0, Integer.MAX_VALUE, -1, false);
+  }
+
+  /**
    * {@return a read or write of fewer bytes than requested}
    *
    * @param bytes the maximum number of bytes to transfer, at least 1

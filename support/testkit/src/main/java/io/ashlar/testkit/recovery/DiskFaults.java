@@ -4,6 +4,7 @@ import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
 import io.ashlar.testkit.files.FileOperation;
 import io.ashlar.testkit.files.OperationKind;
+import io.ashlar.testkit.files.VirusScanner;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * This gives the last step of a rare procedure as many faults as the first step of a common one.
  */
 final class DiskFaults {
+  static final String HELD_FILE = "a held file";
+
   private enum Fault {
     IO_ERROR,
     /** A part of a write takes effect, and the rest fails. */
@@ -48,6 +52,7 @@ final class DiskFaults {
   private Site site = new Site("", "", "");
   private boolean isRepetition;
   private boolean hasCallbacks;
+  private VirusScanner scanner;
 
   /** Some runs begin without faults, so that they reach states that take many writes. */
   private int faultFreeSteps;
@@ -82,6 +87,7 @@ final class DiskFaults {
     this.tally = tally;
     this.trace = trace;
     this.isFatal = isFatal;
+    scanner = new VirusScanner(random);
     for (Fault each : Fault.values()) {
       tally.require(each.name());
     }
@@ -101,6 +107,24 @@ final class DiskFaults {
     inject(disk, FileFault.shortTransfer(7), Fault.SHORT_TRANSFER);
     inject(disk, FileFault.interrupt(), Fault.INTERRUPT);
     disk.failLookups(this::failsLookup);
+    if (disk.isWindows()) {
+      disk.inject(FileFault.sharingViolation(), this::isHeld);
+    }
+  }
+
+  /** A held file excuses no failure, so it does not count as a fault of the step. */
+  private boolean isHeld(FileOperation operation) {
+    boolean isHeld = isArmed && scanner.holds(operation);
+    if (isHeld) {
+      tally.count(HELD_FILE);
+      trace.add("held at " + operation);
+    }
+    return isHeld;
+  }
+
+  /** Returns the held files that the store has given up on in this step. */
+  Set<String> abandonedFiles() {
+    return scanner.refused();
   }
 
   void beginRun() {
@@ -118,6 +142,7 @@ final class DiskFaults {
       draw();
     }
     site = new Site(kind, "", "");
+    scanner = new VirusScanner(random);
     hasFaultInStep = false;
     isArmed = true;
   }

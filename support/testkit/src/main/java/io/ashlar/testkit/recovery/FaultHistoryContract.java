@@ -77,6 +77,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   private final LockWatch lock = new LockWatch(DIRECTORY);
   private DiskFaults faults;
   private CrashFileSystem disk;
+  private boolean drawsWindows;
   private int finishedHistories;
   private int current;
   private int oldestAfterKill;
@@ -199,6 +200,16 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
   }
 
   /**
+   * Runs some histories on a simulated Windows, where another program briefly holds files. The
+   * store must retry each refused rename or deletion, and no call may fail because of it. Call this
+   * in the constructor.
+   */
+  protected final void includeWindows() {
+    drawsWindows = true;
+    tally.require(DiskFaults.HELD_FILE);
+  }
+
+  /**
    * Notes that an event has occurred.
    *
    * @param event its name in reports
@@ -289,6 +300,9 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     images.clear();
     CrashFileSystem.Builder builder = CrashFileSystem.builder();
     boolean maps = option("file system maps memory", List.of(false, true));
+    if (drawsWindows && option("system is Windows", List.of(false, false, true))) {
+      builder.windows();
+    }
     Image start = new Image((maps ? builder.mapping() : builder).build(), 0, 0, "a new disk");
     states.clear();
     states.add(begin());
@@ -520,6 +534,9 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
     faults.beginStep(kind);
     try {
       action.run();
+      check(
+          faults.hasFaultInStep || faults.abandonedFiles().isEmpty(),
+          "the store has not waited for " + faults.abandonedFiles());
       return true;
     } catch (RuntimeException e) {
       if (!reportsFault(e) || (mustWork && !faults.hasFaultInStep)) {

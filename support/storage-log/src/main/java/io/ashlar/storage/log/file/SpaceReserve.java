@@ -104,7 +104,7 @@ public final class SpaceReserve {
     lock.lock();
     try {
       heldBytes = UNKNOWN;
-      return Files.deleteIfExists(directory.resolve(NAME));
+      return RetryingFiles.delete(directory.resolve(NAME));
     } catch (IOException e) {
       throw new StorageException("cannot delete the reserve in " + directory, e);
     } finally {

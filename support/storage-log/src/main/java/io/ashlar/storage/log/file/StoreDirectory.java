@@ -331,6 +331,10 @@ public final class StoreDirectory implements AutoCloseable {
    */
   public void force() {
     requireOpen();
+    if (names == null) {
+      verifyIdentity(); // Without an fsync, a failure cannot have lost any names.
+      return;
+    }
     forcing.lock();
     try {
       if (forceFailure != null) {
@@ -339,9 +343,7 @@ public final class StoreDirectory implements AutoCloseable {
             forceFailure);
       }
       verifyIdentity();
-      if (names != null) {
-        names.force(true);
-      }
+      names.force(true);
     } catch (Throwable e) {
       forceFailure = forceFailure == null ? e : forceFailure;
       throw e;
@@ -350,7 +352,8 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  static boolean isWindows(Path path) {
+  /** Returns whether a path belongs to a file system of Windows. */
+  public static boolean isWindows(Path path) {
     return path.getFileSystem().getSeparator().equals("\\");
   }
 

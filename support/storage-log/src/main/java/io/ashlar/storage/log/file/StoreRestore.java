@@ -1,7 +1,5 @@
 package io.ashlar.storage.log.file;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -169,7 +167,7 @@ public final class StoreRestore {
   private static void advance(StoreDirectory directory, String step, String next)
       throws IOException {
     directory.force();
-    Files.move(directory.resolve(step), directory.resolve(next), ATOMIC_MOVE);
+    RetryingFiles.rename(directory.resolve(step), directory.resolve(next));
     directory.force();
   }
 
@@ -214,7 +212,7 @@ public final class StoreRestore {
     for (Path file : directory.files()) {
       String name = file.getFileName().toString();
       if (isCopy(name, kind)) {
-        Files.move(file, directory.resolve(withoutSuffix(name)), ATOMIC_MOVE);
+        RetryingFiles.rename(file, directory.resolve(withoutSuffix(name)));
       }
     }
     removeMarker(directory, RENAMING);
@@ -243,7 +241,7 @@ public final class StoreRestore {
 
   private static void removeMarker(StoreDirectory directory, String marker) throws IOException {
     directory.force();
-    Files.deleteIfExists(directory.resolve(marker));
+    RetryingFiles.delete(directory.resolve(marker));
     directory.force();
   }
 
@@ -253,7 +251,7 @@ public final class StoreRestore {
       if (condition.test(file.getFileName().toString())) {
         try (Stream<Path> tree = Files.walk(file)) {
           for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-            Files.delete(path);
+            RetryingFiles.delete(path);
           }
         }
       }

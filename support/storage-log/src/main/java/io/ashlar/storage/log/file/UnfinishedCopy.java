@@ -2,7 +2,6 @@ package io.ashlar.storage.log.file;
 
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -31,7 +30,7 @@ public final class UnfinishedCopy {
     }
     work.run();
     try (StoreDirectory directory = StoreDirectory.lock(target, kind, false)) {
-      Files.delete(directory.resolve(MARKER));
+      RetryingFiles.delete(directory.resolve(MARKER));
       directory.force();
     } catch (IOException e) {
       throw new StorageException("cannot finish the copy in " + target, e);

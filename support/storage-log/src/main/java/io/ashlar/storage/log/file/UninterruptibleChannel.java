@@ -174,7 +174,7 @@ public final class UninterruptibleChannel implements AutoCloseable {
 
   private static void deleteAfter(Throwable reason, Path path) {
     try {
-      Files.delete(path);
+      RetryingFiles.delete(path);
     } catch (IOException e) {
       reason.addSuppressed(e);
     }

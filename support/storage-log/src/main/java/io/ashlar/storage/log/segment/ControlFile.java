@@ -1,7 +1,5 @@
 package io.ashlar.storage.log.segment;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.LogPosition;
@@ -10,11 +8,11 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.AppendableFile;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -219,12 +217,12 @@ final class ControlFile implements AutoCloseable {
     byte[] bytes = ByteBuffer.allocate(BYTES).put(copy).put(SECOND_COPY, copy).array();
     Path next = directory.resolve("OLDEST.next");
     try {
-      Files.deleteIfExists(next);
+      RetryingFiles.delete(next);
       try (AppendableFile written = AppendableFile.create(next)) {
         written.append(bytes, 0, BYTES);
         written.force();
       }
-      Files.move(next, file, ATOMIC_MOVE);
+      RetryingFiles.rename(next, file);
     } catch (IOException e) {
       throw new StorageException("cannot replace " + file, e);
     }

@@ -3,6 +3,7 @@ package io.ashlar.storage.log.segment;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
@@ -45,7 +46,8 @@ final class SegmentFiles {
 
   SegmentFiles(StoreDirectory directory, int limit) {
     this.directory = directory;
-    this.limit = limit;
+    // A file that may have another link is never reused, so Windows has no use for spares.
+    this.limit = StoreDirectory.isWindows(directory.path()) ? 0 : limit;
     reserve = new SpaceReserve(directory);
     for (long number : directory.numbers(FileKind.SPARE)) {
       delete(directory.file(FileKind.SPARE, number));
@@ -152,7 +154,7 @@ final class SegmentFiles {
    */
   static boolean isLinkedElsewhere(Path file) {
     if (!hasLinkCount(file)) {
-      return file.getFileSystem().getSeparator().equals("\\");
+      return StoreDirectory.isWindows(file);
     }
     try {
       return !Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink"));
@@ -253,7 +255,7 @@ final class SegmentFiles {
 
   private static void move(Path from, Path to) {
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      RetryingFiles.rename(from, to);
     } catch (IOException e) {
       throw new StorageException("cannot rename " + from + " to " + to, e);
     }
@@ -261,7 +263,7 @@ final class SegmentFiles {
 
   static void delete(Path file) {
     try {
-      Files.deleteIfExists(file);
+      RetryingFiles.delete(file);
     } catch (IOException e) {
       throw new StorageException("cannot delete " + file, e);
     }

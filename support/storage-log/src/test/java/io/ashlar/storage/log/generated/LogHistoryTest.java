@@ -102,6 +102,7 @@ class LogHistoryTest extends FaultHistoryContract<LogHistoryTest.Opened, List<In
         opened -> Internals.of(opened.log).setConservingSpace(random().nextBoolean()));
     operation("follow", 4, this::follow);
     operation("read synced()", 1, this::trustSynced);
+    includeWindows();
     require(MAPPED_MEMORY, "damage", "damage of the control file");
   }
 
