@@ -38,7 +38,7 @@ public final class Bench {
     this.before = before;
     this.output = Files.createDirectories(root.resolve("benchmarks/target/results"));
     this.origin =
-        "%d %s, JDK %d, %s"
+        "%s %s, JDK %s, %s"
             .formatted(
                 rounds, rounds == 1 ? "round" : "rounds", Runtime.version().feature(), commit());
     for (String[] columns : BenchmarkCase.readColumns(root.resolve("benchmarks/peers.txt"))) {

@@ -103,7 +103,7 @@ public class RetentionBenchmark {
         files = Math.max(files, descriptors.filter(this::isInStore).count());
       }
     }
-    System.out.printf("%s,%s,%d,%d,%d%n", state, library, period, bytes / 1_000_000, files);
+    System.out.printf("%s,%s,%s,%s,%s%n", state, library, period, bytes / 1_000_000, files);
   }
 
   private static long size(File file) {

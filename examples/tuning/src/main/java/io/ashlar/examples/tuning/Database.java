@@ -18,8 +18,8 @@ final class Database implements AutoCloseable {
       CREATE TABLE product (id int PRIMARY KEY, name text NOT NULL);
       INSERT INTO product SELECT i, 'Brick no. ' || i || '; red clay' FROM generate_series(0, 996) i;
       CREATE TABLE purchase AS
-        SELECT i AS id, i %% %1$d AS customer_id, i %% 997 AS product_id, 5 + i %% 9973 AS cents, date '2020-01-01' + i / 500 AS day
-        FROM generate_series(0, 50 * %1$d - 1) i;
+        SELECT i AS id, i %% %1$s AS customer_id, i %% 997 AS product_id, 5 + i %% 9973 AS cents, date '2020-01-01' + i / 500 AS day
+        FROM generate_series(0, 50 * %1$s - 1) i;
       CREATE TABLE visit (number bigint NOT NULL, customer_id int NOT NULL)
       """;
 

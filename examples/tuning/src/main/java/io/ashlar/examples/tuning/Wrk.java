@@ -18,7 +18,7 @@ final class Wrk implements Load {
   @SuppressWarnings("InlineFormatString")
   private static final String SCRIPT =
       """
-      request = function() return wrk.format("GET", wrk.path .. math.random(0, %d)) end
+      request = function() return wrk.format("GET", wrk.path .. math.random(0, %s)) end
       done = function(summary, latency)
         local e = summary.errors
         print("result", math.floor(latency:percentile(99)), e.connect + e.read + e.write + e.status + e.timeout)

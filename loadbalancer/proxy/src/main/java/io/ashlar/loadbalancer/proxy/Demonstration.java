@@ -49,8 +49,8 @@ final class Demonstration implements AutoCloseable {
     return ProxyConfig.parse(
         "demonstration",
         """
-        listen: 127.0.0.1:%d
-        admin: 127.0.0.1:%d
+        listen: 127.0.0.1:%s
+        admin: 127.0.0.1:%s
         warmUp: 0s
         clusters:
           demo:

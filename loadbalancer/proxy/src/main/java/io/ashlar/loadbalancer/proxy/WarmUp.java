@@ -85,7 +85,7 @@ final class WarmUp {
           listen: 127.0.0.1:0
           transport: %s
           drainTimeout: 0s
-          clusters: {a: {endpoints: ['127.0.0.1:%d']}}
+          clusters: {a: {endpoints: ['127.0.0.1:%s']}}
           routes: [{path: /a, cluster: a}, {cluster: a}]
           """
               .formatted(transport.name(), server.getLocalPort());

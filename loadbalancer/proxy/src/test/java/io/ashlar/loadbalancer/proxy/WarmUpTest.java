@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(NettyLeaks.class)
+@Tag("jdk")
 class WarmUpTest {
   @Test
   void leavesNoTraces() throws IOException {

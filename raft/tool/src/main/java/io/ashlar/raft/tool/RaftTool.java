@@ -291,7 +291,7 @@ public final class RaftTool {
   }
 
   private static String lineOf(GroupMember member) {
-    return "%s %s %s %s lag %d"
+    return "%s %s %s %s lag %s"
         .formatted(
             member.name(),
             member.address(),
