@@ -52,7 +52,7 @@ final class DeclaredException {
    */
   private record Creator(Constructor<?> constructor, List<Integer> arguments) {}
 
-  private DeclaredException(Class<?> type, Codec codec) {
+  DeclaredException(Class<?> type, Codec codec) {
     if (Modifier.isAbstract(type.getModifiers())) {
       throw new IllegalArgumentException(
           type.getName()
@@ -223,8 +223,26 @@ final class DeclaredException {
     Object thrown =
         creator.constructor.newInstance(creator.arguments.stream().map(i -> values[i]).toArray());
     for (int i = 0; i < fields.size(); i++) {
-      fields.get(i).set(thrown, values[FIRST_FIELD + i]);
+      assign(fields.get(i), thrown, values[FIRST_FIELD + i]);
     }
     return (Throwable) thrown;
+  }
+
+  /**
+   * Sets a field, unless it is final and the constructor has given it that value already. Since JDK
+   * 26 (JEP 500), writing a final field by reflection prints a warning.
+   */
+  private static void assign(Field field, Object owner, @Nullable Object value)
+      throws IllegalAccessException {
+    if (!Modifier.isFinal(field.getModifiers()) || !hasValue(field, owner, value)) {
+      field.set(owner, value);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal objects can differ in fields that equals ignores.
+  private static boolean hasValue(Field field, Object owner, @Nullable Object value)
+      throws IllegalAccessException {
+    Object current = field.get(owner);
+    return field.getType().isPrimitive() ? current.equals(value) : current == value;
   }
 }

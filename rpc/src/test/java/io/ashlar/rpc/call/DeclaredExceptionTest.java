@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.codec.CompactCodec;
+import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -129,5 +131,26 @@ class DeclaredExceptionTest {
     assertThatThrownBy(
             () -> DeclaredException.of(Vague.class.getMethod("pay"), CompactCodec.ofDefaults()))
         .hasMessageContaining("declare its concrete subclasses");
+  }
+
+  /**
+   * Newer JDKs warn when reflection writes a final field (JEP 500). Every JDK refuses that for a
+   * hidden class, so this one stands in.
+   */
+  @Test
+  void finalFieldThatTheConstructorHasSetIsNotWrittenAgain() throws Exception {
+    Class<?> hidden;
+    try (InputStream bytes = getClass().getResourceAsStream("SoldOutException.class")) {
+      hidden = MethodHandles.lookup().defineHiddenClass(bytes.readAllBytes(), true).lookupClass();
+    }
+    Failure sent =
+        new DeclaredException(SoldOutException.class, CompactCodec.ofDefaults())
+            .toFailure(new SoldOutException("tea", 1_000));
+
+    Throwable received =
+        new DeclaredException(hidden, CompactCodec.ofDefaults())
+            .create(sent.detail(), new IllegalStateException());
+
+    assertThat(received).isInstanceOf(hidden).hasMessage("1000 times tea");
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * transient ones. Getters and setters are not called.
  *
  * <p>An object is created by the constructor without parameters, or else by one whose parameters
- * have the types of the first fields. All fields are set afterwards, so their values are right even
+ * have the types of the first fields. The fields are set afterwards, so their values are right even
  * if the parameters mean something else.
  */
 final class ClassShape extends StructShape {
@@ -154,9 +154,27 @@ final class ClassShape extends StructShape {
     }
     Object value = constructor.newInstance(Arrays.copyOf(values, constructor.getParameterCount()));
     for (int i = 0; i < values.length; i++) {
-      declared.get(i).set(value, values[i]);
+      assign(declared.get(i), value, values[i]);
     }
     return value;
+  }
+
+  /**
+   * Sets a field, unless it is final and the constructor has given it that value already. Since JDK
+   * 26 (JEP 500), writing a final field by reflection prints a warning.
+   */
+  private static void assign(Field field, Object owner, @Nullable Object value)
+      throws IllegalAccessException {
+    if (!Modifier.isFinal(field.getModifiers()) || !hasValue(field, owner, value)) {
+      field.set(owner, value);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal objects can differ in fields that equals ignores.
+  private static boolean hasValue(Field field, Object owner, @Nullable Object value)
+      throws IllegalAccessException {
+    Object current = field.get(owner);
+    return field.getType().isPrimitive() ? current.equals(value) : current == value;
   }
 
   @Override
