@@ -53,18 +53,24 @@ jobs:
         if: runner.os == 'macOS'
       - run: ./mvnw -B verify
 
+  # The other modules start PostgreSQL, which does not run as the runner's administrator.
   windows:
-    name: The libraries on Windows
+    name: The stable libraries on Windows, JDK ${{ matrix.java }}
     runs-on: windows-2025
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25
+          java-version: ${{ matrix.java }}
           cache: maven
-      - name: Test the modules that the BOM lists
+      - name: Test the stable libraries, but not the testkit that they need
         run: |
-          libraries=$(sed -n 's|^        <artifactId>\(.*\)</artifactId>|:\1|p' support/bom/pom.xml | paste -sd, -)
-          ./mvnw -B --fail-at-end verify -pl "$libraries" -am
+          libraries=$(git ls-files '*/stable-api.properties' | sed 's|/[^/]*$||' | paste -sd, -)
+          tests=$(printf 'io/ashlar/%s/**/*Test.java\n' cache resilience loadbalancer storage rpc raft kv capacity network | paste -sd, -)
+          ./mvnw -B --fail-at-end verify -pl "$libraries" -am -Dashlar.tests="$tests"

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.conventions.Prerequisites;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointCall;
 import io.ashlar.loadbalancer.EndpointFeed;
@@ -56,6 +57,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -519,11 +521,9 @@ class CallModelTest {
   }
 
   /** The endpoint has the name of this host, but one of several addresses. */
-  @Seeds(4)
-  void probeConnectsToTheEndpointsOwnAddress(SeededRandom random) throws Exception {
-    InetAddress own =
-        InetAddress.getByAddress(
-            "localhost", new byte[] {127, 0, 0, (byte) random.nextInt(2, 200)});
+  @Test
+  void probeConnectsToTheEndpointsOwnAddress() throws Exception {
+    InetAddress own = Prerequisites.secondLoopbackAddress();
     for (HealthProbe probe : List.of(new TcpProbe(), new HttpProbe("/health"))) {
       try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("0.0.0.0"))) {
         server.setSoTimeout(20_000);

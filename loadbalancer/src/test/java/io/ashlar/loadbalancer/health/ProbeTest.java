@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.conventions.Prerequisites;
 import io.ashlar.loadbalancer.Endpoint;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -62,18 +62,18 @@ class ProbeTest {
    */
   @Test
   void connectsToTheEndpointsOwnAddress() throws Exception {
+    InetAddress dead = Prerequisites.secondLoopbackAddress();
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", exchange -> exchange.sendResponseHeaders(200, -1));
     server.start();
     try {
-      InetAddress dead = InetAddress.getByAddress("localhost", new byte[] {127, 0, 0, 2});
       Endpoint endpoint = at(new InetSocketAddress(dead, server.getAddress().getPort()));
 
       for (HealthProbe probe : List.of(new HttpProbe("/"), new TcpProbe())) {
         assertThat(probe.probe(endpoint, PATIENCE))
             .failsWithin(PATIENCE)
             .withThrowableThat()
-            .withCauseInstanceOf(ConnectException.class);
+            .withCauseInstanceOf(IOException.class); // Windows reports no ConnectException here.
       }
     } finally {
       server.stop(0);

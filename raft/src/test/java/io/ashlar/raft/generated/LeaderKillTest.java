@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LeaderKillTest {
   private static final String[] NAMES = {"alpha", "beta", "gamma"};
   private static final int KILLS = Tier.select(1, 2, 50);
-  private static final int KILLED = 128 + 9;
+  private static final int KILLED = OS.WINDOWS.isCurrentOs() ? 1 : 128 + 9;
 
   @TempDir Path directory;
 

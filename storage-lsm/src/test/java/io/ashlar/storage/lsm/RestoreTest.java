@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.conventions.Prerequisites;
 import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.WriteAheadLog;
@@ -24,8 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RestoreTest {
@@ -69,10 +68,9 @@ class RestoreTest {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
   void replacesAStoreBehindALinkAndNeverChangesTheBackup(@TempDir Path home) throws IOException {
     Path volume = Files.createDirectory(home.resolve("volume"));
-    Path link = Files.createSymbolicLink(home.resolve("link"), volume);
+    Path link = Prerequisites.createSymbolicLink(home.resolve("link"), volume);
     Path saved = home.resolve("backup");
     prepare(saved, link);
     Files.createDirectory(volume.resolve("lost+found"));

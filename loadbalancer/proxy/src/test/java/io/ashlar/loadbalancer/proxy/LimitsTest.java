@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.NettyLeaks;
+import io.ashlar.conventions.Prerequisites;
 import io.ashlar.loadbalancer.proxy.transport.LoopBuffers;
 import io.ashlar.testkit.Tier;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
@@ -22,8 +23,6 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The proxy stays within its limits, and everything beyond them gets a clear response. */
@@ -134,19 +133,14 @@ class LimitsTest {
 
   /** One client used up maxClients with connections beyond its own limit. */
   @Test
-  @EnabledOnOs(OS.LINUX) // Other systems have only one loopback address.
   void rejectedConnectionsDoNotShutOutOtherClients() throws IOException {
+    InetAddress flooder = Prerequisites.secondLoopbackAddress();
     List<Socket> flood = new ArrayList<>();
     try (ReverseProxy proxy =
         Proxies.start("maxClients: 2\nmaxConnectionsPerClient: 1\nroutes: [{respond: 200}]")) {
       // One is admitted, 256 wait for their error response, and the last one is closed.
       for (int i = 0; i < 258; i++) {
-        flood.add(
-            new Socket(
-                proxy.address().getAddress(),
-                proxy.address().getPort(),
-                InetAddress.getByName("127.0.0.2"),
-                0));
+        flood.add(new Socket(proxy.address().getAddress(), proxy.address().getPort(), flooder, 0));
       }
       Proxies.awaitCause(proxy, "client-connection-limit", 1);
       Proxies.awaitAdmin(proxy, "/metrics", "client_connections 257.0\n");

@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.MarkdownSnippets;
@@ -13,13 +14,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("jdk")
 class ReadmeTest {
   @Test
   void guideShowsTheMeasuredIsolationTable() {
     assertThat(MarkdownSnippets.moduleDirectory().resolve("docs/guide.md"))
-        .content()
+        .content(UTF_8)
         .contains(IsolationExampleTest.TABLE);
   }
 
@@ -80,6 +83,6 @@ class ReadmeTest {
     if (Boolean.getBoolean("ashlar.draw")) {
       Files.writeString(file, content);
     }
-    assertThat(file).hasContent(content);
+    assertThat(file).usingCharset(UTF_8).hasContent(content);
   }
 }

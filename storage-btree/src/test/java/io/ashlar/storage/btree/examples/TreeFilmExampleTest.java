@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.btree.map.BPlusTreeMap;
@@ -7,10 +8,12 @@ import io.ashlar.storage.btree.picture.TreeFilm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Draws a tree, and records how it changes step by step. */
+@Tag("jdk")
 class TreeFilmExampleTest {
 
   @Test
@@ -30,7 +33,7 @@ class TreeFilmExampleTest {
     Files.writeString(folder.resolve("film.html"), film.toHtml());
     // end
 
-    assertThat(folder.resolve("film.html")).content().contains("put 15", "SPLIT", "MERGE");
-    assertThat(folder.resolve("tree.svg")).content().contains("height 3 · 8 entries");
+    assertThat(folder.resolve("film.html")).content(UTF_8).contains("put 15", "SPLIT", "MERGE");
+    assertThat(folder.resolve("tree.svg")).content(UTF_8).contains("height 3 · 8 entries");
   }
 }

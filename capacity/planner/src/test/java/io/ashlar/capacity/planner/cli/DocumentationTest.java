@@ -1,5 +1,6 @@
 package io.ashlar.capacity.planner.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.capacity.planner.CapacityModel;
@@ -44,6 +45,7 @@ class DocumentationTest {
   @Test
   void showsTheDiagramOfTheModel() {
     assertThat(MarkdownSnippets.moduleDirectory().resolve("docs/microblog.svg"))
+        .usingCharset(UTF_8)
         .hasContent(CapacityModel.named("microblog").toDiagram());
   }
 
@@ -53,9 +55,15 @@ class DocumentationTest {
     Path docs = MarkdownSnippets.moduleDirectory().resolve("docs");
     Map<String, String> charts = CapacityModel.named("microblog").toCharts();
 
-    assertThat(docs.resolve("tornado.svg")).hasContent(charts.get("What moves cost of ownership"));
-    assertThat(docs.resolve("forecast.svg")).hasContent(charts.get("stored by month"));
-    assertThat(docs.resolve("cdn.svg")).hasContent(CapacityModel.named("cdn").toDiagram());
+    assertThat(docs.resolve("tornado.svg"))
+        .usingCharset(UTF_8)
+        .hasContent(charts.get("What moves cost of ownership"));
+    assertThat(docs.resolve("forecast.svg"))
+        .usingCharset(UTF_8)
+        .hasContent(charts.get("stored by month"));
+    assertThat(docs.resolve("cdn.svg"))
+        .usingCharset(UTF_8)
+        .hasContent(CapacityModel.named("cdn").toDiagram());
   }
 
   private static List<Path> pages() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.conventions.Prerequisites;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -117,7 +118,7 @@ class StoreDirectoryTest {
 
   @Test
   void rejectsASecondStoreInThisProcessWhateverThePath() throws IOException {
-    Path alias = Files.createSymbolicLink(temporary.resolveSibling("alias"), temporary);
+    Path alias = Prerequisites.createSymbolicLink(temporary.resolveSibling("alias"), temporary);
 
     try (StoreDirectory first = StoreDirectory.lock(temporary, StoreKind.LOG, false)) {
       assertThatThrownBy(() -> StoreDirectory.lock(alias, StoreKind.LOG, false))
