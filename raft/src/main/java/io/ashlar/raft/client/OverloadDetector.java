@@ -24,7 +24,7 @@ final class OverloadDetector {
   private long latestNanos;
   private long minNanos = Long.MAX_VALUE;
 
-  /** What remains of the largest jump. It shrinks while the group works off the stall's backlog. */
+  /** The rest of the largest jump, which shrinks while the group works off its backlog. */
   private long stallNanos;
 
   /** Records the time from a call until its success, including its wait in the client. */

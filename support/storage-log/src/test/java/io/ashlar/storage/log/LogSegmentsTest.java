@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,23 @@ class LogSegmentsTest extends StandaloneLogFixture {
       log.release(log.roll());
 
       assertThat(StoreDirectory.readOnly(home).numbers(FileKind.SPARE)).hasSize(isWindows ? 0 : 1);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void onlyOneSyncWaitsForAControlFileThatStaysHeld() {
+    CrashFileSystem disk = CrashFileSystem.builder().windows().build();
+    try (WriteAheadLog log =
+        WriteAheadLog.open(
+            disk.getPath("/log"), LogOptions.buffered(), (bytes, offset, length) -> {})) {
+      disk.inject(FileFault.sharingViolation(), OperationKind.RENAME);
+      log.sync(log.append(new byte[10]));
+      long attempts = disk.operationCount(OperationKind.RENAME);
+
+      log.sync(log.append(new byte[10]));
+
+      assertThat(disk.operationCount(OperationKind.RENAME)).isEqualTo(attempts + 1);
     }
   }
 

@@ -60,6 +60,13 @@ final class ControlFile implements AutoCloseable {
   @GuardedBy("writing")
   private boolean secondCopyMayBeTorn;
 
+  /**
+   * Each fsync repeats a failed {@link #raiseDurable}. These attempts share one cleanup until the
+   * file has been replaced, or every fsync would wait while another program holds it.
+   */
+  @GuardedBy("writing")
+  private RetryingFiles.Cleanup optionalUpdates = new RetryingFiles.Cleanup();
+
   /** The highest segment number that earlier runs are known to have used, or 0. */
   private int used;
 
@@ -87,7 +94,7 @@ final class ControlFile implements AutoCloseable {
     }
     released = ReleasedRange.before(segments.isEmpty() ? 1 : segments.get(0));
     if (!directory.isReadOnly()) {
-      replace(encode(released, 0));
+      replace(encode(released, 0), new RetryingFiles.Cleanup());
     }
   }
 
@@ -188,7 +195,9 @@ final class ControlFile implements AutoCloseable {
     directory.verifyIdentity();
     byte[] copy = encode(nextReleased, nextDurable);
     if (SegmentFiles.isLinkedElsewhere(file)) {
-      replace(copy); // Overwriting would change a backup, too.
+      // Overwriting would change a backup, too.
+      replace(copy, durably ? new RetryingFiles.Cleanup() : optionalUpdates);
+      optionalUpdates = new RetryingFiles.Cleanup();
     } else {
       try (UninterruptibleChannel channel = UninterruptibleChannel.openToWrite(file)) {
         if (secondCopyMayBeTorn) {
@@ -213,16 +222,16 @@ final class ControlFile implements AutoCloseable {
     secondCopyMayBeTorn = false;
   }
 
-  private void replace(byte[] copy) {
+  private void replace(byte[] copy, RetryingFiles.Cleanup cleanup) {
     byte[] bytes = ByteBuffer.allocate(BYTES).put(copy).put(SECOND_COPY, copy).array();
     Path next = directory.resolve("OLDEST.next");
     try {
-      RetryingFiles.delete(next);
+      cleanup.delete(next);
       try (AppendableFile written = AppendableFile.create(next)) {
         written.append(bytes, 0, BYTES);
         written.force();
       }
-      RetryingFiles.rename(next, file);
+      cleanup.rename(next, file);
     } catch (IOException e) {
       throw new StorageException("cannot replace " + file, e);
     }
