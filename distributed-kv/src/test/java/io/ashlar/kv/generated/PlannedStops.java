@@ -36,11 +36,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>overlapping increments of a counter for each process, which share their writes.
  * </ul>
  *
- * <p>No call may fail, unless a node is killed during its stop.
+ * <p>No call may fail, unless a node is killed during its stop. While the client cannot find a node
+ * that serves, it stays away from the hot keys, because it would choose a rival proposer. {@code
+ * docs/deployments.md} names that limitation.
  */
 final class PlannedStops {
   private enum Operation {
     ROLLING_RESTART,
+    /** Each node's name leads to its old address for a while, which another node may have taken. */
+    ROLLING_RESTART_WITH_NEW_ADDRESSES,
     CLIENT_RESTART,
     JOIN_AND_LEAVE,
     KILL_DURING_A_STOP
@@ -53,6 +57,9 @@ final class PlannedStops {
 
   /** An update can take a timeout each for its wait, its read and its write. */
   private static final int MAX_CALL_MILLIS = 9_000;
+
+  /** The client has this long to find a node, once that node's name is right again. */
+  private static final int REDIAL_MILLIS = 5_000;
 
   /** What the increments of one process have added up to. */
   private static final class Counter {
@@ -75,6 +82,8 @@ final class PlannedStops {
 
   private final Map<String, Counter> counters = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
+
+  private boolean mayClientMissANode;
 
   private PlannedStops(Stage stage) {
     this.stage = stage;
@@ -138,6 +147,8 @@ final class PlannedStops {
     stage.run(1_000);
     switch (operation) {
       case ROLLING_RESTART -> stage.shuffled(stage.nodes.members()).forEach(this::restart);
+      case ROLLING_RESTART_WITH_NEW_ADDRESSES ->
+          stage.shuffled(stage.nodes.members()).forEach(this::restartWithNewAddress);
       case CLIENT_RESTART -> restart(CLIENT);
       case JOIN_AND_LEAVE -> joinAndLeave(member);
       case KILL_DURING_A_STOP -> killDuringItsStop(member);
@@ -158,6 +169,17 @@ final class PlannedStops {
     stage.crash(process, CrashKind.PROCESS_KILL);
     stage.run(stage.any(List.of(0, 300, 3_000)));
     start(process);
+  }
+
+  private void restartWithNewAddress(String member) {
+    String neighbor = stage.any(Stage.without(stage.nodes.members(), List.of(member)));
+    stage.nodes.misleadingNames.put(member, stage.any(List.of(neighbor, neighbor, "nowhere")));
+    mayClientMissANode = true;
+    restart(member);
+    stage.run(stage.random.nextInt(2_000));
+    stage.nodes.misleadingNames.remove(member);
+    stage.run(REDIAL_MILLIS);
+    mayClientMissANode = false;
   }
 
   private void close(String process) {
@@ -214,7 +236,7 @@ final class PlannedStops {
 
   private void call() {
     callLedger(stage.any(callers));
-    putHotKey(stage.any(callers));
+    putHotKey(stage.any(mayClientMissANode ? Stage.without(callers, List.of(CLIENT)) : callers));
     increment(stage.any(callers));
   }
 

@@ -176,6 +176,9 @@ public final class SimulatedNodes implements NodeProgram {
   /** The free space that some disks report. The others are unlimited. */
   public final Map<String, ToLongFunction<Path>> freeSpace = new HashMap<>();
 
+  /** The host names that lead to another node, or to none, as outdated DNS records do. */
+  final Map<String, String> misleadingNames = new HashMap<>();
+
   /** The partition count with which the cluster forms. */
   public int partitions = 4;
 
@@ -408,7 +411,7 @@ public final class SimulatedNodes implements NodeProgram {
         .memoryBytes(256 << 20)
         .maxClockSkew(MAX_SKEW)
         .startupWait(Duration.ofSeconds(node.random().nextBoolean() ? 3 : 0))
-        .transport(new CallerAwareTransport(SimulatedTransport.of(node)))
+        .transport(new CallerAwareTransport(SimulatedTransport.of(node, misleadingNames)))
         .clock(node.clock())
         .ticker(() -> node.clock().nanoTime() + spentNanos)
         .random(node.random());

@@ -33,7 +33,15 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Seeds are dialed for the client's whole life, so it finds a cluster whose members have all
- * moved. Confined to the event loop, except where a field says otherwise.
+ * moved.
+ *
+ * <p><b>Outdated names.</b> A member's host name can lead to its former address for a while, and
+ * another node may have taken that address. The client then looks the name up again for as long as
+ * the member is missing. It closes and redials a link that it does not use. A link that has become
+ * the route to another member may carry calls, so it is <i>detached</i> from its address instead:
+ * it stays open, and the address is dialed a second time.
+ *
+ * <p>Confined to the event loop, except where a field says otherwise.
  */
 final class ClusterClient implements Connector {
   private static final int MAX_LOG_LINES = 32;
@@ -42,8 +50,8 @@ final class ClusterClient implements Connector {
   private static final int SEED_GRACE_CHECKS = 3;
 
   /**
-   * A client that is connected to no member redials its seeds after this many checks, so that a
-   * load balancer can pick another node.
+   * A client that lacks a member redials its unused links after this many checks, so that the name
+   * server or a load balancer can lead to another node.
    */
   private static final int REDIAL_CHECKS = 8;
 
@@ -52,6 +60,7 @@ final class ClusterClient implements Connector {
 
   /** One address, and the node that has responded there. */
   private static final class Endpoint {
+    final String address;
     final Member dialer;
     final boolean isSeed;
 
@@ -72,7 +81,8 @@ final class ClusterClient implements Connector {
     /** Whether the channels are open on its connection. */
     boolean isActive;
 
-    Endpoint(Member dialer, boolean isSeed) {
+    Endpoint(String address, Member dialer, boolean isSeed) {
+      this.address = address;
       this.dialer = dialer;
       this.isSeed = isSeed;
       this.name = dialer.name;
@@ -88,6 +98,9 @@ final class ClusterClient implements Connector {
 
   /** By address, with the seeds first. */
   private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+
+  /** The active endpoints that have given up their address. Each ends with its link. */
+  private final List<Endpoint> detached = new ArrayList<>();
 
   /** The links that carry the channels. Copied on write, because callbacks change the list. */
   private List<Link> active = List.of();
@@ -113,10 +126,11 @@ final class ClusterClient implements Connector {
     this.pinnedId = settings.service().isEmpty() ? ANY_CLUSTER.clusterId() : cluster.expectedId();
     cluster
         .members()
-        .forEach((label, address) ->
-            endpoints.put(
-                Addresses.format(address),
-                new Endpoint(new Member(cluster.self(), label, address), true)));
+        .forEach((label, seed) -> {
+          String address = Addresses.format(seed);
+          Member dialer = new Member(cluster.self(), label, seed);
+          endpoints.put(address, new Endpoint(address, dialer, /* isSeed= */ true));
+        });
     publishStatus();
   }
 
@@ -146,18 +160,30 @@ final class ClusterClient implements Connector {
 
   private void check() {
     log.check();
-    endpoints.values().forEach(endpoint -> endpoint.dialer.log.check());
+    allEndpoints().forEach(endpoint -> endpoint.dialer.log.check());
     links().forEach(Link::check);
     checksSinceFirstView =
         seedIds().isEmpty() ? 0 : Math.min(SEED_GRACE_CHECKS, checksSinceFirstView + 1);
     reconcile();
-    if (++checks % REDIAL_CHECKS == 0 && active.isEmpty()) {
-      links().stream().filter(Link::wasStable).forEach(Link::defer);
+    if (++checks % REDIAL_CHECKS == 0 && mayLackAMember()) {
+      links().stream()
+          .filter(link -> link.wasStable() && !active.contains(link))
+          .forEach(Link::defer);
     }
   }
 
+  /** Without a list of members, any unused link may stand for a node that is missing. */
+  private boolean mayLackAMember() {
+    return newest.members().isEmpty()
+        || newest.members().keySet().stream().anyMatch(name -> routeTo(name) == null);
+  }
+
+  private Stream<Endpoint> allEndpoints() {
+    return Stream.concat(endpoints.values().stream(), detached.stream());
+  }
+
   private List<Link> links() {
-    return endpoints.values().stream()
+    return allEndpoints()
         .flatMap(endpoint -> Stream.of(endpoint.dialer.link, endpoint.dialer.attempt))
         .filter(Objects::nonNull)
         .toList();
@@ -204,8 +230,7 @@ final class ClusterClient implements Connector {
     boolean needsChoice =
         pinnedId == 0
             ? !ids.isEmpty()
-            : 2 * ids.size() > cluster.members().size()
-                && endpoints.values().stream().noneMatch(this::isOwn);
+            : 2 * ids.size() > cluster.members().size() && allEndpoints().noneMatch(this::isOwn);
     if (!hasHeardSeeds() || !needsChoice) {
       conflict = null;
     } else if (Set.copyOf(ids).size() > 1) {
@@ -238,7 +263,7 @@ final class ClusterClient implements Connector {
   }
 
   private @Nullable Endpoint routeTo(String name) {
-    return endpoints.values().stream()
+    return allEndpoints()
         .filter(endpoint -> endpoint.isActive && endpoint.name.equals(name))
         .findAny()
         .orElse(null);
@@ -265,13 +290,18 @@ final class ClusterClient implements Connector {
       return; // A seed may be the better route, such as loopback for an administrator.
     }
     List<ClusterView> views = new ArrayList<>();
-    for (Endpoint endpoint : endpoints.values()) {
+    for (Endpoint endpoint : allEndpoints().toList()) {
       if (endpoint.view != null && isOwn(endpoint)) {
         views.add(endpoint.view);
         newest = endpoint.view.version() >= newest.version() ? endpoint.view : newest;
       }
     }
     views.add(newest);
+    for (Endpoint endpoint : List.copyOf(endpoints.values())) {
+      if (endpoint.isActive && missingMemberAt(endpoint) != null) {
+        detach(endpoint);
+      }
+    }
     Map<String, String> wanted = new TreeMap<>();
     views.forEach(view ->
         view.members()
@@ -286,36 +316,74 @@ final class ClusterClient implements Connector {
     endpoints
         .entrySet()
         .removeIf(entry -> !entry.getValue().isSeed && !wanted.containsKey(entry.getKey()));
-    links.stream().filter(link -> !endpoints.containsKey(link.dialled)).forEach(Link::defer);
+    links.stream().filter(link -> endpointOf(link) == null).forEach(Link::defer);
     wanted.forEach((address, name) -> {
       if (!endpoints.containsKey(address)) {
-        endpoints.put(
-            address,
-            new Endpoint(new Member(cluster.self(), name, Addresses.parse(address)), false));
+        Member dialer = new Member(cluster.self(), name, Addresses.parse(address));
+        endpoints.put(address, new Endpoint(address, dialer, /* isSeed= */ false));
         dial(address);
       }
     });
   }
 
+  /** Returns the member that an endpoint's address stands for, if that member has no route. */
+  private @Nullable String missingMemberAt(Endpoint endpoint) {
+    if (newest.members().isEmpty()) {
+      // Only the labels of the seeds are known. They are names if a node has responded with one.
+      String label = endpoint.dialer.name;
+      return cluster.members().containsKey(endpoint.name) && routeTo(label) == null ? label : null;
+    }
+    return newest.members().entrySet().stream()
+        .filter(member -> member.getValue().equals(endpoint.address))
+        .map(Map.Entry::getKey)
+        .filter(name -> routeTo(name) == null)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Moves an endpoint's active link to an endpoint of its own, and dials the address again. */
+  private void detach(Endpoint endpoint) {
+    Member dialer = new Member(cluster.self(), endpoint.name, endpoint.dialer.status.address());
+    dialer.link = endpoint.dialer.link;
+    Endpoint route = new Endpoint(endpoint.address, dialer, /* isSeed= */ false);
+    route.view = endpoint.view;
+    route.clusterId = endpoint.clusterId;
+    route.isActive = true;
+    detached.add(route);
+
+    endpoint.dialer.link = null;
+    endpoint.view = null;
+    endpoint.isActive = false;
+    dial(endpoint.address);
+  }
+
   private void publishStatus() {
     status =
-        endpoints.values().stream()
-            .filter(endpoint -> endpoint.isActive || routeTo(endpoint.name) == null)
+        allEndpoints()
+            .filter(endpoint -> endpoint.isActive || routeTo(nameOf(endpoint)) == null)
             .map(this::statusOf)
             .sorted(Comparator.comparing(PeerStatus::name))
             .toList();
   }
 
+  /** Returns the member under whose name the status lists an endpoint. */
+  private String nameOf(Endpoint endpoint) {
+    String missing = endpoint.isActive ? null : missingMemberAt(endpoint);
+    return missing == null ? endpoint.name : missing;
+  }
+
   private PeerStatus statusOf(Endpoint endpoint) {
     PeerStatus dialled = endpoint.dialer.status;
     PeerStatus named =
-        new PeerStatus(endpoint.name, dialled.address(), dialled.reason(), dialled.state());
+        new PeerStatus(nameOf(endpoint), dialled.address(), dialled.reason(), dialled.state());
     if (endpoint.isActive) {
       return named.with(Reason.CONNECTED, PeerStatus.CONNECTED);
     } else if (endpoint.clusterId != 0 && !isOwn(endpoint)) {
       return named.with(
           Reason.REJECTED,
           "is not used: it has the cluster id %016x".formatted(endpoint.clusterId));
+    } else if (endpoint.clusterId != 0 && !named.name().equals(endpoint.name)) {
+      return named.with(Reason.REJECTED, "is missing: its address has led to " + endpoint.name);
     }
     return named;
   }
@@ -323,10 +391,10 @@ final class ClusterClient implements Connector {
   // Events of the links
 
   private @Nullable Endpoint endpointOf(Link link) {
-    Endpoint endpoint = endpoints.get(link.dialled);
-    return endpoint != null && (endpoint.dialer.link == link || endpoint.dialer.attempt == link)
-        ? endpoint
-        : null;
+    return allEndpoints()
+        .filter(endpoint -> endpoint.dialer.link == link || endpoint.dialer.attempt == link)
+        .findAny()
+        .orElse(null);
   }
 
   @Override
@@ -388,8 +456,10 @@ final class ClusterClient implements Connector {
     endpoint.isActive = false;
     endpoint.isSettled = true;
     endpoint.dialer.onEnd(link, cause);
-    endpoint.dialer.retryLater(
-        transport.executor(), settings.random(), () -> dial(Objects.requireNonNull(link.dialled)));
+    if (!detached.remove(endpoint)) {
+      endpoint.dialer.retryLater(
+          transport.executor(), settings.random(), () -> dial(endpoint.address));
+    }
     // Another route to the node is opened at the next check, after the handlers have seen this one
     // end.
     publishStatus();

@@ -53,6 +53,8 @@ class PeersModelTest {
     HICCUP,
     KILL,
     POWER_LOSS,
+    /** Restarted members' names lead to addresses that are unused, or that a member has taken. */
+    OUTDATED_NAMES,
     SECOND_PROCESS,
     REMOVAL,
     NEW_REGISTRATION,
@@ -66,6 +68,7 @@ class PeersModelTest {
 
   private final Map<String, Node> nodes = new TreeMap<>();
   private final List<SequenceCheckingHandler> allHandlers = new ArrayList<>();
+  private final Map<String, String> misleadingNames = new TreeMap<>();
   private SeededRandom random;
   private Simulation simulation;
   private Duration shortestTimeout;
@@ -105,7 +108,7 @@ class PeersModelTest {
         node -> {
           Peers peers =
               Peers.builder(cluster)
-                  .transport(new TappedTransport(SimulatedTransport.of(node)))
+                  .transport(new TappedTransport(SimulatedTransport.of(node, misleadingNames)))
                   .random(node.random())
                   .timeout(timeout)
                   .maxUnsentBytes(MAX_UNSENT)
@@ -186,6 +189,7 @@ class PeersModelTest {
         simulation.runFor(Duration.ofMillis(random.nextInt(1 << random.nextInt(13))));
         simulation.node(one).restart();
       }
+      case OUTDATED_NAMES -> restartWithOutdatedNames(one, other);
       case SECOND_PROCESS -> {
         String machine = "stray" + strays++;
         start(
@@ -219,6 +223,20 @@ class PeersModelTest {
       case STALLED_MEMBER -> flood(one, other, other, MAX_UNSENT);
       case STALLED_CLIENT -> flood(one, CLIENT, clientsOf(one).get(0), MAX_CLIENT_UNSENT + LARGE);
     }
+  }
+
+  /** No connection may end once the members are back, even one that a wrong name has opened. */
+  private void restartWithOutdatedNames(String one, String other) {
+    misleadingNames.put(one, other);
+    misleadingNames.put(other, List.of("nowhere", one, other).get(random.nextInt(3)));
+    for (String name : List.of(one, other)) {
+      simulation.node(name).crash(CrashKind.PROCESS_KILL);
+      simulation.runFor(Duration.ofMillis(100));
+    }
+    allHandlers.forEach(handler -> handler.disconnected.clear());
+    List.of(one, other).forEach(name -> simulation.node(name).restart());
+    settle();
+    misleadingNames.clear();
   }
 
   private TappedTransport tap(String machine) {
@@ -302,7 +320,7 @@ class PeersModelTest {
   private static boolean mayDisconnect(
       Fault fault, String one, String other, Set<String> pair, int channel) {
     return switch (fault) {
-      case NONE, HICCUP, SECOND_PROCESS -> false;
+      case NONE, HICCUP, OUTDATED_NAMES, SECOND_PROCESS -> false;
       case RESET, HALF_OPEN, PARTITION, ONE_WAY_PARTITION, REMOVAL, STALLED_MEMBER ->
           pair.equals(Set.of(one, other));
       case STALLED_CLIENT -> pair.equals(Set.of(one, CLIENT));

@@ -26,11 +26,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How a client finds its cluster and stays with it, in virtual time. */
 class ClusterClientTest {
   private static final String SERVICE = "orders";
+  private static final ClusterView THREE_MEMBERS =
+      new ClusterView(7, 1, Map.of("ada", "ada:7000", "bob", "bob:7000", "cyd", "cyd:7000"));
 
   private final Simulation simulation = Simulation.of(1);
   private final Map<String, Peers> machines = new HashMap<>();
   private final Set<String> connected = new TreeSet<>();
   private final Set<String> everConnected = new TreeSet<>();
+  private final Set<String> everDisconnected = new TreeSet<>();
+  private final Map<String, String> misleadingNames = new TreeMap<>();
 
   private Peers start(String machine, Cluster cluster, PeerHandler handler) {
     simulation.addNode(
@@ -39,7 +43,7 @@ class ClusterClientTest {
           Peers peers =
               Peers.builder(cluster)
                   .discover(SERVICE)
-                  .transport(SimulatedTransport.of(node))
+                  .transport(SimulatedTransport.of(node, misleadingNames))
                   .random(node.random())
                   .build();
           peers.register(SERVICE, Audience.CLIENTS, handler);
@@ -76,6 +80,7 @@ class ClusterClientTest {
           @Override
           public void onDisconnected(PeerId peer) {
             connected.remove(peer.name());
+            everDisconnected.add(peer.name());
           }
         });
   }
@@ -166,6 +171,66 @@ class ClusterClientTest {
       ids.put(name, random.nextBoolean() ? 7L : 8L);
       advertise(name, new ClusterView(ids.get(name), ids.get(name), members));
     }
+  }
+
+  /**
+   * Members restart while their names lead to other members, to another cluster or nowhere. The
+   * client's seeds are those names, or a load balancer.
+   */
+  @Seeds(value = 40, quick = 6)
+  @Tag("generated")
+  void clientFindsEachMemberOnceItsNameIsRightAndEndsNoRouteMeanwhile(SeededRandom random) {
+    List<String> names = List.of("ada", "bob", "cyd");
+    names.forEach(name -> serve(name, name, THREE_MEMBERS));
+    serve("stranger", "cyd", clusterWithId(8));
+    misleadingNames.put("balancer", "ada");
+    List<String> seeds =
+        List.of("balancer:7000", "bob:7000,cyd:7000", "ada=ada:7000,bob=bob:7000,cyd=cyd:7000");
+    Peers client = connect(Cluster.ofClient(seeds.get(random.nextInt(seeds.size()))));
+    List<String> targets = List.of("ada", "bob", "cyd", "stranger", "nowhere");
+
+    for (int step = 0; step < 10; step++) {
+      List<String> restarted = names.stream().filter(name -> random.nextBoolean()).toList();
+      for (String name : restarted) {
+        misleadingNames.put(name, targets.get(random.nextInt(targets.size())));
+        kill(name);
+      }
+      misleadingNames.put("balancer", names.get(random.nextInt(names.size())));
+      everDisconnected.clear();
+      for (String name : restarted) {
+        simulation.node(name).restart();
+        waitUntilUp(name);
+        advertise(name, THREE_MEMBERS);
+      }
+      String story = "after the names %s".formatted(misleadingNames);
+      for (String name : restarted) {
+        misleadingNames.remove(name);
+        settle();
+        assertThat(connected).as(story).contains(name);
+      }
+
+      assertThat(everDisconnected).as(story).isEmpty();
+      assertThat(client.status())
+          .filteredOn(PeerStatus::isConnected)
+          .map(PeerStatus::name)
+          .isEqualTo(names);
+    }
+  }
+
+  @Test
+  void statusNamesTheMemberWhoseAddressLeadsToAnother() {
+    List.of("ada", "bob").forEach(name -> serve(name, name, THREE_MEMBERS));
+    misleadingNames.put("bob", "nowhere");
+    misleadingNames.put("cyd", "bob");
+
+    Peers client = connect(Cluster.ofClient("ada:7000"));
+
+    assertThat(client.status())
+        .map(PeerStatus::toString)
+        .containsExactly(
+            "ada (ada:7000) is connected",
+            "bob (cyd:7000) is connected",
+            "cyd (cyd:7000) is missing: its address has led to bob");
   }
 
   private void waitUntilUp(String machine) {

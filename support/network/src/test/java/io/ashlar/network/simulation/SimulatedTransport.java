@@ -7,6 +7,7 @@ import io.ashlar.network.Transport;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -20,10 +21,12 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class SimulatedTransport implements Transport {
   private final SimulatedNode node;
+  private final Map<String, String> misleadingNames;
   private boolean closed;
 
-  private SimulatedTransport(SimulatedNode node) {
-    this.node = node;
+  private SimulatedTransport(SimulatedNode node, Map<String, String> misleadingNames) {
+    this.node = Objects.requireNonNull(node, "node");
+    this.misleadingNames = misleadingNames;
   }
 
   /**
@@ -33,16 +36,31 @@ public final class SimulatedTransport implements Transport {
    * @return a new transport
    */
   public static SimulatedTransport of(SimulatedNode node) {
-    return new SimulatedTransport(Objects.requireNonNull(node, "node"));
+    return of(node, Map.of());
+  }
+
+  /**
+   * Returns a transport for which some host names lead to other nodes, as outdated DNS records do.
+   *
+   * @param node the node whose program uses it
+   * @param misleadingNames the node that each such name leads to, which need not exist. Each
+   *     connect reads the map, so a test can change it
+   * @return a new transport
+   */
+  public static SimulatedTransport of(SimulatedNode node, Map<String, String> misleadingNames) {
+    return new SimulatedTransport(node, misleadingNames);
   }
 
   @Override
   public Connection connect(InetSocketAddress address, HandlerFactory handlers) {
     requireOpen();
-    TransportConnection connection = new TransportConnection(node.executor(), address);
+    String other = misleadingNames.get(address.getHostString());
+    InetSocketAddress target =
+        other == null ? address : InetSocketAddress.createUnresolved(other, address.getPort());
+    TransportConnection connection = new TransportConnection(node.executor(), target);
     connection.begin(handlers.create(connection));
     try {
-      connection.attach(node.connect(address.getHostString(), address.getPort(), connection));
+      connection.attach(node.connect(target.getHostString(), target.getPort(), connection));
     } catch (IllegalArgumentException e) {
       connection.fail(new UnknownHostException("no node " + address.getHostString()));
     }
