@@ -72,7 +72,7 @@ public final class RpcClientBuilder {
   /**
    * Sets the address of a single server. For several servers, use {@link #source}.
    *
-   * @param host a name, resolved again at each connect, or an address
+   * @param host an address, or a name that each connect looks up through the JVM's DNS cache
    * @param port the port
    * @return this builder
    */
@@ -220,6 +220,9 @@ public final class RpcClientBuilder {
    * Sets how long a connection may be silent before the client checks it with a ping, and how long
    * it waits for the response. Connections without calls are pinged about twice per interval.
    * Default: 15 seconds.
+   *
+   * <p>A connection of this age is also replaced if every reply on it has been {@link
+   * StatusCode#UNIMPLEMENTED}, because an outdated DNS record may have led to another server.
    *
    * @param keepAlive from 1 millisecond to 366 days
    * @return this builder

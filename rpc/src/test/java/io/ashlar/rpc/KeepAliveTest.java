@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,41 @@ class KeepAliveTest {
     assertThat(cluster.calls).allSatisfy(call -> assertThat(call).isCompleted());
     assertThat(cluster.connects).hasSizeBetween(15, 25);
     assertThat(cluster.connects.subList(3, 6)).as("not all at a time").doesNotHaveDuplicates();
+  }
+
+  /** An interface that the servers do not have. */
+  interface Catalog {
+    CompletableFuture<Integer> size();
+  }
+
+  private void callMissingMethodFor(Duration time) {
+    Catalog catalog = cluster.client.service(Catalog.class);
+    for (int second = 0; second < time.toSeconds(); second++) {
+      cluster.clientNode.executor().execute(catalog::size);
+      simulation.runFor(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void connectionWithOnlyUnimplementedRepliesIsReplacedOncePerKeepAlive() {
+    cluster.startThree(options -> options);
+
+    callMissingMethodFor(Duration.ofSeconds(13));
+    assertThat(cluster.connects).hasSize(3);
+    callMissingMethodFor(Duration.ofSeconds(20));
+
+    assertThat(cluster.connects).hasSize(9);
+  }
+
+  @Test
+  void oneMissingMethodCostsNoConnection() {
+    cluster.startThree(options -> options);
+    callMissingMethodFor(Duration.ofSeconds(3));
+    cluster.callFor(Duration.ofSeconds(1), false);
+
+    callMissingMethodFor(Duration.ofSeconds(60));
+
+    assertThat(cluster.connects).hasSize(3);
   }
 
   /** One side of a connection without the client's code. Notes when the connection ends. */

@@ -43,6 +43,11 @@ import org.slf4j.LoggerFactory;
  * pings it before sending a call, and the call waits for the response. Without a response within a
  * second, the connection is reset and the call goes elsewhere.
  *
+ * <p><b>The wrong server.</b> An outdated DNS record can lead to a server of other interfaces,
+ * whose connection stays healthy. A connection on which every reply has been {@code UNIMPLEMENTED}
+ * is therefore replaced after one keep-alive interval, which looks the name up again. Any other
+ * reply rules that out, so a method that is missing during an upgrade costs no connection.
+ *
  * <p><b>States.</b> A connection is <em>active</em> from the start, and sends calls once the
  * server's preface has arrived. It is <em>checking</em> while calls wait for the response to a
  * ping. It is <em>draining</em> after a GOAWAY in either direction, or when the client retires it:
@@ -100,6 +105,9 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
 
   /** Whether the server has responded to a call. */
   private boolean hasServedCall;
+
+  /** Whether any such response was something other than {@code UNIMPLEMENTED}. */
+  private boolean hasImplementedCall;
 
   private long lastReadNanos;
 
@@ -207,10 +215,17 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       ping();
       connection.flush();
     }
-    if (!isRetired() && now - createdNanos >= link.maxAgeNanos()) {
+    if (!isRetired() && needsReplacement()) {
       link.replace(this);
     }
     scheduleHeartbeat();
+  }
+
+  private boolean needsReplacement() {
+    long ageNanos = now - createdNanos;
+    boolean mayBeWrongServer = hasServedCall && !hasImplementedCall;
+    return ageNanos >= link.maxAgeNanos()
+        || (mayBeWrongServer && ageNanos >= settings.keepAliveNanos());
   }
 
   private void ping() {
@@ -481,6 +496,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     if (call == null) {
       return;
     }
+    hasImplementedCall = true;
     Duplex duplex = call.duplex();
     if (duplex == null) {
       throw new ProtocolException("type=" + type + ", not allowed for a unary call");
@@ -503,6 +519,8 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       // A failure may interrupt a long message in either direction.
       partials.remove(stream);
       dropFragments(stream);
+    } else {
+      hasImplementedCall = true;
     }
     LongMessage partial = partials.size() == 0 ? null : partials.get(stream);
     if ((partial != null) != (type == FrameLayout.DATA)) {
@@ -520,6 +538,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
     }
     if (type == FrameLayout.FAILURE) {
       Failure reason = Failure.read(body, (flags & FrameLayout.NOT_EXECUTED) == 0);
+      hasImplementedCall |= reason.code() != StatusCode.UNIMPLEMENTED;
       streams.remove(stream);
       release(call);
       call.onErrorReply(reason, now);

@@ -41,6 +41,8 @@ class RpcSimulationTest {
               "handler failed",
               "nested call cancelled",
               "rolling restart",
+              "unused address",
+              "reused address",
               "outlasted the drainTime",
               "slow control thread",
               "interceptor",
@@ -80,7 +82,7 @@ class RpcSimulationTest {
     SimulationResult result = check.checkReproducible(FIRST);
 
     System.out.println(result);
-    assertThat(result.traceHash()).isEqualTo(0x889c58c2790d6ae8L);
+    assertThat(result.traceHash()).isEqualTo(0x5207ec4c3fb6413cL);
   }
 
   /** With this seed, an overdue call finds no connection, and used to wait for another tick. */

@@ -65,7 +65,9 @@ import java.util.function.LongSupplier;
  *   <li>no call is left in any table, and no byte in a memory budget;
  *   <li>once the faults have ended, each server has a connection, calls succeed, and a call that
  *       waits for a slot takes the one that a timeout frees;
- *   <li>no call fails while the servers are then restarted one after the other.
+ *   <li>no call fails while the servers are then restarted one after the other;
+ *   <li>the client finds a server whose name has led to its old address for a while, even if a
+ *       server of another interface has taken that address.
  * </ul>
  */
 final class SimulatedCalls {
@@ -85,6 +87,7 @@ final class SimulatedCalls {
           FaultKind.CLOCK_DRIFT);
   private static final List<String> SERVERS = List.of("a", "b", "c");
   private static final String BACKEND = "backend";
+  private static final String STRANGER = "stranger";
   private static final int SHEDDER_LIMIT = 4;
   private static final byte[] NO_BALLAST = {};
   private static final int PORT = 7000;
@@ -127,6 +130,11 @@ final class SimulatedCalls {
     CompletableFuture<Receipt> read(int id, byte[] ballast);
   }
 
+  /** The interface of a server that has nothing to do with the ledger. */
+  interface Catalog {
+    int size();
+  }
+
   /** The response, which repeats the request's ballast. */
   @SuppressWarnings("ArrayRecordComponent")
   record Receipt(int id, byte[] ballast) {}
@@ -159,6 +167,10 @@ final class SimulatedCalls {
   private final Map<String, RpcServer> servers = new HashMap<>();
 
   private final Map<String, Bulkhead> shedders = new HashMap<>();
+  private final Map<String, String> misleadingNames = new HashMap<>();
+
+  /** The servers that have executed a call since this set was last cleared. */
+  private final Set<String> calledServers = new HashSet<>();
 
   /** A future would swallow a failed assertion in its callback. */
   private final List<String> violations = new ArrayList<>();
@@ -196,7 +208,8 @@ final class SimulatedCalls {
   }
 
   private Transport transportOf(SimulatedNode node) {
-    return new FragileTransport(SimulatedTransport.of(node), controlDelayMillis, this::afterStep);
+    return new FragileTransport(
+        SimulatedTransport.of(node, misleadingNames), controlDelayMillis, this::afterStep);
   }
 
   /** Ends many connections during their first steps, and a few at any later one. */
@@ -245,6 +258,7 @@ final class SimulatedCalls {
     checkThatAWaitingCallTakesAFreedSlot();
     checkThatASilentCallerHoldsNothing();
     checkRollingRestart();
+    checkThatAMovedServerIsFound();
     assertThat(violations).isEmpty();
   }
 
@@ -320,6 +334,7 @@ final class SimulatedCalls {
     @Override
     public CompletableFuture<Receipt> read(int id, byte[] ballast) {
       executions.merge(id, 1, Integer::sum);
+      calledServers.add(node.name());
       CompletableFuture<Receipt> result = new CompletableFuture<>();
       watchDeadline(id);
       if (id == HANGING) {
@@ -672,5 +687,26 @@ final class SimulatedCalls {
     results.forEach(
         result -> assertThat(result).as("a call during a rolling restart").isCompleted());
     simulation.reached("rolling restart");
+  }
+
+  private void checkThatAMovedServerIsFound() {
+    simulation.addNode(STRANGER, node -> serverOf(node).service(Catalog.class, () -> 0).build());
+    String moved = SERVERS.get(random.nextInt(SERVERS.size()));
+    boolean isReused = random.nextInt(3) > 0;
+    misleadingNames.put(moved, isReused ? STRANGER : "nowhere");
+    simulation.node(moved).crash(CrashKind.PROCESS_KILL);
+    simulation.node(moved).restart();
+    Runnable call = () -> VALID.call(() -> ledger.add(UNCHECKED, NO_BALLAST));
+    simulation.node("client").executor().scheduleAtFixedRate(call, 0, 200, TimeUnit.MILLISECONDS);
+    simulation.runFor(Duration.ofSeconds(random.nextInt(2, 40)));
+
+    misleadingNames.clear();
+    calledServers.clear();
+
+    // This allows for a keep-alive interval and a half, and for the longest ejection.
+    assertThat(simulation.runUntil(() -> calledServers.contains(moved), Duration.ofSeconds(60)))
+        .as("the client has found %s at its new address", moved)
+        .isTrue();
+    simulation.reached(isReused ? "reused address" : "unused address");
   }
 }
