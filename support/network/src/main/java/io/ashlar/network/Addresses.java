@@ -16,7 +16,8 @@ public final class Addresses {
    * Parses an address without looking up its host.
    *
    * @param address for example {@code db-1:7000}, {@code 10.0.0.7:7000} or {@code [::1]:7000}
-   * @return an unresolved address, whose host a transport looks up at each connect
+   * @return an unresolved address, whose host a transport looks up at each connect, through the
+   *     JVM's DNS cache
    * @throws IllegalArgumentException if the string has another form, or the port is not from 1 to
    *     65,535
    */

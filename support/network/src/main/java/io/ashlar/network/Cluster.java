@@ -71,7 +71,8 @@ public final class Cluster {
    *
    * @param self the name of this node
    * @param members all members, including this one, each as {@code name=host:port}. A string may
-   *     list several, separated by commas. Hosts are looked up at each connect
+   *     list several, separated by commas. Hosts are looked up at each connect, through the JVM's
+   *     DNS cache
    * @return a cluster named {@code default}, without a directory and without TLS
    * @throws IllegalArgumentException if a member is malformed, if a name or an address occurs
    *     twice, or if this node is not a member
@@ -92,7 +93,8 @@ public final class Cluster {
    *
    * @param seeds addresses at which the client first finds the cluster, each as {@code host:port}.
    *     A string may list several, separated by commas. One is enough, and it may be a load
-   *     balancer. A prefix {@code name=} is allowed, and only labels the seed in messages
+   *     balancer. A prefix {@code name=} is allowed. It labels the seed, and any member may respond
+   *     there
    * @return a cluster named {@code default}, without TLS
    */
   public static Cluster ofClient(String... seeds) {

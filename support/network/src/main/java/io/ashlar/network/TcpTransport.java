@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connections over TCP, optionally encrypted.
  *
- * <p>Names are resolved at each connect, in threads of their own, because a lookup can take
- * seconds. If a name has several addresses, they are tried one after the other. TLS handshakes also
- * compute in threads of their own, so that new connections cannot starve the open ones. The threads
- * are daemons. Thread-safe.
+ * <p>Each connect looks its name up through the JVM, which caches an address for 30 seconds unless
+ * the security property {@code networkaddress.cache.ttl} is set. Lookups run in threads of their
+ * own, because a lookup can take seconds. If a name has several addresses, they are tried one after
+ * the other. TLS handshakes also compute in threads of their own, so that new connections cannot
+ * starve the open ones. The threads are daemons. Thread-safe.
  *
  * <p>Buffers come from Netty's pooled allocator. The default allocator of Netty 4.2 stops pooling
  * large buffers if the heap has 512 MiB or less, which makes large messages four times slower.

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -52,6 +53,11 @@ public final class KvTool {
     system.putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel(arguments));
     // The HTTP server would otherwise wait indefinitely for the rest of a request.
     system.putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+    // A pod comes back with a new address, and the JVM would keep the old one for 30 seconds.
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    if (Security.getProperty("networkaddress.cache.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "1");
+    }
     System.exit(
         run(
             new PrintWriter(System.out, true, UTF_8),

@@ -18,6 +18,7 @@ import io.ashlar.raft.map.WatchEvent;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,6 +70,11 @@ public final class RaftTool {
     System.getProperties()
         .putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevelOf(arguments));
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.showDateTime", "true");
+    // A pod comes back with a new address, and the JVM would keep the old one for 30 seconds.
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    if (Security.getProperty("networkaddress.cache.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "1");
+    }
     System.exit(
         run(
             new PrintWriter(System.out, true, UTF_8),

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one connection with each member, shared by all {@linkplain Channel channels}. Its
  * handshake checks the cluster, both names, the protocol version and, with TLS, that the
  * certificate belongs to the name. Frames have checksums. Heartbeats expose a dead connection,
- * which is opened again after a jittered backoff of at most a second, with a fresh DNS lookup. The
- * cause of each failure appears in the {@link #status} and, at a limited rate, in the log.
+ * which is opened again after a jittered backoff of at most a second. Each attempt asks the JVM for
+ * the host's address, which may come from its DNS cache. The cause of each failure appears in the
+ * {@link #status} and, at a limited rate, in the log.
  *
  * <p><b>Delivery.</b> Messages arrive in order and without gaps for as long as the connection
  * lasts. Nothing is kept for a peer that is not connected: the protocol on the channel retransmits
