@@ -6,6 +6,7 @@ services:
   gateway:
     build: &build {context: ../.., dockerfile: examples/microblog/Dockerfile}
     command: gateway
+    stop_grace_period: 30s
     restart: unless-stopped
     ports: ["127.0.0.1:8080:8080"]
     environment:
@@ -17,6 +18,7 @@ services:
   n1:
     build: *build
     command: instance
+    stop_grace_period: 45s # Draining can take longer than the default of 10 seconds.
     restart: unless-stopped
     volumes: ["n1:/data"]
     environment:
@@ -30,6 +32,7 @@ services:
   n2:
     build: *build
     command: instance
+    stop_grace_period: 45s
     restart: unless-stopped
     volumes: ["n2:/data"]
     environment:
@@ -41,6 +44,7 @@ services:
   n3:
     build: *build
     command: instance
+    stop_grace_period: 45s
     restart: unless-stopped
     volumes: ["n3:/data"]
     environment:

@@ -45,8 +45,9 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       volumes: [{name: tls, secret: {secretName: microblog-tls}}]
       terminationGracePeriodSeconds: 45
+      # Without Honor, a tainted control plane counts as an empty node, and two workers are too few.
       topologySpreadConstraints:
-        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: microblog}}}
+        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: Honor, labelSelector: {matchLabels: {app: microblog}}}
       containers:
         - name: instance
           args: [instance]
@@ -62,7 +63,8 @@ spec:
           # A missing leader is no reason for a restart.
           livenessProbe: {httpGet: {scheme: HTTPS, port: 8080, path: /alive}, timeoutSeconds: 5}
           # A rolling update waits until the pod votes and its replicas have caught up.
-          readinessProbe: {httpGet: {scheme: HTTPS, port: 8080, path: /ready}, timeoutSeconds: 5, periodSeconds: 5}
+          # The delay lets the DNS caches learn its new address first; see docs/deployments.md.
+          readinessProbe: {httpGet: {scheme: HTTPS, port: 8080, path: /ready}, initialDelaySeconds: 45, timeoutSeconds: 5, periodSeconds: 5}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
@@ -110,6 +112,7 @@ spec:
             - {name: EXAMPLE_LISTEN, value: 0.0.0.0}
           envFrom: [{configMapRef: {name: microblog}}]
           volumeMounts: [{name: tls, mountPath: /etc/microblog/tls, readOnly: true}]
+          # With several gateways, add the same initialDelaySeconds. One alone would only be down longer.
           readinessProbe: {tcpSocket: {port: 8080}}
 ---
 apiVersion: v1

@@ -11,6 +11,7 @@ import io.ashlar.examples.microblog.platform.Certificates;
 import io.ashlar.examples.microblog.platform.Notice;
 import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.platform.Servers;
+import io.ashlar.examples.microblog.platform.Startup;
 import io.ashlar.examples.microblog.platform.Telemetry;
 import io.ashlar.examples.microblog.platform.Timeouts;
 import io.ashlar.loadbalancer.Endpoint;
@@ -52,6 +53,7 @@ public final class Gateway implements Node {
       throw new IllegalArgumentException(
           "EXAMPLE_TRACE_SAMPLING=" + sampling + " must be from 0 to 1");
     }
+    Startup.awaitOwnName(host);
     String yaml =
         Resources.text(Gateway.class, "proxy.yaml")
             .replace("$LISTEN", settings.text("LISTEN", "127.0.0.1") + ":" + port)

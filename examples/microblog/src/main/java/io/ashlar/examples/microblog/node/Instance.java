@@ -112,6 +112,7 @@ public final class Instance implements Node {
 
     telemetry = new Telemetry(settings);
     closers.push(telemetry::close);
+    Startup.awaitOwnName(host);
     shards = new Shards(settings);
     closers.push(shards::close);
     Firewall firewall = new Firewall();

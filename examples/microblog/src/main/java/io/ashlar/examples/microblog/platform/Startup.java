@@ -2,6 +2,9 @@ package io.ashlar.examples.microblog.platform;
 
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -13,6 +16,21 @@ public final class Startup {
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
 
   private Startup() {}
+
+  /**
+   * Waits until this process can listen at its own host name. The DNS record of a new pod can be
+   * missing at first, or still have the address of the pod's predecessor.
+   */
+  public static void awaitOwnName(String host) {
+    await(
+        "the DNS record of " + host + " to lead to this host",
+        () -> {
+          try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
+            return true;
+          }
+        });
+  }
 
   /**
    * Retries a step until it succeeds, and logs each failure. Configuration errors are not retried.

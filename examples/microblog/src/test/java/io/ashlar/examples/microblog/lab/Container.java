@@ -90,7 +90,7 @@ record Container(
     return words.subList(1, words.size());
   }
 
-  private static JsonNode parse(String yaml) {
+  static JsonNode parse(String yaml) {
     List<Object> documents = new ArrayList<>();
     new Load(LoadSettings.builder().build()).loadAllFromString(yaml).forEach(documents::add);
     return new ObjectMapper().valueToTree(documents);
