@@ -31,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  * caller's earlier {@code Deadline}. See that exception for abandoned writes and the assumption
  * about clocks.
  *
+ * <p>Any write may have to wait for the turn of an {@link #update} that keeps losing, for at most
+ * two fifths of the nodes' timeout. Its outcome is unknown if its {@code Deadline}, or a client's
+ * shorter timeout, ends meanwhile. Such updates go first, so a loop of {@code get} and {@code
+ * compareAndSet} can starve beside them: use {@code update} for all writers of a busy key.
+ *
  * <p>Two values match if they are equal, or if this release encodes them to the same bytes.
  *
  * <p>{@link #update} keeps an existing expiry. All other writes replace it, with their own time to
@@ -153,9 +158,9 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * timeout fails with an {@link OverloadedException}, and had no effect.
    *
    * <p>An update that has lost twice gets its turn: other writes of the key wait for its next
-   * attempt, for at most two fifths of the timeout. A function that takes more than a tenth of the
-   * {@linkplain KvStoreBuilder#timeout timeout} may still keep losing, and so may the updates that
-   * share its write.
+   * attempt, for at most two fifths of the nodes' {@linkplain KvStoreBuilder#timeout timeout}. A
+   * function that takes more than a tenth of that timeout may still keep losing, and so may the
+   * updates that share its write.
    *
    * <p><b>Concurrent updates of a key through this object share writes</b>, whether they block or
    * not, so share the object among your threads. Updates through other objects compete with them.

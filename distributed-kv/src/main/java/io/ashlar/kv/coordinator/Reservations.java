@@ -6,6 +6,8 @@ import io.ashlar.kv.protocol.Swap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,8 +63,8 @@ final class Reservations {
 
   private final long maxWaitNanos;
 
-  /** For each retry that may arrive, the time at which the attempt before it lost. */
-  private final Map<Attempt, Long> lossNanos = new HashMap<>();
+  /** For each retry that may arrive, the time at which the attempt before it lost. Oldest first. */
+  private final Map<Attempt, Long> lossNanos = new LinkedHashMap<>();
 
   private final Map<ByteBuffer, Reservation> reservations = new HashMap<>();
 
@@ -79,6 +81,7 @@ final class Reservations {
   /** Notes that the condition of a write has failed. Called in the order of the write's batch. */
   void onLost(Call call, long now) {
     Attempt retry = Attempt.of(call).next();
+    lossNanos.remove(retry); // Replacing an entry would not move it to the end.
     lossNanos.put(retry, now);
     if (call.turnaroundNanos() != UNKNOWN_TURNAROUND) {
       long waitNanos = Math.min(TURNAROUNDS_PER_RESERVATION * call.turnaroundNanos(), maxWaitNanos);
@@ -115,7 +118,10 @@ final class Reservations {
    * Forgets the callers that have not returned in time, and returns the writes that have waited.
    */
   List<Call> releaseExpired(long now) {
-    lossNanos.values().removeIf(lostNanos -> now - lostNanos >= maxWaitNanos);
+    Iterator<Long> losses = lossNanos.values().iterator();
+    while (losses.hasNext() && now - losses.next() >= maxWaitNanos) {
+      losses.remove();
+    }
     return releaseIf(reservation -> reservation.hasExpired(now));
   }
 

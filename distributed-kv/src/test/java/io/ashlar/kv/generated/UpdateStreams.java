@@ -290,8 +290,14 @@ final class UpdateStreams {
     return switch (patience) {
       // Rivals make each other run their functions three times, which can overload the key.
       case UNLIMITED -> sources.size() == 1 || load < 1.0 / 3;
-      // The turns of three rivals use most of an ample deadline, so one overdue write is too many.
-      case AMPLE -> load == 0 && (sources.size() < 3 || !hasHastyUpdates);
+      case AMPLE ->
+          switch (sources.size()) {
+            // Twenty round trips do not cover a slow function, or the functions of a rival.
+            case 1 -> sources.get(0).costs != Costs.UNEQUAL_FUNCTIONS && load < 1.0 / 3;
+            case 2 -> load == 0;
+            // The turns of three rivals use most of that time, so one overdue write is too many.
+            default -> load == 0 && !hasHastyUpdates;
+          };
       case HASTY -> false;
     };
   }
