@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>The wrong server.</b> An outdated DNS record can lead to a server of other interfaces,
  * whose connection stays healthy. A connection on which every reply has been {@code UNIMPLEMENTED}
  * is therefore replaced after one keep-alive interval, which looks the name up again. Any other
- * reply rules that out, so a method that is missing during an upgrade costs no connection.
+ * reply rules that out, so a method that is missing during an upgrade costs no connection that
+ * serves others.
  *
  * <p><b>States.</b> A connection is <em>active</em> from the start, and sends calls once the
  * server's preface has arrived. It is <em>checking</em> while calls wait for the response to a

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * another node may have taken that address. The client then looks the name up again for as long as
  * the member is missing. It closes and redials a link that it does not use. A link that has become
  * the route to another member may carry calls, so it is <i>detached</i> from its address instead:
- * it stays open, and the address is dialed a second time.
+ * it stays open, and the address is dialed a second time. The views tell which member an address
+ * stands for. A client that discovers no service has only the labels of its seeds.
  *
  * <p>Confined to the event loop, except where a field says otherwise.
  */
@@ -313,9 +314,11 @@ final class ClusterClient implements Connector {
             }));
 
     List<Link> links = links();
-    endpoints
-        .entrySet()
-        .removeIf(entry -> !entry.getValue().isSeed && !wanted.containsKey(entry.getKey()));
+    for (Endpoint endpoint : List.copyOf(endpoints.values())) {
+      if (!endpoint.isSeed && !wanted.containsKey(endpoint.address)) {
+        drop(endpoint);
+      }
+    }
     links.stream().filter(link -> endpointOf(link) == null).forEach(Link::defer);
     wanted.forEach((address, name) -> {
       if (!endpoints.containsKey(address)) {
@@ -324,6 +327,15 @@ final class ClusterClient implements Connector {
         dial(address);
       }
     });
+  }
+
+  /** Stops dialing an address. Its link stays if it has become the route to another member. */
+  private void drop(Endpoint endpoint) {
+    endpoints.remove(endpoint.address);
+    boolean hasLedElsewhere = !endpoint.name.equals(endpoint.dialer.name);
+    if (endpoint.isActive && hasLedElsewhere && newest.members().containsKey(endpoint.name)) {
+      detached.add(endpoint);
+    }
   }
 
   /** Returns the member that an endpoint's address stands for, if that member has no route. */

@@ -218,6 +218,21 @@ class ClusterClientTest {
   }
 
   @Test
+  void routeThroughTheNameOfARemovedMemberStaysOpen() {
+    ClusterView withoutCyd = new ClusterView(7, 2, Map.of("ada", "ada:7000", "bob", "bob:7000"));
+    serve("ada", "ada", THREE_MEMBERS);
+    serve("bob", "bob", withoutCyd);
+    misleadingNames.put("bob", "nowhere");
+    misleadingNames.put("cyd", "bob");
+    connect(Cluster.ofClient("ada:7000"));
+
+    advertise("ada", withoutCyd);
+
+    assertThat(connected).containsExactly("ada", "bob");
+    assertThat(everDisconnected).isEmpty();
+  }
+
+  @Test
   void statusNamesTheMemberWhoseAddressLeadsToAnother() {
     List.of("ada", "bob").forEach(name -> serve(name, name, THREE_MEMBERS));
     misleadingNames.put("bob", "nowhere");
