@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * about clocks.
  *
  * <p>Any write may have to wait for the turn of an {@link #update} that keeps losing, for at most
- * two fifths of the nodes' timeout. Its outcome is unknown if its {@code Deadline}, or a client's
- * shorter timeout, ends meanwhile. Such updates go first, so a loop of {@code get} and {@code
- * compareAndSet} can starve beside them: use {@code update} for all writers of a busy key.
+ * two fifths of the nodes' timeout. A write that runs out of time meanwhile fails with an {@link
+ * OverloadedException}, and had no effect. Such updates go first, so a loop of {@code get} and
+ * {@code compareAndSet} can starve beside them: use {@code update} for all writers of a busy key.
  *
  * <p>Two values match if they are equal, or if this release encodes them to the same bytes.
  *

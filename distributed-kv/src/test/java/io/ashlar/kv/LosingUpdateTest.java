@@ -1,10 +1,12 @@
 package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.generated.SimulatedNodes;
 import io.ashlar.kv.generated.StoredCells;
 import io.ashlar.kv.topology.Topology;
+import io.ashlar.resilience.Deadline;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -85,6 +87,20 @@ class LosingUpdateTest {
 
     assertThat(slowUpdate).isCompletedWithValue("a b slow ");
     assertThat(quickUpdate).isCompletedWithValue("a b slow c");
+  }
+
+  @Test
+  void writeThatCannotWaitLongEnoughFailsWithoutEffect() {
+    Deadline deadline =
+        Deadline.after(Duration.ofMillis(100), simulation.node(rival).clock().ticker());
+    CompletableFuture<Void> put =
+        nodes.begin(rival, at -> deadline.call(() -> at.conditional().putAsync("key", "put")));
+
+    runFor(FUNCTION_MILLIS + MOMENT_MILLIS);
+
+    assertThatThrownBy(() -> put.getNow(null)).hasCauseInstanceOf(OverloadedException.class);
+    assertThat(nodes.call(rival, at -> at.conditional().getAsync("key")))
+        .isCompletedWithValue("a b slow ");
   }
 
   @Test

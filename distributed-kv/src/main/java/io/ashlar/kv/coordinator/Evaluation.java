@@ -20,8 +20,14 @@ final class Evaluation implements Runnable {
 
   private static final long MAX_RESULT_BYTES = 1 << 24;
 
-  /** The functions of one write may take this fraction of the time that their updates have. */
+  /** The functions of one write may take this fraction of the timeout. */
   private static final double MAX_TIME_FRACTION = 0.25;
+
+  /**
+   * They may also take this fraction of the time until the earliest deadline. With less, hurried
+   * updates would keep the batches so small that the patient ones pile up.
+   */
+  private static final double MAX_DEADLINE_FRACTION = 0.5;
 
   /**
    * The outcome of one function.
@@ -85,7 +91,7 @@ final class Evaluation implements Runnable {
         outcomes.add(apply(update));
         // If this update expired before the write, all results would have to be discarded.
         long leftNanos = update.callerDeadlineNanos - startNanos;
-        maxNanos = Math.min(maxNanos, (long) (leftNanos * MAX_TIME_FRACTION));
+        maxNanos = Math.min(maxNanos, (long) (leftNanos * MAX_DEADLINE_FRACTION));
       }
     }
     coordinator.execute(() -> queue.onEvaluated(this));

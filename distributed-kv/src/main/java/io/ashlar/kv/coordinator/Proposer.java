@@ -122,9 +122,9 @@ final class Proposer {
     reservations.releaseAll().forEach(this::dispatch);
   }
 
-  /** Proposes the writes that have waited in vain for the retry of a loser. */
+  /** Ends the wait of the writes whose loser has not returned, or whose own time is running out. */
   void tick() {
-    reservations.releaseExpired(coordinator.now).forEach(this::dispatch);
+    reservations.review(coordinator.now).forEach(this::dispatch);
   }
 
   boolean needsTicks() {
@@ -173,7 +173,9 @@ final class Proposer {
       // Its prepare round would only disturb the proposer to which the caller has turned.
       reject(call, Rejection.OVERDUE, Message.NO_CULPRIT);
     } else if (call.swap().isWrite() && reservations.isReserved(call.key())) {
-      reservations.addWaiting(call);
+      if (!reservations.tryAddWaiting(call, coordinator.now)) {
+        reject(call, Rejection.BUSY, Message.NO_CULPRIT);
+      }
     } else if (running != null) {
       running.waiting.add(call);
     } else if (isStopping) {

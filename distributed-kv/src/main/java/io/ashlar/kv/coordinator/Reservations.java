@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a slow conditional write from starving. A write that has lost returns only after its caller
@@ -40,6 +40,9 @@ final class Reservations {
 
   /** The next retry may be slower than the last, because further updates have joined it. */
   private static final int TURNAROUNDS_PER_RESERVATION = 2;
+
+  /** How long before its deadline a waiting write is rejected: two ticks of the event loop. */
+  private static final long NOTICE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   /** The turnaround of a first attempt, or of a retry that is too slow for a reservation. */
   private static final long UNKNOWN_TURNAROUND = -1;
@@ -94,9 +97,18 @@ final class Reservations {
     return reservations.containsKey(ByteBuffer.wrap(key));
   }
 
-  /** Lets a write wait until the reservation of its key ends. The key must be reserved. */
-  void addWaiting(Call call) {
-    Objects.requireNonNull(reservations.get(ByteBuffer.wrap(call.key()))).waiting.add(call);
+  /**
+   * Lets a write wait until the reservation of its key ends, or returns false if the write is about
+   * to expire first. Only a rejection in time tells its caller that it had no effect. The key must
+   * be reserved.
+   */
+  boolean tryAddWaiting(Call call, long now) {
+    Reservation reservation = Objects.requireNonNull(reservations.get(ByteBuffer.wrap(call.key())));
+    if (call.swap().isOverdue(reservation.endNanos) && call.swap().isOverdue(now + NOTICE_NANOS)) {
+      return false;
+    }
+    reservation.waiting.add(call);
+    return true;
   }
 
   /**
@@ -115,28 +127,36 @@ final class Reservations {
   }
 
   /**
-   * Forgets the callers that have not returned in time, and returns the writes that have waited.
+   * Forgets the callers that have not returned in time. Takes all waiting writes, which the
+   * proposer must dispatch again, because their reservations or their deadlines may have run out.
    */
-  List<Call> releaseExpired(long now) {
+  List<Call> review(long now) {
     Iterator<Long> losses = lossNanos.values().iterator();
     while (losses.hasNext() && now - losses.next() >= maxWaitNanos) {
       losses.remove();
     }
-    return releaseIf(reservation -> reservation.hasExpired(now));
+    List<Call> waiting = takeWaiting();
+    reservations.values().removeIf(reservation -> reservation.hasExpired(now));
+    return waiting;
   }
 
   /** Ends all reservations, and returns the writes that have waited. */
   List<Call> releaseAll() {
-    return releaseIf(reservation -> true);
+    List<Call> waiting = takeWaiting();
+    reservations.clear();
+    return waiting;
   }
 
-  private List<Call> releaseIf(Predicate<Reservation> condition) {
-    List<Reservation> ended = reservations.values().stream().filter(condition).toList();
-    ended.forEach(reservation -> reservations.remove(reservation.holder.key));
-    return ended.stream().flatMap(reservation -> reservation.waiting.stream()).toList();
+  private List<Call> takeWaiting() {
+    List<Call> taken = new ArrayList<>();
+    for (Reservation reservation : reservations.values()) {
+      taken.addAll(reservation.waiting);
+      reservation.waiting.clear();
+    }
+    return taken;
   }
 
-  /** Returns whether nothing is left for {@link #releaseExpired}. */
+  /** Returns whether nothing is left for {@link #review}. */
   boolean isEmpty() {
     return lossNanos.isEmpty() && reservations.isEmpty();
   }

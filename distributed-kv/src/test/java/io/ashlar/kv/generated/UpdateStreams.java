@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Steady streams of increments on one key, from one to three processes. The increments arrive on a
  * schedule, whether or not earlier ones have ended, and their functions take virtual time: together
- * at most half of it, and each at most a tenth of the timeout. One {@link Pause} causes a backlog.
+ * at most half of it, and each at most a tenth of the timeout.
+ *
+ * <p>The streams first run without deadlines. This control measures how long an update waits for
+ * the functions and the turns of the others, and a multiple of that is <i>ample</i> time. Then the
+ * deadlines begin, and one {@link Pause} causes a backlog.
  *
  * <p>Three timeouts after the pause, the key must have recovered:
  *
@@ -39,21 +43,29 @@ final class UpdateStreams {
   static final int CI_SEEDS = 30;
 
   private static final String KEY = "counter";
+  private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
   private static final int TIMEOUT_MILLIS = 3_000;
   private static final int RECOVERY_TIMEOUTS = 3;
   private static final int CHECKED_TIMEOUTS = 2;
-  private static final int AMPLE_ROUND_TRIPS = 20;
+  private static final int CONTROL_TIMEOUTS = 2;
+  private static final int TIGHT_ROUND_TRIPS = 20;
+
+  /** Ample time is this multiple of the longest latency without deadlines. */
+  private static final int AMPLE_LATENCIES = 3;
+
+  /** Without a deadline, an update may wait for one timeout, and then keep losing for another. */
+  private static final int UNLIMITED_MILLIS = 2 * TIMEOUT_MILLIS;
 
   /** What the simulated disks and threads add to a round trip. */
   private static final int DISK_MILLIS = 5;
 
   /** A write that has a faster rival runs its functions this often, and may wait for one run. */
-  private static final int AMPLE_FUNCTION_RUNS = 4;
+  private static final int TIGHT_FUNCTION_RUNS = 4;
 
   /** The deadlines of one process. */
   private enum Deadlines {
     NO_DEADLINES,
-    AMPLE_DEADLINES,
+    TIGHT_DEADLINES,
     /** Each update has any {@link Patience}. */
     MIXED_DEADLINES
   }
@@ -62,6 +74,8 @@ final class UpdateStreams {
   private enum Patience {
     UNLIMITED,
     AMPLE,
+    /** At least twenty round trips. */
+    TIGHT,
     /** Up to a few round trips, which is often too little. */
     HASTY
   }
@@ -95,21 +109,21 @@ final class UpdateStreams {
     final int slowMillis = stage.any(List.of(20, 100, 200, TIMEOUT_MILLIS / 10));
     final Costs costs;
     final double meanCostMillis;
-    final int ampleMillis;
+    final int tightMillis;
     final List<Call> calls = new ArrayList<>();
 
     /** The time that the functions were entitled to so far, and have not used. */
-    private double unusedMillis;
+    private double unusedMillis = slowMillis; // The control begins with all slow functions at once.
 
     /** Creates a stream whose functions take up to the fraction {@code load} of the time. */
     Source(String process, double load) {
       this.process = process;
       costs = load == 0 ? Costs.FREE_FUNCTIONS : Choices.sample(stage.random, Costs.class);
       meanCostMillis = costs == Costs.FREE_FUNCTIONS ? 0 : load * intervalMillis;
-      int minAmpleMillis =
-          AMPLE_ROUND_TRIPS * (roundTripMillis + DISK_MILLIS)
-              + (int) (AMPLE_FUNCTION_RUNS * meanCostMillis);
-      ampleMillis = Math.max(minAmpleMillis, stage.any(List.of(0, 0, 1_000, 5_000)));
+      int minTightMillis =
+          TIGHT_ROUND_TRIPS * (roundTripMillis + DISK_MILLIS)
+              + (int) (TIGHT_FUNCTION_RUNS * meanCostMillis);
+      tightMillis = Math.max(minTightMillis, stage.any(List.of(0, 0, 1_000, 5_000)));
       stage.simulation.reached(deadlines.name());
       stage.simulation.reached(costs.name());
     }
@@ -123,13 +137,16 @@ final class UpdateStreams {
           .simulation
           .executor()
           .scheduleAtFixedRate(
-              () -> begin(nextPatience(), nextCost()), 0, intervalMillis, TimeUnit.MILLISECONDS);
+              () -> begin(isControl ? Patience.UNLIMITED : nextPatience(), nextCost()),
+              0,
+              intervalMillis,
+              TimeUnit.MILLISECONDS);
     }
 
     private Patience nextPatience() {
       return switch (deadlines) {
         case NO_DEADLINES -> Patience.UNLIMITED;
-        case AMPLE_DEADLINES -> Patience.AMPLE;
+        case TIGHT_DEADLINES -> Patience.TIGHT;
         case MIXED_DEADLINES -> Choices.sample(stage.random, Patience.class);
       };
     }
@@ -154,27 +171,40 @@ final class UpdateStreams {
                       : deadlineOf(patience).call(() -> increment(at.conditional(), cost)));
       Call call = new Call(nowMillis(), patience, result);
       calls.add(call);
+      if (isControl) {
+        result.whenComplete((value, failure) -> {
+          long latencyMillis = failure == null ? nowMillis() - call.startMillis : TIMEOUT_MILLIS;
+          ampleMillis = Math.max(ampleMillis, AMPLE_LATENCIES * latencyMillis);
+        });
+      }
       return call;
     }
 
     private Deadline deadlineOf(Patience patience) {
-      int millis =
-          patience == Patience.AMPLE ? ampleMillis : stage.random.nextInt(1, 6 * roundTripMillis);
       LongSupplier ticker = stage.simulation.node(process).clock().ticker();
+      long millis =
+          switch (patience) {
+            case UNLIMITED -> throw new IllegalArgumentException("it has no deadline");
+            case AMPLE -> Math.max(tightMillis, ampleMillis);
+            case TIGHT -> tightMillis;
+            case HASTY -> stage.random.nextInt(1, 6 * roundTripMillis);
+          };
       return Deadline.after(Duration.ofMillis(millis), ticker);
     }
 
     @Override
     public String toString() {
-      return "%s every %d ms with %s (ample: %d ms) and %s (mean: %s ms, slow: %d ms)"
+      return "%s every %d ms with %s (tight: %d ms) and %s (mean: %s ms, slow: %d ms)"
           .formatted(
-              process, intervalMillis, deadlines, ampleMillis, costs, meanCostMillis, slowMillis);
+              process, intervalMillis, deadlines, tightMillis, costs, meanCostMillis, slowMillis);
     }
   }
 
   private final Stage stage;
   private final int roundTripMillis;
   private final List<Source> sources = new ArrayList<>();
+  private boolean isControl = true;
+  private long ampleMillis;
 
   private UpdateStreams(Stage stage) {
     this.stage = stage;
@@ -191,7 +221,8 @@ final class UpdateStreams {
         Stream.of(Deadlines.values(), Costs.values(), Pause.values())
             .flatMap(Stream::of)
             .map(Enum::name);
-    return Stream.concat(choices, Stream.of("1 streams", "2 streams", "3 streams")).toList();
+    return Stream.concat(choices, Stream.of("1 streams", "2 streams", "3 streams", BUSY_RIVALS))
+        .toList();
   }
 
   private void run() {
@@ -203,6 +234,9 @@ final class UpdateStreams {
     drawSources();
 
     List<Future<?>> schedules = sources.stream().map(Source::start).toList();
+    stage.run(CONTROL_TIMEOUTS * TIMEOUT_MILLIS);
+    isControl = false;
+    calls().toList().forEach(this::awaitEnd);
     stage.run(1_000);
     pause(Choices.sample(stage.random, Pause.class), stage.any(List.of(400, 1_200, 2_500, 5_000)));
     stage.run(RECOVERY_TIMEOUTS * TIMEOUT_MILLIS);
@@ -269,37 +303,44 @@ final class UpdateStreams {
             .filter(call -> call.startMillis >= fromMillis)
             .filter(call -> call.startMillis < fromMillis + TIMEOUT_MILLIS)
             .toList();
-    String situation = "round trips of %d ms, and %s".formatted(roundTripMillis, sources);
+    String situation =
+        "%s, with round trips of %d ms and an ample time of %d ms"
+            .formatted(sources, roundTripMillis, ampleMillis);
     assertThat(calls.stream().filter(call -> call.failure() == null).count())
         .as("the successes of %s, among %s", source.process, situation)
         .isPositive();
     for (Call call : calls) {
-      if (hasEnoughTime(call.patience)) {
+      if (hasEnoughTime(source, call.patience)) {
+        if (call.patience != Patience.UNLIMITED && sources.size() > 1 && load() >= 1.0 / 4) {
+          stage.simulation.reached(BUSY_RIVALS);
+        }
         assertThat(call.failure())
-            .as("an update of %s with enough time, among %s", source.process, situation)
+            .as(
+                "an update of %s with enough time (%s), among %s",
+                source.process, call.patience, situation)
             .isNull();
       }
     }
   }
 
-  /** Returns whether an update has time for the functions and the turns of all the others. */
-  private boolean hasEnoughTime(Patience patience) {
-    double load = sources.stream().mapToDouble(Source::load).sum();
+  /** Returns whether only the deadline of another update could explain the failure of this one. */
+  private boolean hasEnoughTime(Source source, Patience patience) {
     boolean hasHastyUpdates =
-        sources.stream().anyMatch(source -> source.deadlines == Deadlines.MIXED_DEADLINES);
+        sources.stream().anyMatch(each -> each.deadlines == Deadlines.MIXED_DEADLINES);
+    // Rivals make each other run their functions three times, which can overload the key even in
+    // the control. Below a third of the time, that is no excuse.
+    boolean isSustainable =
+        ampleMillis <= UNLIMITED_MILLIS || sources.size() == 1 || load() < 1.0 / 3;
     return switch (patience) {
-      // Rivals make each other run their functions three times, which can overload the key.
-      case UNLIMITED -> sources.size() == 1 || load < 1.0 / 3;
-      case AMPLE ->
-          switch (sources.size()) {
-            // Twenty round trips do not cover a slow function, or the functions of a rival.
-            case 1 -> sources.get(0).costs != Costs.UNEQUAL_FUNCTIONS && load < 1.0 / 3;
-            case 2 -> load == 0;
-            // The turns of three rivals use most of that time, so one overdue write is too many.
-            default -> load == 0 && !hasHastyUpdates;
-          };
+      case UNLIMITED, AMPLE -> isSustainable;
+      case TIGHT ->
+          (isSustainable && source.tightMillis >= ampleMillis) || (load() == 0 && !hasHastyUpdates);
       case HASTY -> false;
     };
+  }
+
+  private double load() {
+    return sources.stream().mapToDouble(Source::load).sum();
   }
 
   private void requireExactCount() {
