@@ -457,6 +457,7 @@ final class Troubles {
     SnapshotStore.delete(host.directory().resolve("raft.corrupt"));
     host.disk().sync();
     host.mayBeCorrupt = false;
+    snapshot(host.process); // A durable state machine has not read the old one, which is corrupt.
   }
 
   /** The leader's snapshot has decayed when a follower needs it. */

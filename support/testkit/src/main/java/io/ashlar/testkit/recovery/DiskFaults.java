@@ -53,6 +53,7 @@ final class DiskFaults {
   private boolean isRepetition;
   private boolean hasCallbacks;
   private VirusScanner scanner;
+  private @Nullable Thread caller;
 
   /** Some runs begin without faults, so that they reach states that take many writes. */
   private int faultFreeSteps;
@@ -142,6 +143,7 @@ final class DiskFaults {
       draw();
     }
     site = new Site(kind, "", "");
+    caller = Thread.currentThread();
     scanner = new VirusScanner(random);
     hasFaultInStep = false;
     isArmed = true;
@@ -244,6 +246,8 @@ final class DiskFaults {
           case IO_ERROR -> !isForce && (target == null || target == operation.kind());
           case FAILED_FSYNC -> isForce;
           case FULL_DISK -> operation.kind() == OperationKind.CREATE || growsFile(disk, operation);
+          // An application cannot interrupt a thread that the store has started for itself.
+          case INTERRUPT -> Thread.currentThread() == caller;
           default -> !strikesCallback;
         };
     if (!applies || !isDue(kind)) {

@@ -42,7 +42,7 @@ class MapHistoryTest {
         SimulationCheck.of(MapHistoryTest::run)
             .withOptions(options -> options.disk(node -> CrashFileSystem.create()))
             .demanding("Get", "Put", "Append", "Delete", "CompareAndSet")
-            .sweep(SweepPlan.ofProperties(1, Tier.select(1, 5, 2_000))));
+            .sweep(SweepPlan.ofProperties(1, Tier.select(1, 12, 2_000))));
   }
 
   private static void run(Simulation simulation) {

@@ -18,7 +18,7 @@ class MapSimulationTest {
 
   @Test
   void membersAgreeOnAllResults() {
-    SeedRange seeds = SeedRange.select(1, Tier.select(1, 4, 1_000));
+    SeedRange seeds = SeedRange.select(1, Tier.select(1, 12, 1_000));
 
     System.out.println(simulation().sweep(seeds.first(), seeds.count()));
   }
