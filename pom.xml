@@ -67,6 +67,8 @@
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
     <ashlar.test.argLine>-Xmx1g -Djava.awt.headless=true</ashlar.test.argLine>
+    <!-- The locale and the default charset of the test JVMs, which .ci/run changes on JDK 17. -->
+    <ashlar.locale.argLine/>
     <!-- The tier of tests, see docs/testing.md: quick, long (-Plong-tests) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
     <ashlar.excludedGroups>lint,server,long,soak</ashlar.excludedGroups>
@@ -588,7 +590,7 @@
           <version>3.6.1</version>
           <configuration>
             <useModulePath>false</useModulePath>
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.locale.argLine}</argLine>
             <excludedGroups>${ashlar.excludedGroups}</excludedGroups>
             <!-- At its exit, a test JVM deletes the databases of its servers, which can take over 30 s. -->
             <forkedProcessExitTimeoutInSeconds>180</forkedProcessExitTimeoutInSeconds>

@@ -2,6 +2,7 @@ package io.ashlar.cache.protection;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Locale;
 
 /**
  * A set that only answers whether a key might be in it. The answer "no" is always correct. The
@@ -38,8 +39,13 @@ final class BlockedBloomFilter {
     double blocks = Math.ceil(bits / (BloomSizing.WORDS * Long.SIZE));
     if (blocks > LARGEST_BLOCKS) {
       throw new IllegalArgumentException(
-          "expectedKeys=%d, falsePositives=%s, would need %.0f bits, must be <= %d"
-              .formatted(expectedKeys, falsePositives, bits, (long) LARGEST_BLOCKS * 512));
+          String.format(
+              Locale.ROOT,
+              "expectedKeys=%d, falsePositives=%s, would need %.0f bits, must be <= %d",
+              expectedKeys,
+              falsePositives,
+              bits,
+              (long) LARGEST_BLOCKS * 512));
     }
     return new BlockedBloomFilter((int) blocks);
   }

@@ -18,7 +18,7 @@ class WarmUpTest {
           ProxyConfig.parse(
               "test",
               "{listen: '127.0.0.1:0', admin: '127.0.0.1:0', warmUp: 100ms, routes: [{cluster: a}],"
-                  + " clusters: {a: {endpoints: ['127.0.0.1:%d']}}}".formatted(origin.port()));
+                  + " clusters: {a: {endpoints: ['127.0.0.1:%s']}}}".formatted(origin.port()));
       try (ReverseProxy proxy = ReverseProxy.start(config);
           Client admin = new Client(proxy.adminAddress().orElseThrow());
           Client client = new Client(proxy.address())) {

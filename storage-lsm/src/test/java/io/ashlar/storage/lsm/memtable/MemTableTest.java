@@ -16,6 +16,7 @@ import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -231,7 +232,7 @@ class MemTableTest {
     table.prepare();
     long empty = table.bytes();
     for (int i = 0; i < 10_000; i++) {
-      put(table, String.format("%016d", i * 7919 % 10_000), i, "v".repeat(100));
+      put(table, String.format(Locale.ROOT, "%016d", i * 7919 % 10_000), i, "v".repeat(100));
     }
 
     assertThat(table.entries()).isEqualTo(10_000);

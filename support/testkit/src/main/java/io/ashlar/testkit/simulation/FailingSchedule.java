@@ -1,6 +1,7 @@
 package io.ashlar.testkit.simulation;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The smallest set of faults found under which a scenario fails.
@@ -46,6 +47,7 @@ public record FailingSchedule(
     StringBuilder text = new StringBuilder();
     text.append(
         String.format(
+            Locale.ROOT,
             "seed 0x%016x, trace %016x: %d of %d faults suffice%s (%d runs)",
             seed,
             traceHash,
