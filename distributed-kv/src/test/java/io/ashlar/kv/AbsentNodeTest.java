@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** What operators are told while a node is away, and while it returns. */
 class AbsentNodeTest {
-  /** Puts failed with the advice to delete values, of which there were none. */
+  /** Fails if a put is rejected with the advice to delete values, although the store holds none. */
   @Test
   void tombstonesAreReportedBeforeAndAfterTheyFillTheStore() {
     Scripts.run(
@@ -47,7 +47,7 @@ class AbsentNodeTest {
     script.runFor(1_000);
   }
 
-  /** A node logged that it had caught up, minutes before it had. */
+  /** Fails if a node logs that it has caught up before that is true. */
   @Test
   void nodeDoesNotClaimToHaveCaughtUpBeforeItsDiskHasBegun() {
     Scripts.run(

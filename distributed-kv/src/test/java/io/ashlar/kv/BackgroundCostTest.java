@@ -57,7 +57,7 @@ class BackgroundCostTest {
     client.close();
   }
 
-  /** A backup of 20 MB read 4 GB, and each value that expired read megabytes. */
+  /** A backup of 20 MB once read 4 GB, and each value that expired read megabytes. */
   @Test
   void tenTimesTheDataCostsLittleMoreForEachValue() {
     form("ada");

@@ -137,7 +137,7 @@ class ConditionalBucketTest {
         });
   }
 
-  /** The usual retry loop never ended after an upgrade. */
+  /** Fails if the usual retry loop never ends after an upgrade. */
   @Test
   void valueThatWasJustReadMatchesAfterItsTypeHasChanged() {
     ConditionalBucket<String, Login> before =
@@ -152,7 +152,10 @@ class ConditionalBucketTest {
     assertThat(before.compareAndDelete("ann", before.get("ann"))).isTrue();
   }
 
-  /** Counting attempts made a login code permanent. */
+  /**
+   * Fails if an update drops the expiry, because counting attempts would then make a login code
+   * permanent.
+   */
   @Test
   void updateKeepsAnExpiryAndOtherWritesReplaceIt() {
     Scripts.run(

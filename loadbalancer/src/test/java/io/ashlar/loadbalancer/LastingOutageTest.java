@@ -60,7 +60,7 @@ class LastingOutageTest {
     }
   }
 
-  /** With the limit on ejections, light traffic stayed with the rest of the dead zone forever. */
+  /** Fails if the limit on ejections keeps light traffic with the rest of the dead zone forever. */
   @Test
   void callsLeaveAFailedZoneInLightTraffic() {
     try (LoadBalancer balancer = zoneAware(2, 4)) {

@@ -142,7 +142,7 @@ class BoundedLogTest {
     assertThat(count(victim)).isEqualTo(1_000);
   }
 
-  /** All members paused for their snapshots together. */
+  /** Fails if all members pause for their snapshots together. */
   @Test
   void membersTakeTheirSnapshotsAtDifferentEntries() {
     call(group.leader(), 1_000);

@@ -148,7 +148,7 @@ class ClosingTest {
     }
   }
 
-  /** For example the thread of a server. The connections of the node stayed open. */
+  /** For example the thread of a server. Fails if the connections of the node stay open. */
   @Test
   void threadOfAnotherTransportCanCloseANode() {
     try (TcpTransport server = TcpTransport.ofDefaults();
@@ -201,7 +201,10 @@ class ClosingTest {
     }
   }
 
-  /** It went on claiming to lead, and its task ran beside that of the next leader. */
+  /**
+   * Fails if the member still claims to lead, because its task would then run beside the next
+   * leader's task.
+   */
   @Test
   void leaderStepsDownWhenItsPeersAreClosedFirst() {
     Peers peers =
@@ -275,7 +278,7 @@ class ClosingTest {
     }
   }
 
-  /** The task still ran after close, and found its store closed. */
+  /** Fails if the task still runs after close, because it would find its store closed. */
   @Test
   void closeWaitsForTheTaskOfTheLeader() throws InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, "alone")) {
@@ -300,7 +303,10 @@ class ClosingTest {
     }
   }
 
-  /** The state thread handed its task to the closed snapshot thread, and died of the rejection. */
+  /**
+   * Fails if the state thread hands its task to the closed snapshot thread, and dies of the
+   * rejection.
+   */
   @Test
   void closingDuringASnapshotThrowsInNoThread(@TempDir Path home) throws Exception {
     CountDownLatch began = new CountDownLatch(1);

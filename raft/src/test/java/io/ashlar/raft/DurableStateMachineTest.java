@@ -156,7 +156,7 @@ class DurableStateMachineTest {
     group.result(snapshot);
   }
 
-  /** A restored member silently counted 18,079 for 18,000. */
+  /** A restored member once silently counted 18,079 instead of 18,000. */
   @Test
   void commandsThatARestoredSnapshotContainsAreSkipped() {
     takeLateSnapshot("beta");

@@ -180,7 +180,10 @@ class LargeStateTest {
     return reads;
   }
 
-  /** The leader kept 4 MiB after a snapshot, whatever the size of the state. */
+  /**
+   * Fails if the leader keeps only 4 MiB of its log after a snapshot, whatever the size of the
+   * state.
+   */
   @Test
   void memberThatHasMissedLessThanTheStateGetsTheLog() throws IOException {
     String away = stopFollower();
@@ -300,7 +303,7 @@ class LargeStateTest {
     assertThat(log.linesWith("and sends a snapshot instead")).isNotEmpty();
   }
 
-  /** Each snapshot read the whole state for its checksums. */
+  /** Fails if each snapshot reads the whole state for its checksums. */
   @Test
   void snapshotsDoNotReadUnchangedTablesEvenAfterARestart() {
     String member = stopFollower();

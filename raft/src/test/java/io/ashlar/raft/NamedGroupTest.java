@@ -44,7 +44,7 @@ class NamedGroupTest {
     }
   }
 
-  /** The group's channel had the same name as the channel for administrators. */
+  /** Fails if the group's channel gets the same name as the channel for administrators. */
   @Test
   void groupNamedAdminRunsBesideOneThatServesClients() {
     Duration patience = Duration.ofMinutes(1);
@@ -59,8 +59,8 @@ class NamedGroupTest {
   }
 
   /**
-   * Two emptied members founded a second group, because their connections had kept the handshake in
-   * which the third one was still new.
+   * Fails if two emptied members bootstrap a second group, because their connections have kept the
+   * handshake in which the third one was still new.
    */
   @Test
   void handshakeThatSharedConnectionsHaveKeptDoesNotFoundAGroup() {

@@ -351,7 +351,10 @@ class OperationsTest {
     assertThat(group.node("beta").members()).hasSize(3);
   }
 
-  /** The member had no id yet, so the other voters passed the leadership around for a minute. */
+  /**
+   * Such a member has no id yet, so a transfer would make the other voters pass the leadership
+   * around for a minute.
+   */
   @Test
   void transferToAMemberThatHasNeverConnectedIsRejected() {
     VirtualGroup group = new VirtualGroup();

@@ -125,7 +125,7 @@ class RaftNodeBuilderTest {
         .hasMessageContaining("withDirectory");
   }
 
-  /** All members stopped at their first connection. */
+  /** If such a transport were accepted, all members would stop at their first connection. */
   @Test
   void rejectsATransportWithSeveralThreads() {
     try (TcpTransport transport = TcpTransport.builder().threads(4).build()) {

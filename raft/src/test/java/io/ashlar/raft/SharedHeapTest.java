@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each group sized its log as if it had the heap to itself, so 24 counters exhausted 128 MB. */
+/**
+ * Fails if each group sizes its log as if it had the heap to itself, because 24 counters would then
+ * exhaust 128 MB.
+ */
 @Tag("long")
 class SharedHeapTest {
   private static final int GROUPS = 24;

@@ -104,7 +104,7 @@ class SnapshotterTest {
         .hasMessageContaining("Thread");
   }
 
-  /** A counter without snapshots filled the heap of all members, and none could restart. */
+  /** A counter without snapshots would fill the heap of all members, and none could restart. */
   @Test
   void stateMachineWithoutSnapshotsDoesNotCompile() throws IOException {
     Path source =
@@ -129,7 +129,10 @@ class SnapshotterTest {
 
   public record Previews(String last, Map<String, List<String>> byTitle, char initial) {}
 
-  /** A state machine cut a preview with substring, and then no member could take a snapshot. */
+  /**
+   * A state machine may cut a preview with substring. Fails if no member can take a snapshot
+   * afterwards.
+   */
   @Test
   void halfOfAnEmojiIsRestoredUnchanged() throws IOException {
     String emoji = Character.toString(0x1F600);

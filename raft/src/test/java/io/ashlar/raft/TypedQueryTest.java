@@ -100,7 +100,7 @@ class TypedQueryTest {
     }
   }
 
-  /** A query that was passed to call() stopped all members, and again after every restart. */
+  /** A query that is passed to call() would stop all members, and again after every restart. */
   @Test
   void queryInPlaceOfACommandDoesNotCompileNorTheReverse(@TempDir Path folder) throws IOException {
     List<String> mistakes =
@@ -163,7 +163,10 @@ class TypedQueryTest {
     }
   }
 
-  /** A result with half of an emoji stopped all members, and again after every restart. */
+  /**
+   * Fails if a result with half of an emoji stops all members, which it would do again after every
+   * restart.
+   */
   @Test
   void resultThatCannotBeEncodedFailsOnlyItsCall() {
     CommandTypes<String, String> texts = CommandTypes.of(String.class, String.class);
@@ -188,7 +191,10 @@ class TypedQueryTest {
     }
   }
 
-  /** A state machine returned its own array, and the next command changed the earlier results. */
+  /**
+   * A state machine may return its own array. Fails if the next command then changes the earlier
+   * results.
+   */
   @Test
   void resultsDoNotChangeWithTheArrayOfTheStateMachine() {
     StateMachine register =

@@ -105,7 +105,10 @@ class AdmissionTest {
     await().until(() -> server.describe().contains("1 failed") && usedBytes() == 0);
   }
 
-  /** Five uploads that sent nothing held all permits, so an idle server rejected every call. */
+  /**
+   * Fails if uploads that send nothing can hold all permits, because an idle server would then
+   * reject every call.
+   */
   @Test
   void quietStreamsCountOnlyAgainstTheirOwnLimit() throws InterruptedException {
     resources.closing(() -> verdict.complete(null));
@@ -136,7 +139,10 @@ class AdmissionTest {
     CompletableFuture<Integer> count(boolean blocks);
   }
 
-  /** The exception that explained a timeout was dropped, because its call was cancelled by then. */
+  /**
+   * Fails if the exception that explains a timeout is dropped because its call has been cancelled
+   * by then.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void failureAfterTheCallerHasLeftIsLogged(boolean blocks) throws InterruptedException {
@@ -198,7 +204,7 @@ class AdmissionTest {
     CompletableFuture<Void> poll(byte[] padding);
   }
 
-  /** Each cancelled call stayed reachable from the future, outside of all limits. */
+  /** Fails if each cancelled call stays reachable from the future, outside of all limits. */
   @Test
   void cancelledCallsDoNotPileUpOnASharedFuture() throws InterruptedException {
     CompletableFuture<Void> shared = new CompletableFuture<>();
@@ -252,7 +258,7 @@ class AdmissionTest {
     void remove(String id);
   }
 
-  /** One of the two methods did nothing, without an error. */
+  /** If they were accepted, one of the two methods would silently do nothing. */
   @Test
   void twoMethodsWithOneNameAreRejected() {
     assertThatThrownBy(() -> start(RpcServer.builder()).service(Renamed.class))

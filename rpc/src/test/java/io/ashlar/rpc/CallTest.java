@@ -600,7 +600,7 @@ class CallTest {
     CompletableFuture start();
   }
 
-  /** The method counted as void, so its result arrived as null. */
+  /** If it were accepted, the method would count as void, and its result would arrive as null. */
   @Test
   @Tag("long")
   void futureWithoutATypeArgumentIsRejected() {

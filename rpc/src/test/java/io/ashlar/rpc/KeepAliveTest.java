@@ -35,7 +35,7 @@ class KeepAliveTest {
   private final Simulation simulation = cluster.simulation;
   private final List<Duration> ends = new ArrayList<>();
 
-  /** The connection was forgotten by everything between the two sides, without a reset. */
+  /** A firewall between the two sides forgets the idle connection, and sends no reset. */
   @Test
   void firstCallAfterALongIdlePeriodSucceeds() {
     cluster.startServer("a");

@@ -69,7 +69,7 @@ class MetadataTest {
         .isInstanceOf(CodecException.class);
   }
 
-  /** A name that was cut within an emoji arrived with a question mark. */
+  /** Fails if a name that has been cut within an emoji arrives with a question mark. */
   @Test
   void halfOfASurrogatePairIsRejected() {
     String emoji = Character.toString(0x1F600);

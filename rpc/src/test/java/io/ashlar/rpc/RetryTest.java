@@ -215,7 +215,10 @@ class RetryTest {
     assertThat(reads).hasValue(1);
   }
 
-  /** The predicate applied from the second attempt on, and executed a write twice. */
+  /**
+   * Fails if the predicate applies to results from the second attempt on, which would execute a
+   * write twice.
+   */
   @Test
   void resultIsNeverRetried() {
     RpcClient client =

@@ -302,7 +302,10 @@ class GuardedCacheTest {
         || thread.getState() == Thread.State.TIMED_WAITING;
   }
 
-  /** An application had to silence this logger, which wrote a stack trace for each stale key. */
+  /**
+   * Fails if each stale key logs a stack trace, because an application would then have to silence
+   * this logger.
+   */
   @Test
   void logsAnOutageOnceInTenSecondsHoweverManyKeysAreServedStale() {
     GuardedCache<String, Integer> values =

@@ -416,7 +416,10 @@ class BucketMoveTest {
     assertBalances("100 100 70 100");
   }
 
-  /** PostgreSQL rejected every update on the source for as long as the move lasted. */
+  /**
+   * If the move began, PostgreSQL would reject every update on the source for as long as the move
+   * lasts.
+   */
   @Test
   void moveIsRejectedIfThePrimaryKeyIsDeferrable() throws SQLException {
     migrate("drop table account; create table account(id int primary key deferrable)");

@@ -140,7 +140,7 @@ class RoundRobinPolicyTest {
   }
 
   /**
-   * During a slow start, callers rebuild the cycle, and each turn compared all members. That would
+   * During a slow start, callers rebuild the cycle. If each turn compared all members, that would
    * take two trillion steps here instead of six million.
    */
   @Test

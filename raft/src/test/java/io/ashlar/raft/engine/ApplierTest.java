@@ -87,7 +87,10 @@ class ApplierTest {
     return result instanceof ProposalResult.Unknown;
   }
 
-  /** The thread was interrupted because it took too long, and its queue was dropped. */
+  /**
+   * Closing interrupts a thread that takes too long. Fails if that thread's queue is then dropped
+   * without a response.
+   */
   @Test
   void callersOfAHangingStateMachineGetAResponseWhenTheMemberIsClosed() {
     Applier applier =

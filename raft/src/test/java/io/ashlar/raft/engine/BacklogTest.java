@@ -121,7 +121,10 @@ class BacklogTest {
     assertThat(backlog.limit(offer)).isSameAs(offer);
   }
 
-  /** With 24 groups, the leaders' windows filled the heap of a process whose disk hung. */
+  /**
+   * Without this limit, the windows of 24 leaders would fill the heap of a process whose disk
+   * hangs.
+   */
   @Test
   void followerTakesNoEntriesWhileTooManyWaitForItsDisk() {
     List<Entry> large = List.of(new Entry(1, 5, new byte[2 * MAX_BYTES]));

@@ -145,7 +145,9 @@ class SnapshotDownloadTest implements SnapshotDownload.Owner {
     respondUntilItHasArrived();
   }
 
-  /** Each repeated request put another copy of the piece on the link, which slowed it further. */
+  /**
+   * Each repeated request puts another copy of the piece on the link, which would slow it further.
+   */
   @Test
   void repeatsRequestsLessOftenOnceAPieceHasArrivedTwice() throws IOException {
     download.onOffer(OFFER);

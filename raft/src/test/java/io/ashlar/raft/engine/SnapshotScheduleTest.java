@@ -82,7 +82,10 @@ class SnapshotScheduleTest {
     assertThat(schedule.isFull()).isFalse();
   }
 
-  /** The member waited for an index that its log no longer had, and took no snapshot until then. */
+  /**
+   * Fails if the member waits for an index that its log no longer has, and takes no snapshot until
+   * then.
+   */
   @Test
   void replacedEndOfTheStoredLogDoesNotPostponeSnapshots() {
     Path directory = CrashFileSystem.create().getPath("/raft");

@@ -155,7 +155,10 @@ class MachineMistakesTest {
         .contains("delete both atomically");
   }
 
-  /** The backup could not link to a simulated disk, and the files of two stores never matched. */
+  /**
+   * Fails if the backup needs a link to the simulated disk, or if the check compares the files of
+   * two stores, which never match.
+   */
   @Test
   void stateMachineOnAStorePassesAndIsClosed(@TempDir Path directory) {
     List<StoreMachine> opened = new ArrayList<>();

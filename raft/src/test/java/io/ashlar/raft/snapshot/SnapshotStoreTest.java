@@ -68,8 +68,8 @@ class SnapshotStoreTest {
   }
 
   /**
-   * Found by the simulation: the second fsync of a directory succeeded, but the first had dropped
-   * its new entry. This snapshot takes seven fsyncs.
+   * The second fsync of a directory can succeed although the first has dropped its new entry. Fails
+   * if a snapshot relies on that second fsync. This snapshot takes seven fsyncs.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
@@ -84,8 +84,8 @@ class SnapshotStoreTest {
   }
 
   /**
-   * A snapshot fsynced the log's directory, too. If that failed, it dropped the name of a new
-   * segment, and the log's own fsync of the directory then succeeded without it.
+   * Fails if a snapshot also fsyncs the log's directory. A failure of that fsync can drop the name
+   * of a new segment, and the log's own fsync of the directory would then succeed without it.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -111,7 +111,7 @@ class SnapshotStoreTest {
     }
   }
 
-  /** After a power loss in between, the log named a snapshot that was not there. */
+  /** If it did, a power loss in between would leave a log that names a missing snapshot. */
   @Test
   void secondSnapshotOfAnEntryDoesNotReplaceTheFirst() throws IOException {
     write(store, 7, "seven");
@@ -194,7 +194,7 @@ class SnapshotStoreTest {
         .containsExactlyInAnyOrder("8", "10", "notes");
   }
 
-  /** A healed member silently lacked the empty folder, and could not get the file at all. */
+  /** Fails if a healed member silently lacks the empty folder, or cannot get the file at all. */
   @Test
   void transfersEmptyFoldersAndNamesWithABackslash() throws IOException {
     Path state = store.begin();

@@ -76,7 +76,7 @@ class MemberStorageTest {
     }
   }
 
-  /** Found by the simulation: the second restart after a received snapshot lost the entries. */
+  /** Fails if the second restart after a received snapshot loses the entries. */
   @Test
   void entriesAfterAReceivedSnapshotSurviveSeveralRestarts() {
     try (MemberStorage storage = MemberStorage.open(directory, 64 << 20)) {
@@ -352,7 +352,8 @@ class MemberStorageTest {
   }
 
   /**
-   * A leader without a majority had written 20,000 entries, and their segment held up all others.
+   * A leader without a majority has written 20,000 entries. Fails if their segment keeps all later
+   * ones from being deleted.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

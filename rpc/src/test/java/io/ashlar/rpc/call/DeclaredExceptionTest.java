@@ -111,7 +111,7 @@ class DeclaredExceptionTest {
     void pay() throws TimeoutException, java.util.concurrent.TimeoutException;
   }
 
-  /** The wire carries only the simple name, so one exception arrived as the other. */
+  /** The wire carries only the simple name, so one exception would arrive as the other. */
   @Test
   void exceptionsWithTheSameSimpleNameAreRejected() {
     assertThatThrownBy(
@@ -125,7 +125,7 @@ class DeclaredExceptionTest {
     void pay() throws PaymentException;
   }
 
-  /** It was accepted, and then arrived as an RpcException that no catch block expected. */
+  /** If it were accepted, it would arrive as an RpcException that no catch block expects. */
   @Test
   void abstractExceptionIsRejected() {
     assertThatThrownBy(

@@ -20,7 +20,7 @@ class LargeMessagesTest {
 
   record Block(byte[] bytes, int checksum) {}
 
-  /** Both ends grew a new buffer for each message, which allocated nine times its size. */
+  /** Fails if both ends grow a new buffer for each message, which allocates nine times its size. */
   @Test
   void streamOfLargeMessagesAllocatesLessThanFiveTimesItsBytes() throws Exception {
     Format<Object> format = CompactCodec.ofDefaults().format((Type) Block.class);

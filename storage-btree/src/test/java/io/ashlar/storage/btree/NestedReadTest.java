@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A helper method that read the store by itself got a snapshot that was never validated, so
- * concurrent updates were lost.
+ * A helper method may read the store by itself inside a transaction. These tests fail if it gets a
+ * snapshot that is never validated, because concurrent updates would then be lost.
  */
 class NestedReadTest {
   @Test

@@ -83,7 +83,10 @@ class CompactionRaceTest {
     return IntStream.range(0, KEYS).boxed().toList();
   }
 
-  /** Fjall's lsm-tree, pull request 320: the store was of no use afterwards. */
+  /**
+   * Guards against the fault of pull request 320 in Fjall's lsm-tree, where the store was unusable
+   * afterwards.
+   */
   @Test
   void clearingTheStoreDuringACompactionClearsIt() {
     fill();

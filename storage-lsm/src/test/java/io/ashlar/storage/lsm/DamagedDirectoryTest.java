@@ -81,7 +81,10 @@ class DamagedDirectoryTest {
     }
   }
 
-  /** The lost edits looked like a torn tail, and opening the store deleted their tables. */
+  /**
+   * The lost edits look like a torn tail. Fails if opening the store therefore deletes their
+   * tables.
+   */
   @Test
   void truncatedManifestDoesNotCauseTablesToBeDeleted() throws IOException {
     fill();
@@ -264,7 +267,7 @@ class DamagedDirectoryTest {
     }
   }
 
-  /** The repair reported no loss, and returned the other store's value. */
+  /** Fails if the repair reports no loss, and returns the other store's value. */
   @Test
   void repairReportsAndSkipsATableOfAnotherStore() throws IOException {
     for (String directory : List.of("/db", "/other")) {
@@ -281,7 +284,10 @@ class DamagedDirectoryTest {
     }
   }
 
-  /** The command-line tool takes the operator's name from the manifest, and failed without one. */
+  /**
+   * The command-line tool takes the operator's name from the manifest, and must also work without
+   * one.
+   */
   @Test
   void repairKeepsOperandsWithoutTheManifestAndTheOperator() throws IOException {
     fill().close();

@@ -123,7 +123,7 @@ class DiskReserveTest {
     }
   }
 
-  /** The log's files were reused indefinitely, each at the size of its largest batch. */
+  /** Fails if the log's files are reused indefinitely, each at the size of its largest batch. */
   @Test
   void compactionFreesTheLogSpaceOfLargeBatches() {
     try (LsmStore store = LsmStore.open(disk.getPath("/db"), options().reserveBytes(0).build())) {

@@ -472,7 +472,10 @@ class LifeCycleTest {
     }
   }
 
-  /** Closing returned normally without an fsync, and a power loss then removed the write. */
+  /**
+   * Fails if closing returns normally without an fsync, because a power loss would then remove the
+   * write.
+   */
   @Test
   void closeSyncsTheLogOfAFailedStore() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {
@@ -488,7 +491,7 @@ class LifeCycleTest {
     }
   }
 
-  /** A shutdown hook's close returned while another thread's close was still flushing. */
+  /** Fails if a shutdown hook's close returns while another thread's close is still flushing. */
   @Test
   void closeWaitsForACloseInProgress() throws Exception {
     AtomicReference<Runnable> beforeTask = new AtomicReference<>(() -> {});
@@ -519,7 +522,10 @@ class LifeCycleTest {
     }
   }
 
-  /** The failed flush was retried only after a write, and the throttle rejected every write. */
+  /**
+   * Fails if only an accepted write retries the failed flush, because the throttle rejects every
+   * write.
+   */
   @Test
   void rejectedWriteRetriesTheFailedFlush() {
     AtomicLong nanos = new AtomicLong();

@@ -128,7 +128,10 @@ class MemoryBudgetTest {
     }
   }
 
-  /** A stream processor cannot know how many partitions it will get. The ninth did not open. */
+  /**
+   * A stream processor cannot know how many partitions it will get. Fails if the ninth does not
+   * open.
+   */
   @Test
   void anyNumberOfStoresOpenAndHoldAlmostNothingWhileIdle() {
     List<LsmStore> stores = open(40, LsmOptions.builder().executor(Runnable::run));

@@ -190,7 +190,8 @@ class UserCodeTest {
   }
 
   /**
-   * The unlogged write came while the synced one was on its way to the log, and was not flushed.
+   * The unlogged write comes while the synced one is on its way to the log. Fails if the unlogged
+   * write is then not flushed.
    */
   @Test
   void syncedWriteDoesNotOutliveAnUnloggedWriteThatOvertookIt() {
@@ -211,7 +212,7 @@ class UserCodeTest {
     }
   }
 
-  /** The codec's null was taken for the function's, and deleted the key. */
+  /** Fails if the codec's null is taken for the function's null, which would delete the key. */
   @Test
   void updateDoesNotDeleteAKeyWhenTheCodecReturnsNull() {
     try (LsmStore store = LsmStore.open(directory, small().build())) {

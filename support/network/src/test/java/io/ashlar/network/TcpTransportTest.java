@@ -57,7 +57,7 @@ class TcpTransportTest extends TransportContractTest {
     Awaitility.await().pollInterval(Duration.ofMillis(2)).until(condition::getAsBoolean);
   }
 
-  /** A server that restarted on its port sometimes failed with "Address already in use". */
+  /** Fails if a server that restarts on its port can get "Address already in use". */
   @Test
   void portIsFreeAsSoonAsItsListenerIsClosed() {
     InetSocketAddress address = address();
@@ -239,7 +239,10 @@ class TcpTransportTest extends TransportContractTest {
     }
   }
 
-  /** The thread ended immediately, and both sides took the truncated stream for a complete one. */
+  /**
+   * Fails if the thread ends immediately, and both sides take the truncated stream for a complete
+   * one.
+   */
   @Test
   @Tag("long")
   void transportThatItsOwnThreadClosesSendsTheLastBytesOrFails() throws IOException {

@@ -314,7 +314,9 @@ class TlsTransportTest extends TransportContractTest {
         .hasMessageContaining("broken.pem");
   }
 
-  /** TLS read on to the end of the stream, and the connection ended without its last bytes. */
+  /**
+   * Fails if TLS reads on to the end of the stream, and the connection ends without its last bytes.
+   */
   @Test
   void pausedReaderGetsTheLastBytesAfterTheOtherSideHasClosed() {
     Recorder sender = connect(recorder -> recorder.connection().pauseReading());

@@ -185,7 +185,7 @@ public abstract class TransportContractTest {
     accepted().run(Connection::resumeReading); // Otherwise it would not see the client close.
   }
 
-  /** The end of the stream overtook the task that presents the unconsumed bytes again. */
+  /** Fails if the end of the stream overtakes the task that presents the unconsumed bytes again. */
   @Test
   void closeWaitsForAReaderThatPausesAndResumesInOneCallback() {
     Recorder client =

@@ -53,7 +53,10 @@ class HibernateTest {
     DATABASE.close();
   }
 
-  /** The file was ignored, so a region that was set to 100 entries held all of them. */
+  /**
+   * Fails if the file is ignored, because a region that is set to 100 entries would then hold all
+   * of them.
+   */
   @Test
   void regionKeepsItsBoundAndServesCurrentValues() {
     DATABASE.inTransaction(session -> {

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 class ReactorVersionTest {
-  /** Lettuce 7.7 brought Reactor 3.6.6, so the scanners of our users reported CVE-2026-47857. */
+  /**
+   * Lettuce 7.7 depends on Reactor 3.6.6, for which the scanners of our users would report
+   * CVE-2026-47857.
+   */
   @Test
   void lettuceBringsAReactorWithoutKnownAdvisories() {
     Version reactor = Version.parse(Mono.class.getPackage().getImplementationVersion());

@@ -247,8 +247,8 @@ class RedisStoreTest {
   }
 
   /**
-   * With NOLOOP, Redis did not report keys that it stopped tracking during this connection's own
-   * commands.
+   * Fails with NOLOOP, because Redis then does not report keys that it stops tracking during this
+   * connection's own commands.
    */
   @Test
   void copyIsDroppedWhenOwnReadsOverflowTheTrackingTable() {

@@ -129,7 +129,10 @@ class CommitStateTest {
     assertThat(open(Kind.WINDOW, directory, AT_LEAST_ONCE).committedOffset(CHANGELOG)).isNull();
   }
 
-  /** Kafka would not delete its directory, so the application could never start again. */
+  /**
+   * Fails if Kafka cannot delete the store's directory, because the application could then never
+   * start again.
+   */
   @Test
   void aGlobalStoreContinuesFromItsOffset() {
     writeCommitAndClose(Kind.KEY_VALUE);

@@ -178,7 +178,10 @@ class MessageIdentityTest {
     eventually(() -> assertThat(test.effects()).containsExactly("reorder-1", "reorder-2"));
   }
 
-  /** An id or an exception with a euro sign could not be stored, and would block its partition. */
+  /**
+   * Such a database cannot store an id or an exception with a euro sign, which would then block its
+   * partition.
+   */
   @Test
   @Tag("long")
   void rejectsADatabaseThatCannotStoreUnicode() throws SQLException {

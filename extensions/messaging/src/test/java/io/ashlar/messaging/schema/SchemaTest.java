@@ -36,7 +36,9 @@ class SchemaTest {
     Outbox.builder(database, test.bus(), "shop").build().close();
   }
 
-  /** An instance that had waited for another one's installation began to install again. */
+  /**
+   * Fails if an instance that has waited for another one's installation begins to install again.
+   */
   @Test
   void openTransactionSeesASchemaThatAnotherInstanceInstalls() throws SQLException {
     DataSource database = test.emptyDatabase();

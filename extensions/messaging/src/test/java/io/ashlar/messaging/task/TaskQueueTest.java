@@ -260,7 +260,8 @@ class TaskQueueTest {
   }
 
   /**
-   * After db-scheduler#365: a task ran twice because heartbeats stopped at the start of a shutdown.
+   * Fails if heartbeats stop at the start of a shutdown, because the task would then run twice, as
+   * in db-scheduler#365.
    */
   @Test
   void closeRenewsTheLeaseUntilTheRunningTaskHasFinished() {

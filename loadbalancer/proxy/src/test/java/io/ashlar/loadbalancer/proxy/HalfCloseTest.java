@@ -49,7 +49,7 @@ class HalfCloseTest {
     listener.close();
   }
 
-  /** The server's FIN made the proxy discard the rest of the client's data without an error. */
+  /** Fails if the server's FIN makes the proxy silently discard the rest of the client's data. */
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
   void tunnelCarriesDataToAServerThatHasEndedItsOwn(String transport) throws IOException {
@@ -92,7 +92,7 @@ class HalfCloseTest {
     }
   }
 
-  /** The closing message of TLS was ignored unless a FIN followed it. */
+  /** Fails if the closing message of TLS is ignored unless a FIN follows it. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closingMessageOfTlsHalfClosesATunnel(boolean serverEndsFirst) throws Exception {
@@ -120,7 +120,7 @@ class HalfCloseTest {
     }
   }
 
-  /** A server that waited for the proxy's closing message caused a timeout. */
+  /** Fails if a server that waits for the proxy's closing message causes a timeout. */
   @Test
   void closingMessageOfTlsEndsAResponseWithoutALength() throws Exception {
     Certificates certificates = new Certificates(folder);
@@ -138,7 +138,10 @@ class HalfCloseTest {
     }
   }
 
-  /** With {@code timeout: none}, the tunnel of a client that had left was kept indefinitely. */
+  /**
+   * Fails if {@code timeout: none} lets the tunnel of a client that has left stay open
+   * indefinitely.
+   */
   @Test
   void halfClosedTunnelKeepsItsTunnelTimeout() throws IOException {
     AtomicLong nanos = new AtomicLong();

@@ -219,7 +219,10 @@ class Http2Test {
     }
   }
 
-  /** Queued uploads used up the window of their connection, which stalled the running ones. */
+  /**
+   * Fails if queued uploads use up the window of their connection, which would stall the running
+   * ones.
+   */
   @Test
   void waitingUploadsDoNotBlockOtherStreams() throws Exception {
     try (Origin silent = Origin.of("");

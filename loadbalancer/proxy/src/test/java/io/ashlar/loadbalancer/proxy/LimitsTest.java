@@ -131,7 +131,7 @@ class LimitsTest {
     }
   }
 
-  /** One client used up maxClients with connections beyond its own limit. */
+  /** Fails if one client can use up maxClients with connections beyond its own limit. */
   @Test
   void rejectedConnectionsDoNotShutOutOtherClients() throws IOException {
     InetAddress flooder = Prerequisites.secondLoopbackAddress();
@@ -153,7 +153,7 @@ class LimitsTest {
     }
   }
 
-  /** Each carriage return of an empty line restarted the time limit for the head. */
+  /** Fails if the carriage return of an empty line restarts the time limit for the head. */
   @Test
   void emptyLinesDoNotExtendTheHeadTimeout() throws IOException {
     AtomicLong nanos = new AtomicLong();
@@ -180,7 +180,10 @@ class LimitsTest {
     }
   }
 
-  /** The input buffer grew with each request, until the memory budget closed the connection. */
+  /**
+   * Fails if the input buffer grows with each request, until the memory budget closes the
+   * connection.
+   */
   @Test
   void pipelinedRequestsDoNotAccumulateInTheInput() throws IOException {
     String restAndNextMethod = " / HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(8_000) + "\r\n\r\nGET";

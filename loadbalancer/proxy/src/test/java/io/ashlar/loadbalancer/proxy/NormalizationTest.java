@@ -128,7 +128,10 @@ class NormalizationTest {
     }
   }
 
-  /** The JDK's server took //x/admin for /admin on the host x, so the route was bypassed. */
+  /**
+   * The JDK's server takes //x/admin for /admin on the host x, so forwarding that path would bypass
+   * the route.
+   */
   @Test
   void serverCannotTakeTheFirstSegmentForAHost() throws IOException {
     try (Origin origin = Origin.named("a");
@@ -140,7 +143,7 @@ class NormalizationTest {
     }
   }
 
-  /** A client could forge a field that the route sets, in a trailer or with a hyphen. */
+  /** Fails if a client can forge a field that the route sets, in a trailer or with a hyphen. */
   @Test
   void headerEditsApplyToTrailersAndSimilarNames() throws IOException {
     String trailers = "0\r\nX-User: secret\r\nX-Sum: 9\r\n\r\n";
@@ -158,7 +161,10 @@ class NormalizationTest {
     }
   }
 
-  /** PHP turns dots into underscores, so a client could forge a field that the route removes. */
+  /**
+   * PHP turns dots into underscores, so a client could otherwise forge a field that the route
+   * removes.
+   */
   @Test
   void namesWithOtherPunctuationAreRemovedToo() throws IOException {
     try (Origin origin = Origin.named("a");
@@ -172,7 +178,7 @@ class NormalizationTest {
     }
   }
 
-  /** A request without a host name was served without TLS. */
+  /** Fails if a request without a host name is served without TLS. */
   @Test
   void redirectToHttpsServesNoRequestItself() throws IOException {
     try (ReverseProxy proxy =

@@ -163,7 +163,7 @@ class OutliersTest {
         request -> Origin.response(name.equals(brokenServer) ? 503 : 200, name));
   }
 
-  /** A few WebSocket requests opened the circuit breakers of all gRPC servers. */
+  /** Fails if a few WebSocket requests can open the circuit breakers of all gRPC servers. */
   @Test
   void upgradeThatAnHttp2ServerDoesNotUnderstandIsNotItsFailure() throws IOException {
     try (Http2Origin origin = new Http2Origin((request, out) -> out.write(request.ok()));
@@ -179,7 +179,7 @@ class OutliersTest {
     }
   }
 
-  /** Five requests with an unknown method or a malformed header opened all circuits. */
+  /** Fails if five requests with an unknown method or a malformed header can open all circuits. */
   @ParameterizedTest
   @ValueSource(strings = {"HTTP/1.1 501 Not Implemented\r\n\r\n", "HTTP/1.1 505 Old\r\n\r\n", ""})
   void requestsThatAHealthyServerRejectsOpenNoCircuit(String rejection) throws IOException {
@@ -199,7 +199,10 @@ class OutliersTest {
     }
   }
 
-  /** Requests with a cookie counted as turns, so round robin skipped every other server. */
+  /**
+   * Fails if requests with a cookie count as turns, because round robin would then skip every other
+   * server.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"round-robin", "least-connections"})
   void returningVisitorsDoNotSkewTheSpreadOfNewOnes(String policy) throws IOException {

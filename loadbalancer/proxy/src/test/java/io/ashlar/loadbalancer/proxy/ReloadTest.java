@@ -139,7 +139,10 @@ class ReloadTest {
     }
   }
 
-  /** The reload failed after it had changed the clusters, and left the old routes without any. */
+  /**
+   * Such a reload once failed after it had changed the clusters, and left the old routes without
+   * any.
+   */
   @Test
   void rateLimitCanBeRaisedByAnyFactor() throws IOException {
     try (ReverseProxy proxy = Proxies.start("rateLimit: 1/h\nroutes: [{respond: 200}]")) {

@@ -214,7 +214,7 @@ class ReverseProxyTest {
     }
   }
 
-  /** The client's FIN ended the whole tunnel, and discarded the data in both directions. */
+  /** Fails if the client's FIN ends the whole tunnel, and discards the data in both directions. */
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
   @Tag("long")
@@ -261,7 +261,8 @@ class ReverseProxyTest {
   }
 
   /**
-   * An HTTP/1.0 client, such as nginx by default, took the end of the proxy for that of the body.
+   * Without a reset, an HTTP/1.0 client, such as nginx by default, would take the proxy's stop for
+   * the end of the body.
    */
   @Test
   void stopResetsAResponseThatEndsWithItsConnection() throws IOException {

@@ -167,7 +167,7 @@ class SharedConnectionsTest {
     }
   }
 
-  /** One client used up the connections of nginx. */
+  /** Fails if one client can use up all connections to a server such as nginx. */
   @Test
   void connectionsForSingleRequestsAreLimited() throws Exception {
     try (Http2Origin origin =

@@ -113,7 +113,7 @@ class StalledClientsTest {
     }
   }
 
-  /** Thousands of such connections piled up, and every request searched through all of them. */
+  /** Fails if such connections pile up, because every request would search through all of them. */
   @Test
   void closesAnIdleServerConnectionWhoseWindowIsUsedUp() throws IOException {
     try (Http2Origin origin = new Http2Origin((request, out) -> out.write(request.ok()));
@@ -206,7 +206,9 @@ class StalledClientsTest {
     }
   }
 
-  /** Each pending connection kept its cancelled request, which the budget no longer counted. */
+  /**
+   * Fails if a pending connection keeps its cancelled request, which the budget no longer counts.
+   */
   @Test
   void cancelledRequestsOpenNoConnections() throws Exception {
     try (Origin origin = Origin.named("a");

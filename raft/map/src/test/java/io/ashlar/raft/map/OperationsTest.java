@@ -162,7 +162,10 @@ class OperationsTest {
     assertThat(map.lock("door", Duration.ofDays(366)).acquire().join()).isNotNull();
   }
 
-  /** The transaction had copied the id, and attached its key to the lease of another client. */
+  /**
+   * Fails if the transaction keeps only the id, because it would then attach its key to the lease
+   * of another client.
+   */
   @Test
   void transactionThatOutlivesItsGroupDoesNotUseAnotherLeaseWithTheSameId() throws IOException {
     start("a", "a");

@@ -256,7 +256,7 @@ class ReplicatedMapTest {
     assertThat(result(client.putAsync("key", new byte[1]))).isFalse();
   }
 
-  /** The change was tried for ten seconds after its caller had left. */
+  /** Fails if the change is still retried after its caller has left. */
   @Test
   void callsEndAtTheDeadlineOfTheirCaller() {
     ReplicatedMap client = clients.get("alpha");

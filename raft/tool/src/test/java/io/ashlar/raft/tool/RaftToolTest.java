@@ -279,7 +279,9 @@ class RaftToolTest {
         .isZero();
   }
 
-  /** The command succeeded, and printed replacement characters in place of the stored bytes. */
+  /**
+   * Fails if the command succeeds, and prints replacement characters in place of the stored bytes.
+   */
   @Test
   void getFailsForAValueThatIsNotText() {
     Cluster cluster = Cluster.of("a", a).withBootstrap().withDirectory(directory.resolve("a"));
@@ -292,7 +294,10 @@ class RaftToolTest {
     }
   }
 
-  /** With three unset shell variables, a server started without TLS and admitted every client. */
+  /**
+   * With three unset shell variables, a server would otherwise start without TLS and admit every
+   * client.
+   */
   @Test
   @Timeout(60)
   void emptyTlsPathsAreRejected() {
@@ -305,7 +310,7 @@ class RaftToolTest {
     }
   }
 
-  /** The command succeeded without writing the value, and for -V it printed nothing. */
+  /** Fails if the command succeeds without writing the value. */
   @Test
   void valueThatEqualsAStandardOptionIsAUsageError() {
     for (String value : List.of("-V", "--version", "-h", "--help")) {
@@ -314,7 +319,10 @@ class RaftToolTest {
     assertThat(out.toString()).contains("put -- before a key or value");
   }
 
-  /** A get into a file on a full disk succeeded, and a watch outlived the reader of its pipe. */
+  /**
+   * Fails if a get into a file on a full disk succeeds, or if a watch outlives the reader of its
+   * pipe.
+   */
   @Test
   @Timeout(120)
   void commandFailsIfItsOutputCannotBeWritten() {
@@ -332,7 +340,7 @@ class RaftToolTest {
     }
   }
 
-  /** The command printed its help and succeeded, although it had written nothing. */
+  /** Fails if the command prints its help and succeeds, although it has written nothing. */
   @Test
   void valueThatBeginsLikeTheHelpOptionIsAUsageError() {
     assertThat(execute("put", "--members", a, "password", "-hunter2")).isEqualTo(2);

@@ -428,7 +428,7 @@ class GrpcServerTest {
     void store(CloseableIterator<String> parts);
   }
 
-  /** The handler sometimes saw a complete upload without its last message. */
+  /** Fails if the handler sees a complete upload without its last message. */
   @Test
   void uploadFailsForItsHandlerIfACompressedMessageIsTooLarge() throws Exception {
     AtomicBoolean isStored = new AtomicBoolean();
@@ -449,7 +449,7 @@ class GrpcServerTest {
     assertThat(isStored).isFalse();
   }
 
-  /** Merging them took quadratic time. */
+  /** Merging them would take quadratic time. */
   @Test
   void singularMessageThatIsSentTwiceIsRejected() throws Exception {
     builder.service(Patches.class, patch -> patch);
@@ -466,7 +466,10 @@ class GrpcServerTest {
     int count(List<GrpcExampleTest.Item> items);
   }
 
-  /** All elements were parsed first, so 4 KB of compressed empty messages could fill the heap. */
+  /**
+   * Fails if all elements are parsed first, because 4 KB of compressed empty messages could then
+   * fill the heap.
+   */
   @Test
   void decodingStopsAtTheFirstIncompleteElement() throws Exception {
     builder.service(Items.class, List::size);
@@ -481,7 +484,7 @@ class GrpcServerTest {
     String prefix(int length);
   }
 
-  /** Half of an emoji arrived as a question mark. */
+  /** Fails if half of an emoji arrives as a question mark. */
   @Test
   void resultWithAnUnpairedSurrogateFailsTheCall() throws Exception {
     builder.service(Strings.class, length -> "a😀".substring(0, length));
@@ -492,7 +495,8 @@ class GrpcServerTest {
   }
 
   /**
-   * Unread streams of small messages filled the heap while the budget counted a twentieth of it.
+   * Without the overhead, unread streams of small messages would fill the heap while the budget
+   * counts a twentieth of it.
    */
   @Test
   void budgetCountsTheOverheadOfEachUnsentMessage() throws Exception {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * If the heap ran out after a commit had been logged, the next commit reused its number, and the
- * store never opened again.
+ * The heap can run out after a commit has been logged. Fails if the next commit then reuses its
+ * number, because the store would never open again.
  */
 @Tag("long")
 @Tag("generated")

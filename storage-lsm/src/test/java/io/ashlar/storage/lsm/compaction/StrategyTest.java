@@ -244,7 +244,10 @@ class StrategyTest {
     return Version.empty(4, Entry.ORDER).apply(edit.build());
   }
 
-  /** Each deletion of an old window made a store of Kafka Streams copy all its other windows. */
+  /**
+   * Without this rule, each deletion of an old window would make a store of Kafka Streams copy all
+   * its other windows.
+   */
   @ParameterizedTest
   @CsvSource({"a, 0, 3", "a, 1, 2", "n, 0, 2"})
   void aLargeMergeSkipsALevelOnlyIfItsKeysAreSpreadEvenly(

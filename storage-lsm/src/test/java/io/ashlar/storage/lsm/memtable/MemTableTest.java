@@ -250,7 +250,10 @@ class MemTableTest {
     assertThat(forwards(reversed)).containsExactly("b@2=2", "a@1=1");
   }
 
-  /** Values of 32 KiB each took a chunk, so a memtable of 1 GiB ran out of addresses. */
+  /**
+   * Fails if each value of 32 KiB takes a whole chunk, because a memtable of 1 GiB would then run
+   * out of addresses.
+   */
   @Test
   void addressesSufficeForTwoGibibytesOfAnyEntrySize() {
     long chunksPerMemTable = (1L << 32) / ChunkPool.CHUNK_BYTES;

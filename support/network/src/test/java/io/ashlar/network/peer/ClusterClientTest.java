@@ -326,7 +326,7 @@ class ClusterClientTest {
     assertThatIllegalStateException().isThrownBy(() -> connect(seeds).remove("ada"));
   }
 
-  /** The client ignored the id, and sent its messages to any cluster. */
+  /** If the client ignored the id, it would send its messages to any cluster. */
   @Test
   void expectedIdWithoutDiscoveryIsRejected() {
     Cluster seeds = Cluster.ofClient("one:7000").withExpectedId(7);

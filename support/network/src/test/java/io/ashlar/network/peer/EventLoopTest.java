@@ -58,7 +58,9 @@ class EventLoopTest {
     assertThat(blocked).succeedsWithin(PATIENCE);
   }
 
-  /** The node claimed to be connected long after its peer had dropped it, and logged nothing. */
+  /**
+   * Fails if the node logs nothing, and claims to be connected long after its peer has dropped it.
+   */
   @Test
   void blockedHandlerIsNamedInTheLogAndTheStatus() {
     try (LogCapture log = LogCapture.of(Watchdog.class).quiet().level(Level.WARN);

@@ -208,7 +208,10 @@ class SimulatedPeersTest extends PeersContractTest {
     }
   }
 
-  /** A stopped process accepts connections and never responds. They used up all descriptors. */
+  /**
+   * A stopped process accepts connections and never responds. Without a timeout, those connections
+   * would use up all descriptors.
+   */
   @Test
   void unansweredConnectionAttemptsTimeOut() {
     TappedTransport bob = new TappedTransport(newTransport("bob", "bob"));

@@ -158,7 +158,7 @@ class LogOpeningTest extends StandaloneLogFixture {
     assertThat(lengths).containsExactly(10);
   }
 
-  /** The second segment's header seemed to prove that the first one had been durable. */
+  /** Fails if the second segment's header is taken as proof that the first one had been durable. */
   @Test
   void lossOfTheUnsyncedFirstSegmentOfARunIsATornTail() throws IOException {
     try (WriteAheadLog log = open()) {
@@ -176,7 +176,10 @@ class LogOpeningTest extends StandaloneLogFixture {
     assertThat(recovered).containsExactly("synced");
   }
 
-  /** The log continued before the saved position, so the follower skipped the next record. */
+  /**
+   * Fails if the log continues before the saved position, because a follower would then skip the
+   * next record.
+   */
   @Test
   void syncedPositionInAnEmptySegmentSurvivesAPowerLoss() {
     try (WriteAheadLog log = open()) {
@@ -198,7 +201,7 @@ class LogOpeningTest extends StandaloneLogFixture {
     assertThat(recovered).containsExactly("new");
   }
 
-  /** Both records had valid fragments at the same offsets, and recovery joined them. */
+  /** Both records have valid fragments at the same offsets. Fails if recovery joins them. */
   @Test
   void powerLossDoesNotJoinAFailedRecordWithTheNextOne() {
     String next = "y".repeat(150_000);
@@ -220,7 +223,9 @@ class LogOpeningTest extends StandaloneLogFixture {
     }
   }
 
-  /** The backup's recovery truncated the segment to which the original was still appending. */
+  /**
+   * Fails if the backup's recovery truncates the segment to which the original is still appending.
+   */
   @Test
   void openingAHardLinkedBackupDoesNotChangeTheOriginal(@TempDir Path real) throws IOException {
     Path original = real.resolve("log");

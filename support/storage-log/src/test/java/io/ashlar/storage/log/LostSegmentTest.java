@@ -61,7 +61,7 @@ class LostSegmentTest {
     }
   }
 
-  /** Taken as a segment number, the position released every unread segment. */
+  /** If it were taken as a segment number, the position would release every unread segment. */
   @Test
   void releaseRejectsAPosition() {
     try (WriteAheadLog log = open(RecoveryMode.POINT_IN_TIME)) {

@@ -374,7 +374,10 @@ class WriteAheadLogTest {
     }
   }
 
-  /** The file that was left behind made the next roll fail, although the disk had recovered. */
+  /**
+   * Fails if the file that is left behind makes the next roll fail, although the disk has
+   * recovered.
+   */
   @Test
   void rollsAfterAPreparedSegmentCouldNotBeDeleted() {
     try (SegmentedLog log = SegmentedLog.createEmbedded(directory, 1, SMALL)) {

@@ -388,7 +388,9 @@ class FaultTest {
     assertThat(Files.readAllBytes(path)).containsExactly(7);
   }
 
-  /** A delayed write overwrote the bytes that another thread had written in the meantime. */
+  /**
+   * Fails if a delayed write overwrites the bytes that another thread has written in the meantime.
+   */
   @ParameterizedTest
   @EnumSource(names = {"APPEND", "WRITE"})
   void delayedWriteFollowsTheWritesThatOvertookIt(StandardOpenOption mode) throws IOException {

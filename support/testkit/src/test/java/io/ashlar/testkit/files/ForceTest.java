@@ -170,7 +170,9 @@ class ForceTest {
     assertThat(disk.outcomes(CrashPolicy.GROWTH_LOST, "/file")).containsExactly("bb");
   }
 
-  /** A header that was written with DSYNC also made the unsynced data behind it durable. */
+  /**
+   * Fails if a header that is written with DSYNC also makes the unsynced data behind it durable.
+   */
   @Test
   void synchronousWriteMakesOnlyItsOwnSectorsDurable() throws IOException {
     disk.givenDurable("/file", 4_096, 'a');

@@ -144,7 +144,10 @@ class HistoryRecorderTest {
     LinearizabilityChecker.ofDefaults(new RegisterModel<>(0)).assertLinearizable(timed.history());
   }
 
-  /** A history that was taken while clients ran could have a read without the write that it saw. */
+  /**
+   * Fails if a history that is taken while clients run can have a read without the write that it
+   * saw.
+   */
   @Test
   @Tag("long")
   void historyContainsEveryCallThatBeganBeforeOneOfItsResponses() {

@@ -127,8 +127,8 @@ class LinearizabilityCheckerTest {
   }
 
   /**
-   * Found by a generated history: a write of the value that is there was taken immediately like a
-   * read, but was needed later.
+   * Fails if a write of the current value is placed immediately, as a read is, although it is
+   * needed later.
    */
   @Test
   void aWriteOfTheCurrentValueIsNotTreatedAsARead() {
@@ -403,7 +403,7 @@ class LinearizabilityCheckerTest {
     assertThat(checker.check(recorder.history()).kind()).isEqualTo(Verdict.Kind.LINEARIZABLE);
   }
 
-  /** A test whose server never responded was green. */
+  /** Otherwise a test whose server never responds would be green. */
   @Test
   void aHistoryWithoutResponsesFailsTheTest() {
     var checker = LinearizabilityChecker.ofDefaults(new RegisterModel<>(0));

@@ -139,7 +139,7 @@ class PostgresServerTest {
     assertThat(PostgresBinaries.privateCache(server)).isEqualTo(server);
   }
 
-  /** Another user could plant an {@code initdb} under the cache's predictable name. */
+  /** Another user could otherwise plant an {@code initdb} under the cache's predictable name. */
   @Test
   @EnabledIfSystemProperty(
       named = "user.name",

@@ -52,7 +52,10 @@ class ToyStoreTest extends DurableStoreContract {
     assertThat(rules.isEmpty()).isEqualTo(expected.isEmpty());
   }
 
-  /** A store that ignored errors of an optional step hid the failed recoveries during that step. */
+  /**
+   * Fails if a store that ignores the errors of an optional step can hide the failed recoveries
+   * during that step.
+   */
   @Test
   void failedRecoveryBreaksTheContractEvenIfTheStoreCatchesIt() {
     DurableStoreContract contract =

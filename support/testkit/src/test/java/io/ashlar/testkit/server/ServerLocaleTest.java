@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The servers start whatever the machine's locale is, even if that locale is not installed. In
- * Turkish, the upper case of "i" is not "I", which stopped Kafka. Egyptian Arabic has its own
- * digits, which ended up in Kafka's settings.
+ * Turkish, the upper case of "i" is not "I", which could stop Kafka. Egyptian Arabic has its own
+ * digits, which must not end up in Kafka's settings.
  */
 @Tag("long")
 class ServerLocaleTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class BoundsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** The situation of a case: ten million messages within 81 ms filled the heap. */
+  /** Without a bound, ten million messages within 81 ms would fill the heap. */
   @Test
   void aFloodOfMessagesEndsTheRun() {
     Simulation simulation = Simulation.builder(1).maxEvents(10_000).build();

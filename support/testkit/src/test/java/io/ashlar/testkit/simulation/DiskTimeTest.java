@@ -276,7 +276,7 @@ class DiskTimeTest {
     assertThat(fast.runUntilIdle(Duration.ZERO)).isTrue();
   }
 
-  /** The situation of a case: both bugs passed all seeds when the disk took no time. */
+  /** If the disk took no time, both bugs would pass all seeds. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aJournalThatAcknowledgesBeforeItForcesIsFound(boolean inBackground) {

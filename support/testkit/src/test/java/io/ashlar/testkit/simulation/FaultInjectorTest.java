@@ -562,7 +562,10 @@ class FaultInjectorTest {
         .withMessageContaining("of b, which is beyond the budget: FaultBudget[maxNodesDown=1");
   }
 
-  /** A kill of the leader at a time without one left a test green that relied on it. */
+  /**
+   * Otherwise a test that relies on a kill of the leader would stay green although there was no
+   * leader to kill.
+   */
   @Test
   void aPlannedFaultWithoutATargetFailsTheRun() {
     faults.aim("leader", () -> null);
@@ -573,7 +576,10 @@ class FaultInjectorTest {
         .withMessageContaining("of leader, which has nothing to strike");
   }
 
-  /** A quorum of one may never be down; a test of a single store then had no crash at all. */
+  /**
+   * A quorum of one may never be down, so a test of a single store would otherwise have no crash at
+   * all.
+   */
   @Test
   void theDefaultBudgetAllowsASingleNodeToCrash() {
     faults.targets(List.of("a"));
@@ -608,7 +614,7 @@ class FaultInjectorTest {
     assertThat(check.run(1).failure()).isInstanceOf(AssertionError.class);
   }
 
-  /** Situation of a case: with targets, no link to a client ever failed. */
+  /** Fails if choosing the targets of crashes also spares the links to the clients. */
   @Test
   void linksOfClientsFailAlthoughClientsNeverCrash() {
     simulation.addNode("client", node -> {});

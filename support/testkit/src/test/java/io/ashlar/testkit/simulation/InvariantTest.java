@@ -149,8 +149,8 @@ class InvariantTest {
   }
 
   /**
-   * The situation of a case: the register forgets its value after one second, and the history is
-   * checked after sixty. The report showed the events of second 59.
+   * The register forgets its value after one second, and the history is checked after sixty. Fails
+   * if the report shows the events of second 59.
    */
   @Test
   void aViolationOfTheHistoryIsReportedWithTheEventsBeforeIt() {

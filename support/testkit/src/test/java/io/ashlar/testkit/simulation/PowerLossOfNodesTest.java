@@ -211,7 +211,7 @@ class PowerLossOfNodesTest {
     return ByteBuffer.allocate(Integer.BYTES).putInt(0, number).array();
   }
 
-  /** A node that was down after a kill kept its unsynced writes through a blackout. */
+  /** Fails if a node that is down after a kill keeps its unsynced writes through a blackout. */
   @Test
   void blackoutAlsoStrikesThePageCacheOfAKilledNode() {
     Duration second = Duration.ofSeconds(1);

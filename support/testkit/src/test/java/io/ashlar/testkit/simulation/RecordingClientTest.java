@@ -121,7 +121,10 @@ class RecordingClientTest {
                 recorder, List.of(), new ReplicatedRegister.Requests(), r -> new Write<>(1)));
   }
 
-  /** A future kept the exception, so the client stopped and its short history passed. */
+  /**
+   * Fails if a future keeps the exception, because the client would then stop, and its short
+   * history would pass.
+   */
   @Test
   void exceptionFromTheGeneratorOfOperationsFailsTheRun() {
     server("leader", 1);

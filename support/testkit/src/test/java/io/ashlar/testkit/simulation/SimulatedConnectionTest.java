@@ -460,7 +460,7 @@ class SimulatedConnectionTest {
     }
   }
 
-  /** The exception was dropped as if the dead peer had thrown it. */
+  /** Fails if the exception is dropped as if the dead peer had thrown it. */
   @Test
   void exceptionFromATimeoutHandlerFailsTheRunWhileThePeerIsDown() {
     run(1);

@@ -76,7 +76,10 @@ class TraceTest {
     return simulation.trace().hash();
   }
 
-  /** The last message before a violation was reported with the bytes of the run's last message. */
+  /**
+   * Fails if the last message before a violation is reported with the bytes of the run's last
+   * message.
+   */
   @Test
   void messagesAfterTheCutoffDoNotReplaceTheTextOfEarlierOnes() {
     Simulation cut = Simulation.builder(1).traceUntil(500_000_000).build();

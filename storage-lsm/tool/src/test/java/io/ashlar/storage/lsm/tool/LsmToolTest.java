@@ -231,7 +231,7 @@ class LsmToolTest {
     run(0, "verify", packed.toString(), "--codec", DeflateCodec.class.getName());
   }
 
-  /** Scripts could not tell a corrupted log from an intact one. */
+  /** Scripts need the exit code to tell a corrupted log from an intact one. */
   @Test
   void dumpOfACorruptedLogEndsWithExitCodeOne() throws IOException {
     Path log = directory.resolve("000002.log");

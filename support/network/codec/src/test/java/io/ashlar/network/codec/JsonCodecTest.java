@@ -85,7 +85,7 @@ class JsonCodecTest {
         .hasMessageContaining("has another type");
   }
 
-  /** BLUE became OTHER and replaced its entry, so that 100 arrived as 1. */
+  /** Fails if BLUE becomes OTHER and replaces its entry, so that 100 arrives as 1. */
   @Test
   void unknownEnumKeyDoesNotOverwriteAnEntryInEitherCodec() {
     NewCounts counts = new NewCounts(Map.of(NewColor.OTHER, 100, NewColor.BLUE, 1));

@@ -62,7 +62,7 @@ class LossyValuesTest {
     }
   }
 
-  /** Such a class arrived empty. */
+  /** If such a class were accepted, it would arrive empty. */
   @Test
   void classThatSerializesItsTransientFieldsIsRejected() {
     assertThatThrownBy(() -> CompactCodec.ofDefaults().format(Bag.class))
