@@ -3,12 +3,13 @@ package io.ashlar.examples.microblog.image;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ashlar.examples.microblog.platform.RequestException;
+import io.ashlar.resilience.Deadline;
 import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +20,6 @@ import javax.imageio.ImageIO;
 import javax.imageio.ImageReadParam;
 import javax.imageio.ImageReader;
 import javax.imageio.stream.ImageInputStream;
-import javax.imageio.stream.MemoryCacheImageInputStream;
 import net.coobird.thumbnailator.Thumbnails;
 import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
 
@@ -27,7 +27,7 @@ import net.coobird.thumbnailator.resizers.configurations.ScalingMode;
  * Decodes untrusted images, and encodes them again. The result has none of their metadata.
  *
  * <p>The size of a file says little about the work that it causes, so this class also bounds the
- * decoder's work: the number of pixels, the passes over them, and the metadata.
+ * decoder's work: the number of pixels, the passes over them, the metadata, and the time.
  */
 final class Pictures {
   /** A small file can declare billions of pixels, so the header is checked first. */
@@ -42,6 +42,12 @@ final class Pictures {
    */
   private static final int MAX_PASSES = 20;
 
+  /**
+   * A file with one pixel can keep the JDK's readers busy for an hour, in more ways than a filter
+   * could list. All other uploads wait meanwhile.
+   */
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+
   private static final Set<String> FORMATS = Set.of("jpeg", "png", "gif");
 
   /** The JPEG reader completes a damaged file with grey pixels, and only warns. */
@@ -52,8 +58,24 @@ final class Pictures {
 
   /** Returns the upright picture on white, or throws a {@link RequestException} with the reason. */
   static BufferedImage decode(byte[] file) {
-    byte[] pixels = withoutMetadata(file);
-    try (ImageInputStream in = new MemoryCacheImageInputStream(new ByteArrayInputStream(pixels))) {
+    return decode(file, Deadline.after(TIME_LIMIT));
+  }
+
+  /** Decodes a picture, and rejects it if that has not ended by a deadline. */
+  static BufferedImage decode(byte[] file, Deadline deadline) {
+    try {
+      return decodeUntil(deadline, file);
+    } catch (RequestException e) {
+      // The readers hide the failure of their input behind errors of their own.
+      throw deadline.hasPassed()
+          ? new RequestException(
+              413, "The image takes too long to decode. Export it again as JPEG or PNG.")
+          : e;
+    }
+  }
+
+  private static BufferedImage decodeUntil(Deadline deadline, byte[] file) {
+    try (ImageInputStream in = new ExpiringImageInput(withoutMetadata(file), deadline)) {
       Iterator<ImageReader> readers = ImageIO.getImageReaders(in);
       ImageReader reader = readers.hasNext() ? readers.next() : null;
       if (reader == null || !FORMATS.contains(reader.getFormatName().toLowerCase(Locale.ROOT))) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.examples.microblog.HostileInputs;
+import io.ashlar.resilience.Deadline;
 import java.awt.Color;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.imageio.IIOImage;
 import javax.imageio.ImageIO;
 import javax.imageio.ImageTypeSpecifier;
@@ -103,6 +105,36 @@ class PicturesTest {
             assertThat(HostileInputs.allocatedBy(() -> Pictures.decode(file)))
                 .as(description)
                 .isLessThan(30_000_000));
+  }
+
+  /** The reader walks its list of APP2 segments to append each one, which would take an hour. */
+  @Test
+  void jpegWithAMillionEmptySegmentsIsRejectedAtTheDeadline() throws IOException {
+    byte[] segments = HexFormat.of().parseHex("ffe20002".repeat(1_000_000));
+    byte[] jpeg = insert(file("jpg", 1, 1, BufferedImage.TYPE_INT_RGB), 20, segments);
+
+    assertThatThrownBy(() -> Pictures.decode(jpeg, afterChecks(100, new AtomicLong())))
+        .hasMessageContaining("takes too long");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jpg", "png", "gif"})
+  void deadlineEndsTheDecodingAtAnyRead(String format) throws IOException {
+    byte[] file = file(format, 64, 64, BufferedImage.TYPE_INT_RGB);
+    AtomicLong checks = new AtomicLong();
+    Pictures.decode(file, afterChecks(Integer.MAX_VALUE, checks));
+    assertThat(checks).hasValueGreaterThan(1);
+
+    for (int check = 1; check <= checks.get(); check++) {
+      Deadline deadline = afterChecks(check, new AtomicLong());
+      assertThatThrownBy(() -> Pictures.decode(file, deadline), "check %s of %s", check, checks)
+          .hasMessageContaining("takes too long");
+    }
+  }
+
+  /** Returns a deadline on a clock that advances by a nanosecond whenever it is read. */
+  private static Deadline afterChecks(int count, AtomicLong clock) {
+    return Deadline.at(count, clock::incrementAndGet);
   }
 
   @ParameterizedTest
