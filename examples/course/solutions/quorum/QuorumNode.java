@@ -98,6 +98,9 @@ public final class QuorumNode {
   /**
    * Reads a key from all of its replicas. The future completes as soon as R of them have replied,
    * and fails with a {@link TimeoutException} after {@link Settings#TIMEOUT_MILLIS}.
+   *
+   * <p>From phase 3 on, the result has one value for each sibling. If two concurrent writes have
+   * equal values, it therefore contains that value twice.
    */
   public CompletableFuture<ReadResult> get(String key) {
     PendingGet call = new PendingGet(key, new LinkedHashMap<>(), new CompletableFuture<>());

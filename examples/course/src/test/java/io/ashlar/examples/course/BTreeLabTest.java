@@ -88,6 +88,12 @@ class BTreeLabTest {
             2,
             Map.of("next = right;", ""),
             "the old leaf links to the new one"),
+        // The later tests of this phase would scan that leaf until the heap is full.
+        new LabMistake(
+            "links a new leaf to itself",
+            2,
+            Map.of("right.next = next;", "next = right; right.next = next;"),
+            "the new leaf takes over its link"),
         new LabMistake(
             "includes the upper bound",
             2,
@@ -149,7 +155,12 @@ class BTreeLabTest {
             "removes a key without its value",
             3,
             Map.of("values.remove(index);", ""),
-            "each value together with its key"));
+            "each value together with its key"),
+        new LabMistake(
+            "removes the first equal value",
+            3,
+            Map.of("values.remove(index);", "values.remove(values.get(index));"),
+            "Different keys can have equal values"));
   }
 
   @ParameterizedTest

@@ -124,11 +124,10 @@ final class Grader {
 
   private static String describe(
       List<Failure> failures, String test, Exercise exercise, List<Path> sources) {
-    // A failure of a lab tells a whole story, so it is shown alone and in full.
-    boolean isLab = exercise.isLab();
-    int maxLines = isLab ? Integer.MAX_VALUE : MAX_LINES_PER_FAILURE;
+    // A lab stops at its first failure, which tells a whole story and is therefore shown in full.
+    int maxLines = exercise.isLab() ? Integer.MAX_VALUE : MAX_LINES_PER_FAILURE;
     return failures.stream()
-        .limit(isLab ? 1 : MAX_FAILURES_SHOWN)
+        .limit(MAX_FAILURES_SHOWN)
         .map(failure ->
             describe(failure, test, maxLines) + location(failure.getException(), sources) + "\n")
         .collect(Collectors.joining());

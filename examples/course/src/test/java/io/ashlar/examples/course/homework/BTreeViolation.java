@@ -56,8 +56,9 @@ final class BTreeViolation extends AssertionError {
         "Both get and put must go to the side of a separator on which a split leaves an equal key."
             + " Use only the sign of compareTo, replace the value of a key that exists, and move each"
             + " value together with its key.",
-        "Remove, borrow and merge each value together with its key. A new separator must leave an"
-            + " equal key on the side where the search looks for it."),
+        "Remove, borrow and merge each value together with its key. Different keys can have equal"
+            + " values, so remove a value by its index. A new separator must leave an equal key on"
+            + " the side where the search looks for it."),
     SCAN(
         "The lower bound is inclusive, and the upper bound is exclusive. Neither need exist, so"
             + " the first entry can be in the next leaf. Follow the links until a key is too large.");

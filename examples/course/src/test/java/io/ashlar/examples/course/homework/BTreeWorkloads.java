@@ -18,6 +18,9 @@ final class BTreeWorkloads {
 
   private static final int RANDOM_STEPS = 400;
 
+  /** So few that a leaf often has equal values, which exposes a removal by value. */
+  private static final int VALUES = 10;
+
   private BTreeWorkloads() {}
 
   /** Checks a workload at each order, with ascending, descending and shuffled keys. */
@@ -55,7 +58,7 @@ final class BTreeWorkloads {
     } else if (phase == Phase.DELETION && random.nextInt(100) < deletionPercent) {
       return BTreeStep.delete(key);
     }
-    return BTreeStep.put(key, number);
+    return BTreeStep.put(key, random.nextInt(VALUES));
   }
 
   /** Returns a new list of steps that insert the keys. */

@@ -21,9 +21,11 @@ import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Phase 3 of the LSM lab. */
 @TestMethodOrder(OrderAnnotation.class)
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("Phase 3 (compaction)")
 class LsmCompactionTest {
   private static final List<String> KEYS = keys(1_000, 1);

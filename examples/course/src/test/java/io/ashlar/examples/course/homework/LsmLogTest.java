@@ -15,9 +15,11 @@ import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Phase 1 of the LSM lab. The memtable never fills up. */
 @TestMethodOrder(OrderAnnotation.class)
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("Phase 1 (memtable and log)")
 class LsmLogTest {
   private final LsmRun run = LsmRun.start(Phase.LOG);

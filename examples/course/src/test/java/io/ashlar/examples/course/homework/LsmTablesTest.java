@@ -20,9 +20,11 @@ import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Phase 2 of the LSM lab. The limits on bytes are generous, so that any file format passes. */
 @TestMethodOrder(OrderAnnotation.class)
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("Phase 2 (tables)")
 class LsmTablesTest {
   private static final int MEGABYTE = 1_000_000;

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The last check of the Raft lab: clients keep calling during random faults. */
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("The check with random faults")
 class RaftChaosTest {
   private static final int FAULTS = 40;

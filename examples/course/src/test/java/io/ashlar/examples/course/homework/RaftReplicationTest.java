@@ -7,9 +7,11 @@ import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Phase 2 of the Raft lab. No member restarts, because nothing has to be saved yet. */
 @TestMethodOrder(OrderAnnotation.class)
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("Phase 2 (replication)")
 class RaftReplicationTest {
   private static final int TWO_HEARTBEATS_MILLIS = 110;

@@ -3,8 +3,10 @@ package io.ashlar.examples.course.homework;
 import io.ashlar.examples.course.homework.RaftCluster.Phase;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Phase 4 of the Raft lab. From here on, each host regularly asks for a snapshot. */
+@ExtendWith(StopAtFirstFailure.class)
 @DisplayName("Phase 4 (snapshots)")
 class RaftSnapshotTest {
   @Test
