@@ -159,7 +159,14 @@ class RpcExampleTest {
   void busyServerShedsTheNextCall() {
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<String> finished = new CompletableFuture<>();
-    Slow handler = question -> started.complete(null) ? finished.join() : "second";
+    Slow handler =
+        question -> {
+          if (question.equals("first")) {
+            started.complete(null);
+            return finished.join(); // keeps the server busy
+          }
+          return "served although the server was busy";
+        };
     try (RpcServer server =
             RpcServer.builder()
                 .service(Slow.class, handler)

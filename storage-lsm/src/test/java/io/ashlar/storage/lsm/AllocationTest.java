@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +77,18 @@ class AllocationTest {
     store.compact();
 
     assertThat(bytes(this::getAll)).as("in a cached table").isLessThan(1);
+  }
+
+  @Test
+  void aLookupWithAReaderDoesNotCopyTheValue() {
+    store.put(key(0), ByteBuffer.allocate(1_000_000).putLong(7).array());
+
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    Long header = store.get(key(0), ByteBuffer::getLong);
+    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(header).isEqualTo(7);
+    assertThat(allocated).as("less than a copy of the value").isLessThan(1_000_000);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import static io.ashlar.testkit.files.CrashPolicy.PROCESS_KILL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,10 +9,14 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.entry.Trailer;
+import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +35,31 @@ class WriteBatchTest {
             0, 0, 0, 2, // changes
             1, 3, 1, 2, 3, 2, 4, 5, // PUT key value
             0, 1, 9); // DELETE key
+  }
+
+  @Test
+  void killAtAnyFileOperationKeepsABatchCompletelyOrNotAtAll() {
+    byte[] ann = {'a'};
+    byte[] bob = {'b'};
+    CrashFileSystem disk = CrashFileSystem.create();
+    List<CrashFileSystem> kills = new CopyOnWriteArrayList<>();
+    try (LsmStore store = LsmStore.open(disk.getPath("/bank"))) {
+      store.put(ann, new byte[] {70});
+      store.put(bob, new byte[] {0});
+      disk.onOperation(operation -> kills.add(disk.crash(PROCESS_KILL, new Random(1))));
+
+      WriteBatch transfer = new WriteBatch().put(ann, new byte[] {50}).put(bob, new byte[] {20});
+      store.write(transfer, WriteOptions.sync());
+    }
+
+    assertThat(kills)
+        .map(afterKill -> {
+          try (LsmStore store = LsmStore.open(afterKill.getPath("/bank"))) {
+            return store.get(ann)[0] + " and " + store.get(bob)[0];
+          }
+        })
+        .isNotEmpty()
+        .isSubsetOf("70 and 0", "50 and 20");
   }
 
   @Test

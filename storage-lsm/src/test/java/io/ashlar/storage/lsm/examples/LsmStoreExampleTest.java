@@ -1,11 +1,9 @@
 package io.ashlar.storage.lsm.examples;
 
 import static io.ashlar.testkit.files.CrashPolicy.LOSE_UNSYNCED;
-import static io.ashlar.testkit.files.CrashPolicy.PROCESS_KILL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -19,7 +17,6 @@ import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.storage.lsm.spi.MergeOperator;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import io.ashlar.testkit.files.CrashFileSystem;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +26,6 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,32 +97,22 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void syncedBatchSurvivesACrashCompletelyOrNotAtAll() {
+  void syncedBatchSurvivesAPowerLoss() {
     CrashFileSystem disk = CrashFileSystem.create(); // A disk in memory, which can be crashed.
-    List<CrashFileSystem> kills = new CopyOnWriteArrayList<>();
+    CrashFileSystem afterPowerLoss;
     try (LsmStore store = LsmStore.open(disk.getPath("/bank"))) {
-      store.put(bytes("ann"), bytes("70"));
-      disk.onOperation(operation -> kills.add(disk.crash(PROCESS_KILL, new Random(1))));
       // snippet: batch
       WriteBatch transfer = new WriteBatch();
       transfer.put(bytes("ann"), bytes("50"));
       transfer.put(bytes("bob"), bytes("20"));
       store.write(transfer, WriteOptions.sync()); // survives a power loss when it returns
       // end
+      afterPowerLoss = disk.crash(LOSE_UNSYNCED, new Random(1));
+    }
 
+    try (LsmStore store = LsmStore.open(afterPowerLoss.getPath("/bank"))) {
       assertThat(text(store.get(bytes("ann")))).isEqualTo("50");
       assertThat(text(store.get(bytes("bob")))).isEqualTo("20");
-      assertThat(balances(disk.crash(LOSE_UNSYNCED, new Random(1)))).isEqualTo("50 and 20");
-    }
-    assertThat(kills)
-        .map(LsmStoreExampleTest::balances)
-        .isNotEmpty()
-        .isSubsetOf("70 and nothing", "50 and 20");
-  }
-
-  private static String balances(CrashFileSystem afterCrash) {
-    try (LsmStore store = LsmStore.open(afterCrash.getPath("/bank"))) {
-      return text(store.get(bytes("ann"))) + " and " + text(store.get(bytes("bob")));
     }
   }
 
@@ -159,15 +145,6 @@ class LsmStoreExampleTest {
       assertThat(number).isEqualTo(42);
       assertThat(length).isEqualTo(8);
       assertThat(ByteBuffer.wrap(target).getLong()).isEqualTo(42);
-
-      store.put(bytes("large"), ByteBuffer.allocate(1_000_000).putLong(7).array());
-      ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-      long before = threads.getCurrentThreadAllocatedBytes();
-      Long header = store.get(bytes("large"), ByteBuffer::getLong);
-      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-
-      assertThat(header).isEqualTo(7);
-      assertThat(allocated).as("less than a copy of the value").isLessThan(1_000_000);
     }
   }
 
