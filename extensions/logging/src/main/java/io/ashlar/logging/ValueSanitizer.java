@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ValueSanitizer {
-  /** Log stores reject or skip longer terms: Lucene's limit is 32,766 bytes. */
+  /**
+   * The limit in characters. It keeps ASCII text below the 32,766 bytes that Lucene allows for a
+   * term. Other text can still exceed that, because a character takes up to three bytes in UTF-8.
+   */
   static final int MAX_LENGTH = 32_000;
 
   /** Bounds the nesting, and so also the copy of a collection that contains itself. */

@@ -369,6 +369,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * that does not expire. In contrast, {@code put} and {@link #writeIfUnchanged} replace the whole
    * entry, including its expiry.
    *
+   * <p>The update is optimistic, and takes no lock. A slow function can therefore lose to quicker
+   * writes of the same key, and be called again for as long as those continue.
+   *
    * @param key the key
    * @param function receives the current value, or null if there is none, and returns the new one,
    *     or null to delete the key. If another thread changes the key at the same time, it is called

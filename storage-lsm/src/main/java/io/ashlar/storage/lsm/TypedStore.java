@@ -261,6 +261,9 @@ public final class TypedStore<K, V> {
    * the new one expires at the same time. In contrast, {@code put} replaces the whole entry,
    * including its expiry.
    *
+   * <p>As in {@link LsmStore#update}, a slow function can lose to quicker writes of the same key
+   * for as long as those continue.
+   *
    * @param key the key
    * @param function receives the current value or null, and returns the new one, or null to delete
    *     the key. It may be called more than once

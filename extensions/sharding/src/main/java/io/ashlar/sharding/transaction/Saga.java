@@ -402,7 +402,10 @@ public final class Saga implements AutoCloseable {
     recovery.lifeCycle.onClose(action);
   }
 
-  /** Stops the recovery, and waits up to five seconds for its current saga. The pools stay open. */
+  /**
+   * Stops the recovery, and waits for the sagas that it is running. Each of its four threads gets
+   * up to five seconds, one after the other, so this can take 20 seconds. The pools stay open.
+   */
   @Override
   public void close() {
     recovery.lifeCycle.close();
