@@ -118,13 +118,15 @@ final class GeneratedGroup {
         Long.MAX_VALUE);
   }
 
-  /** Returns whether the engine is running. It closes its files from another thread. */
+  /** Returns whether the engine is the caller. A closing member runs disk tasks inline. */
   private static boolean isInEventLoop() {
     return StackWalker.getInstance()
         .walk(frames ->
-            frames.anyMatch(frame ->
-                frame.getClassName().endsWith(".RaftEngine")
-                    && !frame.getMethodName().equals("closeFiles")));
+            frames
+                .filter(frame -> !frame.getMethodName().startsWith("lambda$")) // runs anywhere
+                .map(StackWalker.StackFrame::getClassName)
+                .takeWhile(name -> !name.equals(SlowThread.class.getName()))
+                .anyMatch(name -> name.endsWith(".RaftEngine")));
   }
 
   static String address(String name) {
