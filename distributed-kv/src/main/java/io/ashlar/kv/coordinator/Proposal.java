@@ -45,25 +45,6 @@ import org.jspecify.annotations.Nullable;
  * reads through a proposal too, so the key would be rewritten indefinitely.
  */
 final class Proposal extends QuorumOperation<@Nullable Void> {
-  /**
-   * A forwarded call.
-   *
-   * @param topologyVersion the version of the topology by which the sender chose this node as the
-   *     proposer
-   * @param bytes the memory that is reserved for the call
-   * @param turnaroundNanos how long after its last loss the call has arrived; see {@link
-   *     Reservations}
-   */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Call(
-      Neighbor sender,
-      long number,
-      long topologyVersion,
-      byte[] key,
-      Swap swap,
-      int bytes,
-      long turnaroundNanos) {}
-
   /** The effect of a call on its key. */
   enum Outcome {
     APPLIED,
@@ -83,10 +64,10 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   /** A cell that was sent for acceptance, with a verdict for each call. */
   private record Attempt(Cell cell, List<Verdict> verdicts) {}
 
-  final List<Call> batch = new ArrayList<>();
+  final List<ForwardedCall> batch = new ArrayList<>();
 
   /** The calls that have arrived later. They join the batch until it is first evaluated. */
-  final List<Call> waiting = new ArrayList<>();
+  final List<ForwardedCall> waiting = new ArrayList<>();
 
   /** The verdicts of the batch, once the proposal has succeeded. */
   List<Verdict> verdicts = List.of();
@@ -100,7 +81,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   private boolean isPreempted;
   private long restartNanos;
 
-  Proposal(Coordinator coordinator, Binding binding, byte[] key, List<Call> calls) {
+  Proposal(Coordinator coordinator, Binding binding, byte[] key, List<ForwardedCall> calls) {
     super(coordinator, binding);
     this.key = key;
     batch.addAll(calls);
@@ -110,7 +91,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
 
   /** Returns the size of the largest new value of the batch. */
   int growthBytes() {
-    return batch.stream().mapToInt(call -> call.swap.growthBytes()).max().orElse(0);
+    return batch.stream().mapToInt(call -> call.swap().growthBytes()).max().orElse(0);
   }
 
   /**
@@ -120,10 +101,10 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
    */
   private void admitWaiting() {
     boolean wasCapacityChecked = growthBytes() > 0;
-    Predicate<Call> mayJoin = call -> wasCapacityChecked || call.swap.growthBytes() == 0;
+    Predicate<ForwardedCall> mayJoin = call -> wasCapacityChecked || call.swap().growthBytes() == 0;
     waiting.stream().filter(mayJoin).forEach(batch::add);
     waiting.removeIf(mayJoin);
-    batch.sort(Comparator.comparingInt(call -> -call.swap.retries()));
+    batch.sort(Comparator.comparingInt(call -> -call.swap().retries()));
   }
 
   /** Returns whether a replica may hold the effect of a call of the batch. */
@@ -157,7 +138,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
   void resume() {
     if (isAccepting) {
       startUpdate(MAJORITY);
-    } else if (batch.stream().allMatch(call -> call.swap.next() == null)) {
+    } else if (batch.stream().allMatch(call -> call.swap().next() == null)) {
       beginBallot();
       startQuery(MAJORITY);
     } else {
@@ -271,14 +252,14 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     byte[] fingerprint = Swap.fingerprint(found);
     List<Verdict> results = new ArrayList<>();
     long nanos = coordinator.readTicker();
-    for (Call call : batch) {
-      if (call.swap.isOverdue(nanos)) {
+    for (ForwardedCall call : batch) {
+      if (call.swap().isOverdue(nanos)) {
         results.add(new Verdict(found, Outcome.OVERDUE));
-      } else if (!call.swap.appliesTo(fingerprint)) {
+      } else if (!call.swap().appliesTo(fingerprint)) {
         results.add(new Verdict(found, Outcome.NOT_APPLIED));
       } else {
         results.add(new Verdict(found, Outcome.APPLIED));
-        cell = call.swap.replacementOf(found).acceptedAt(ballot);
+        cell = call.swap().replacementOf(found).acceptedAt(ballot);
         found = cell;
         fingerprint = Swap.fingerprint(found);
       }
@@ -287,7 +268,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
     // earlier value, its retry would be certain to fail again.
     for (int i = 0; i < batch.size(); i++) {
       if (results.get(i).outcome == Outcome.NOT_APPLIED
-          && !batch.get(i).swap.appliesTo(fingerprint)) {
+          && !batch.get(i).swap().appliesTo(fingerprint)) {
         results.set(i, new Verdict(found, Outcome.NOT_APPLIED));
       }
     }

@@ -52,7 +52,7 @@ final class Proposer {
   private final Set<Proposal> outgoing = new HashSet<>();
 
   /** The calls that wait for the former proposer of their key. */
-  private final List<Proposal.Call> deferred = new ArrayList<>();
+  private final List<ForwardedCall> deferred = new ArrayList<>();
 
   private Topology topology = Topology.NONE;
   private boolean isServing;
@@ -154,17 +154,17 @@ final class Proposer {
       reject(sender, request.call, Rejection.BUSY, Message.NO_CULPRIT);
     } else {
       long turnaroundNanos = reservations.turnaroundOf(key, sender, swap, coordinator.now);
-      Proposal.Call call =
-          new Proposal.Call(
+      ForwardedCall call =
+          new ForwardedCall(
               sender, request.call, request.topologyVersion(), key, swap, bytes, turnaroundNanos);
-      List<Proposal.Call> released = reservations.releaseFor(call, coordinator.now);
+      List<ForwardedCall> released = reservations.releaseFor(call, coordinator.now);
       dispatch(call);
       released.forEach(this::dispatch);
     }
   }
 
   /** Proposes, queues or rejects a call that is in no proposal's batch. */
-  private void dispatch(Proposal.Call call) {
+  private void dispatch(ForwardedCall call) {
     Binding binding = bindings.get(KeyLayout.bucket(call.key()));
     Proposal running = proposals.get(ByteBuffer.wrap(call.key()));
     if (binding == null || handover.isMisdirected(call.key(), call.topologyVersion())) {
@@ -188,8 +188,8 @@ final class Proposer {
   }
 
   /** Empties a list of calls, and dispatches them. Some may return to the same list. */
-  private void dispatchAgain(List<Proposal.Call> calls) {
-    List<Proposal.Call> taken = List.copyOf(calls);
+  private void dispatchAgain(List<ForwardedCall> calls) {
+    List<ForwardedCall> taken = List.copyOf(calls);
     calls.clear();
     taken.forEach(this::dispatch);
   }
@@ -204,7 +204,7 @@ final class Proposer {
   }
 
   private void begin(
-      Binding binding, byte[] key, List<Proposal.Call> batch, List<Proposal.Call> waiting) {
+      Binding binding, byte[] key, List<ForwardedCall> batch, List<ForwardedCall> waiting) {
     Proposal proposal = new Proposal(coordinator, binding, key, batch);
     proposal.waiting.addAll(waiting);
     proposals.put(ByteBuffer.wrap(key), proposal);
@@ -220,9 +220,9 @@ final class Proposer {
     outgoing.remove(proposal);
     coordinator.admission.shrink(proposal.reservedBytes);
     boolean lacksCapacity = failure instanceof OverloadedException && proposal.growthBytes() > 0;
-    List<Proposal.Call> toRetry = new ArrayList<>();
+    List<ForwardedCall> toRetry = new ArrayList<>();
     for (int i = 0; i < proposal.batch.size(); i++) {
-      Proposal.Call call = proposal.batch.get(i);
+      ForwardedCall call = proposal.batch.get(i);
       if (failure == null && proposal.verdicts.get(i).outcome() == Proposal.Outcome.OVERDUE) {
         reject(call, Rejection.OVERDUE, Message.NO_CULPRIT);
       } else if (failure == null) {
@@ -248,7 +248,7 @@ final class Proposer {
     }
   }
 
-  private void respond(Proposal.Call call, Proposal.Verdict verdict) {
+  private void respond(ForwardedCall call, Proposal.Verdict verdict) {
     // Only a read or a write that has lost needs the value.
     Cell found = verdict.isApplied() ? Cell.tombstone() : verdict.found();
     if (found.length > Operation.OVERHEAD_BYTES
@@ -265,7 +265,7 @@ final class Proposer {
   }
 
   /** Rejects a call on which a failed proposal had no effect. */
-  private void reject(Proposal.Call call, Proposal proposal, Throwable failure) {
+  private void reject(ForwardedCall call, Proposal proposal, Throwable failure) {
     Rejection reason = proposal.rejection;
     Member culprit = topology.member(proposal.rejecter);
     if (reason == Rejection.FULL
@@ -280,7 +280,7 @@ final class Proposer {
     }
   }
 
-  private void reject(Proposal.Call call, Rejection reason, int culprit) {
+  private void reject(ForwardedCall call, Rejection reason, int culprit) {
     coordinator.admission.shrink(call.bytes());
     reject(call.sender(), call.number(), reason, culprit);
   }

@@ -1,6 +1,5 @@
 package io.ashlar.kv.coordinator;
 
-import io.ashlar.kv.coordinator.Proposal.Call;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Swap;
 import java.nio.ByteBuffer;
@@ -49,7 +48,7 @@ final class Reservations {
 
   /** Identifies one attempt of a write, as far as the proposer can tell. */
   private record Attempt(ByteBuffer key, Neighbor sender, int retries) {
-    static Attempt of(Call call) {
+    static Attempt of(ForwardedCall call) {
       return new Attempt(ByteBuffer.wrap(call.key()), call.sender(), call.swap().retries());
     }
 
@@ -58,7 +57,7 @@ final class Reservations {
     }
   }
 
-  private record Reservation(Attempt holder, long endNanos, List<Call> waiting) {
+  private record Reservation(Attempt holder, long endNanos, List<ForwardedCall> waiting) {
     boolean hasExpired(long now) {
       return now - endNanos >= 0;
     }
@@ -75,14 +74,17 @@ final class Reservations {
     maxWaitNanos = (long) (timeoutNanos * MAX_WAIT_FRACTION);
   }
 
-  /** Returns the turnaround of a call that has just arrived, for {@link Call#turnaroundNanos}. */
+  /**
+   * Returns the turnaround of a call that has just arrived, for {@link
+   * ForwardedCall#turnaroundNanos}.
+   */
   long turnaroundOf(byte[] key, Neighbor sender, Swap swap, long now) {
     Long lostNanos = lossNanos.get(new Attempt(ByteBuffer.wrap(key), sender, swap.retries()));
     return lostNanos == null ? UNKNOWN_TURNAROUND : now - lostNanos;
   }
 
   /** Notes that the condition of a write has failed. Called in the order of the write's batch. */
-  void onLost(Call call, long now) {
+  void onLost(ForwardedCall call, long now) {
     Attempt retry = Attempt.of(call).next();
     lossNanos.remove(retry); // Replacing an entry would not move it to the end.
     lossNanos.put(retry, now);
@@ -102,7 +104,7 @@ final class Reservations {
    * to expire first. Only a rejection in time tells its caller that it had no effect. The key must
    * be reserved.
    */
-  boolean tryAddWaiting(Call call, long now) {
+  boolean tryAddWaiting(ForwardedCall call, long now) {
     Reservation reservation = Objects.requireNonNull(reservations.get(ByteBuffer.wrap(call.key())));
     if (call.swap().isOverdue(reservation.endNanos) && call.swap().isOverdue(now + NOTICE_NANOS)) {
       return false;
@@ -115,7 +117,7 @@ final class Reservations {
    * Ends the reservation of a call's key, if it was made for that call or has expired. Returns the
    * writes that have waited.
    */
-  List<Call> releaseFor(Call call, long now) {
+  List<ForwardedCall> releaseFor(ForwardedCall call, long now) {
     Attempt attempt = Attempt.of(call);
     Reservation reservation = reservations.get(attempt.key);
     if (reservation == null
@@ -130,25 +132,25 @@ final class Reservations {
    * Forgets the callers that have not returned in time. Takes all waiting writes, which the
    * proposer must dispatch again, because their reservations or their deadlines may have run out.
    */
-  List<Call> review(long now) {
+  List<ForwardedCall> review(long now) {
     Iterator<Long> losses = lossNanos.values().iterator();
     while (losses.hasNext() && now - losses.next() >= maxWaitNanos) {
       losses.remove();
     }
-    List<Call> waiting = takeWaiting();
+    List<ForwardedCall> waiting = takeWaiting();
     reservations.values().removeIf(reservation -> reservation.hasExpired(now));
     return waiting;
   }
 
   /** Ends all reservations, and returns the writes that have waited. */
-  List<Call> releaseAll() {
-    List<Call> waiting = takeWaiting();
+  List<ForwardedCall> releaseAll() {
+    List<ForwardedCall> waiting = takeWaiting();
     reservations.clear();
     return waiting;
   }
 
-  private List<Call> takeWaiting() {
-    List<Call> taken = new ArrayList<>();
+  private List<ForwardedCall> takeWaiting() {
+    List<ForwardedCall> taken = new ArrayList<>();
     for (Reservation reservation : reservations.values()) {
       taken.addAll(reservation.waiting);
       reservation.waiting.clear();

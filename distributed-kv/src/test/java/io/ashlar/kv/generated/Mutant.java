@@ -161,7 +161,7 @@ enum Mutant {
   APPLIES_A_WRITE_AFTER_ITS_DEADLINE(
       episodic(Episode.ABANDONED_WRITES, "still paid"),
       "coordinator/Proposal",
-      "call.swap.isOverdue(nanos)",
+      "call.swap().isOverdue(nanos)",
       "false"),
   GIVES_UP_A_WRITE_BEFORE_ITS_DEADLINE(
       episodic(Episode.ABANDONED_WRITES, "still paid"),
