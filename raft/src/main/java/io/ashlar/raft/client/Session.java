@@ -46,6 +46,7 @@ final class Session {
 
   private boolean isOpening;
   private long lastSequence;
+  private long lastSucceeded;
 
   /**
    * Counts how often a resend of the open commands was triggered. One lost command can fail all
@@ -140,6 +141,7 @@ final class Session {
     if (reply.status() == Reply.Status.OK) {
       id = reply.index();
       lastSequence = 0;
+      lastSucceeded = 0;
     } else {
       unsent.stream().limit(1).forEach(call -> call.lastReason = reply.reason());
       pause.run();
@@ -166,7 +168,9 @@ final class Session {
   }
 
   private void received(ClientCall call, int sentInRound, Reply reply) {
-    if (!call.isConsumed && reply.status() == Reply.Status.OK) {
+    // A former leader's late reply for an earlier command says nothing about the current backlog.
+    if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
+      lastSucceeded = call.sequence;
       overload.onSuccess(call.elapsedNanos());
     }
     if (call.isConsumed || call.tryFinish(reply)) {

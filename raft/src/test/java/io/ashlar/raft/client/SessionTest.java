@@ -152,6 +152,18 @@ class SessionTest implements Route {
   }
 
   @Test
+  void lateReplyOfAFormerLeaderIsNoOverload() {
+    start(4);
+    succeedAt(1);
+    Sent late = sent.remove();
+    succeedAt(40);
+    sent.addFirst(late);
+    succeedAt(75);
+
+    assertThat(submit(newCall()).result).isNotDone();
+  }
+
+  @Test
   void backlogOfAFormerLeaderIsNoOverload() {
     start(6);
     succeedAt(1, 20, 40, 60, 80);
