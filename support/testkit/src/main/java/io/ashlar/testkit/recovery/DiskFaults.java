@@ -55,6 +55,9 @@ final class DiskFaults {
   private VirusScanner scanner;
   private @Nullable Thread caller;
 
+  /** The file whose channel the latest interrupt has closed in this run. */
+  private @Nullable String interruptedFile;
+
   /** Some runs begin without faults, so that they reach states that take many writes. */
   private int faultFreeSteps;
 
@@ -133,6 +136,7 @@ final class DiskFaults {
     hasFailedDirectoryFsync = false;
     mayRefuseWrites = false;
     hasRunOutOfMemory = false;
+    interruptedFile = null;
   }
 
   /** Begins a step, and may arm a fault for it. Sites are counted per kind of step. */
@@ -259,16 +263,24 @@ final class DiskFaults {
       seeksRareSite = false;
       countdown = 0;
     }
-    if (kind != Fault.SHORT_TRANSFER && kind != Fault.INTERRUPT) {
+    if (kind == Fault.INTERRUPT) {
+      interruptedFile = operation.path();
+    } else if (kind != Fault.SHORT_TRANSFER) {
       hasFaultInStep = true;
       hasRunOutOfMemory |= kind == Fault.OUT_OF_MEMORY;
       hasFailedDirectoryFsync |= kind == Fault.FAILED_FSYNC && isDirectoryFsync(disk, operation);
       mayRefuseWrites |=
           isForce
               || kind == Fault.OUT_OF_MEMORY
+              || reopensInterruptedFile(operation)
               || isFatal.test(operation, kind == Fault.FULL_DISK);
     }
     return true;
+  }
+
+  /** The next write reopens that file, so a failure of the open is a failure of that write. */
+  private boolean reopensInterruptedFile(FileOperation operation) {
+    return operation.kind() == OperationKind.OPEN && operation.path().equals(interruptedFile);
   }
 
   static boolean isDirectoryFsync(CrashFileSystem disk, FileOperation operation) {
