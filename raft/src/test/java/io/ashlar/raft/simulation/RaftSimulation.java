@@ -2,6 +2,7 @@ package io.ashlar.raft.simulation;
 
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.TimedStateMachine;
 import io.ashlar.raft.engine.HeapBudget;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.testkit.files.CrashFileSystem;
@@ -89,6 +90,10 @@ public final class RaftSimulation {
 
   /** A leader admits at most so many replication windows of uncommitted commands. */
   private static final int ADMITTED_WINDOWS = 16;
+
+  /** The entries that a leader appends for the replicated clock during one slow write. */
+  private static final double CLOCK_STEPS_PER_SLOW_WRITE =
+      SLOW_WRITE.toMillis() / (TimedStateMachine.MAX_STEP_MILLIS / 2.0);
 
   private static final long PAUSE_MILLIS = 200;
 
@@ -379,13 +384,15 @@ public final class RaftSimulation {
   /**
    * Returns how many writes may precede that of a new command. Each takes one replication window:
    * first the entries that the shortest log lacks, then the commands that were admitted meanwhile.
+   * The steps of the clock are never rejected, so they take a part of every window.
    */
   private static long writesAhead(SimulatedCluster cluster, List<String> majority) {
     LongSummaryStatistics ends =
         majority.stream()
             .mapToLong(name -> cluster.audit().lastIndex(cluster.numberOf(name)))
             .summaryStatistics();
-    return (ends.getMax() - ends.getMin()) / cluster.window() + ADMITTED_WINDOWS;
+    long entries = ends.getMax() - ends.getMin() + (long) ADMITTED_WINDOWS * cluster.window();
+    return (long) (entries / (cluster.window() - CLOCK_STEPS_PER_SLOW_WRITE));
   }
 
   private static boolean haveApplied(SimulatedCluster cluster, List<String> names, long index) {
