@@ -1,5 +1,6 @@
 package io.ashlar.raft.generated;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.network.simulation.Regions;
@@ -172,14 +173,24 @@ final class DistantOperations {
     retire(leaving);
   }
 
-  /** Kills a former member once no write depends on it. */
+  /**
+   * Kills a former member once no write depends on it. A distant voter still forwards writes to a
+   * former leader until it has connected to the successor, which takes several round trips.
+   */
   private void retire(Host host) {
     group.await(
-        "another leader",
+        "another leader at every voter",
         10,
-        () -> group.leader().filter(leader -> leader.host != host).isPresent());
+        () ->
+            group.voters.stream()
+                .map(group::host)
+                .allMatch(voter -> voter == host || knowsLeaderOtherThan(voter, host)));
     group.run(group.options.electionTimeout().toMillis());
     troubles.retire(host);
+  }
+
+  private static boolean knowsLeaderOtherThan(Host voter, Host former) {
+    return voter.process.raft.status().leader().filter(not(former.name::equals)).isPresent();
   }
 
   private void heal() {
