@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>No call may fail, unless a node is killed during its stop. While the client cannot find a node
- * that serves, it stays away from the hot keys, because it would choose a rival proposer. {@code
- * docs/deployments.md} names that limitation.
+ * that serves, it stays away from the hot keys, because it would choose a rival proposer. Over very
+ * long links, it makes no conditional call at all. {@code docs/deployments.md} names both
+ * limitations.
  */
 final class PlannedStops {
   private enum Operation {
@@ -60,6 +61,12 @@ final class PlannedStops {
 
   /** The client has this long to find a node, once that node's name is right again. */
   private static final int REDIAL_MILLIS = 5_000;
+
+  /**
+   * A conditional call waits two of its three seconds for a proposer that it cannot find. It may
+   * also need four round trips, which leaves no margin if they are longer than this.
+   */
+  private static final Duration MAX_ROUND_TRIP_WHILE_A_NODE_IS_MISSING = Duration.ofMillis(200);
 
   /** What the increments of one process have added up to. */
   private static final class Counter {
@@ -245,6 +252,10 @@ final class PlannedStops {
         idleKeys.isEmpty()
             ? stage.ledger.newKey(stage.any(List.of(Model.values())))
             : idleKeys.remove();
+    if (key.model() == Model.CONDITIONAL && mayWaitTooLongForAProposer(process)) {
+      idleKeys.add(key);
+      return;
+    }
     CompletableFuture<@Nullable Throwable> call =
         stage.random.nextInt(5) == 0
             ? stage.ledger.beginRead(process, key)
@@ -260,6 +271,13 @@ final class PlannedStops {
     });
   }
 
+  private boolean mayWaitTooLongForAProposer(String process) {
+    return process.equals(CLIENT)
+        && mayClientMissANode
+        && regions != null
+        && regions.maxRoundTrip().compareTo(MAX_ROUND_TRIP_WHILE_A_NODE_IS_MISSING) > 0;
+  }
+
   private void putHotKey(String process) {
     String key = "hot " + stage.random.nextInt(HOT_KEYS);
     String value = "v" + stage.random.nextInt();
@@ -270,6 +288,9 @@ final class PlannedStops {
   }
 
   private void increment(String process) {
+    if (mayWaitTooLongForAProposer(process)) {
+      return;
+    }
     String key = "counter of " + process;
     Counter counter = counters.computeIfAbsent(key, unused -> new Counter());
     counter.uncertain++;

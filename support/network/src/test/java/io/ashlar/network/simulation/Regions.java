@@ -53,6 +53,11 @@ public final class Regions {
     return layout;
   }
 
+  /** Returns an upper bound of the round trip between two nodes. */
+  public Duration maxRoundTrip() {
+    return Duration.ofMillis(Collections.max(roundTripMillis));
+  }
+
   /**
    * Returns the bytes per second of a download over the longest link, with one piece per round
    * trip.
