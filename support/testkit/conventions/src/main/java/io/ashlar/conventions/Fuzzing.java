@@ -18,6 +18,11 @@ public final class Fuzzing {
   private static final int DEFAULT_SECONDS = 600;
   private static final int MAX_CHANGED_BYTES = 4;
 
+  /** The names of the jars that the fuzz targets and their fixtures use. */
+  private static final String NEEDED_JARS =
+      "(ashlar|jazzer|slf4j-api|assertj|opentest4j|junit-platform-commons"
+          + "|jackson|protobuf|netty|jctools).*";
+
   private Fuzzing() {}
 
   /**
@@ -89,12 +94,7 @@ public final class Fuzzing {
   /** Jazzer indexes all classes when it starts, and those of all test libraries exceed the heap. */
   private static String smallClassPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-        .filter(entry ->
-            !entry.endsWith(".jar")
-                || new File(entry)
-                    .getName()
-                    .matches(
-                        "(ashlar|jazzer|slf4j-api|assertj|opentest4j|jackson|protobuf|netty|jctools).*"))
+        .filter(entry -> !entry.endsWith(".jar") || new File(entry).getName().matches(NEEDED_JARS))
         .collect(Collectors.joining(File.pathSeparator));
   }
 }
