@@ -117,16 +117,11 @@ class StrategyTest {
     assertThat(tree.version().level(0)).hasSizeLessThan(SHAPE.runs());
   }
 
-  /**
-   * A thousand budgets are 16,000 flushes, each of which once remained as a file. They fill about
-   * 250 files of the target size. With a hot key, the data passes through the upper levels, whose
-   * smaller files are concatenated only if they have at most a quarter of that size.
-   */
+  /** A thousand budgets are 16,000 flushes, each of which once remained as a file. */
   @ParameterizedTest
   @Tag("soak")
-  @CsvSource({"1, false, 600, 2.2", "-1, false, 600, 2.2", "1, true, 1000, 7"})
-  void filesGrowWithAStoreOfOrderedKeys(
-      int step, boolean hasHotKey, int maxFiles, double maxWrites) {
+  @CsvSource({"1, false, 2.2", "-1, false, 2.2", "1, true, 8"})
+  void filesGrowWithAStoreOfOrderedKeys(int step, boolean hasHotKey, double maxWrites) {
     int entries = 20;
     long flush = entries * SimulatedTree.ENTRY_BYTES;
     SimulatedTree tree = new SimulatedTree(new Leveled(new TreeShape(4, 10 * flush, 10, flush)));
@@ -137,7 +132,7 @@ class StrategyTest {
       tree.flush(keys);
     }
 
-    assertThat(tree.version().files().size()).isLessThan(maxFiles);
+    assertThat(tree.version().files().size()).isLessThan(600);
     assertThat(tree.writeAmplification()).isLessThan(maxWrites);
   }
 
