@@ -84,6 +84,13 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
   /** A level is worthwhile if its target size is at least this fraction of the base size. */
   private static final double MIN_LEVEL_FRACTION = 1 / 3.0;
 
+  /**
+   * A file is concatenated with its neighbors if it has at most this fraction of its level's target
+   * file size. That includes files that were moved down unchanged: at the default ratio of ten, the
+   * level above makes files that are smaller by the square root of ten.
+   */
+  private static final double SMALL_FILE_FRACTION = 1 / 3.0;
+
   /** The fraction of a busy store's bytes that may be dead. */
   private static final double MAX_DEAD_FRACTION = 1 / 3.0;
 
@@ -172,7 +179,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
     }
     long fullBytes = shape.fileBytesFor(version.bytes(level));
     Predicate<FileMetadata> isSmall =
-        file -> file.sizeBytes() <= fullBytes / shape.runs() && !busy.test(file);
+        file -> file.sizeBytes() <= fullBytes * SMALL_FILE_FRACTION && !busy.test(file);
     // Allow the output to exceed the target size. Otherwise a few small files could be left between
     // large ones, and would never be merged.
     long maxBytes = fullBytes + fullBytes / 2;

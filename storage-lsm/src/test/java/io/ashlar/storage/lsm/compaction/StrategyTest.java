@@ -119,7 +119,7 @@ class StrategyTest {
 
   /** A thousand budgets are 16,000 flushes, each of which once remained as a file. */
   @ParameterizedTest
-  @Tag("soak")
+  @Tag("long")
   @CsvSource({"1, false, 2.2", "-1, false, 2.2", "1, true, 8"})
   void filesGrowWithAStoreOfOrderedKeys(int step, boolean hasHotKey, double maxWrites) {
     int entries = 20;
