@@ -10,6 +10,7 @@ import io.ashlar.testkit.simulation.SimulationCheck;
 import io.ashlar.testkit.simulation.SimulationResult;
 import io.ashlar.testkit.simulation.SweepPlan;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -101,12 +102,10 @@ class OutcomeTest {
   private static Map<String, Integer> sweep(SimulationCheck script, SweepPlan plan) {
     Map<String, Integer> reached = new TreeMap<>();
     for (long seed = plan.firstSeed(); seed < plan.firstSeed() + plan.seeds(); seed++) {
-      CrashFileSystem.Builder disks = CrashFileSystem.builder();
-      if (Math.floorMod(seed, SEEDS_PER_WINDOWS_RUN) == 0) {
-        disks.windows();
-      }
-      SimulationResult result =
-          script.withOptions(options -> options.disk(node -> disks.build())).run(seed);
+      boolean isOnWindows = Math.floorMod(seed, SEEDS_PER_WINDOWS_RUN) == 0;
+      Consumer<Simulation.Builder> disks =
+          isOnWindows ? OutcomeTest::useWindowsDisks : OutcomeTest::usePosixDisks;
+      SimulationResult result = script.withOptions(disks).run(seed);
       if (!result.passed()) {
         throw new AssertionError(
             "seed " + seed + ": " + result.failure() + "\n" + String.join("\n", result.notes()),
@@ -115,6 +114,21 @@ class OutcomeTest {
       result.reached().forEach((name, count) -> reached.merge(name, count, Integer::sum));
     }
     return reached;
+  }
+
+  private static void usePosixDisks(Simulation.Builder options) {
+    options.disk(node -> CrashFileSystem.builder().build());
+  }
+
+  /**
+   * A member waits a few real milliseconds for each held file. If it deletes a snapshot for every
+   * entry, those waits fill most of the run, so the simulation must not take them for a blocked
+   * task. {@link GeneratedGroup} checks that none of them is in an event loop.
+   */
+  private static void useWindowsDisks(Simulation.Builder options) {
+    options
+        .disk(node -> CrashFileSystem.builder().windows().build())
+        .blockedAfter(Duration.ofHours(1));
   }
 
   private static void run(Simulation simulation) throws IOException {
