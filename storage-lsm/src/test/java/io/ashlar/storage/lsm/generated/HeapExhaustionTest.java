@@ -94,7 +94,14 @@ class HeapExhaustionTest {
           Files.copy(file, killed.resolve(live.relativize(file)));
         }
       }
-      store.close();
+      try {
+        store.close();
+      } catch (StorageException e) {
+        // If the heap has run out inside the log, the earlier writes can no longer be fsynced.
+        if (continues) {
+          throw e;
+        }
+      }
       System.out.println(
           killed.getFileName() + " before" + (fits ? " during" : "") + (continues ? " after" : ""));
     }
