@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.raft.snapshot.SnapshotStore;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.FileFault;
+import io.ashlar.testkit.simulation.Disturbance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -212,6 +213,53 @@ class HealingTest {
     assertHeals("beta", outdated);
 
     assertThat(group.id("gamma")).isEqualTo(id);
+  }
+
+  @Test
+  void restartedMemberThatStaysConnectedIsAddedAgainUnderANewId() {
+    String name = group.followers().get(0);
+    RaftClient client = group.node(group.leader()).client();
+    int removed = group.id(name);
+    group.restart(name);
+    group.awaitVoters();
+
+    group.result(client.changeAsync(MembershipChange.remove(name)));
+    group.result(client.changeAsync(MembershipChange.add(name + "=" + name + ":7100")));
+
+    group.awaitVoters();
+    assertThat(group.id(name)).isNotEqualTo(removed);
+  }
+
+  /**
+   * The last entry of the leader's removal reaches only a learner, and one of four voters is down.
+   * The other two are still in the joint membership, so they need the leader after its restart.
+   */
+  @Test
+  void memberKeepsItsVoteUntilItsRemovalIsCommitted() {
+    group.put("alpha", "balance", "100");
+    String leader = group.leader();
+    List<String> followers = group.followers();
+    RaftClient client = group.node(leader).client();
+    group.addProcess("voter");
+    group.addProcess("learner");
+    group.result(client.changeAsync(MembershipChange.add("voter=voter:7100")));
+    group.result(client.changeAsync(MembershipChange.addLearner("learner=learner:7100")));
+    group.kill(followers.get(0));
+
+    client.changeAsync(MembershipChange.remove(leader));
+    group.await(() -> group.node(leader).members().size() == 4);
+    Disturbance partition =
+        group
+            .simulation
+            .network()
+            .partition(List.of(leader, "learner"), List.of(followers.get(1), "voter"));
+    group.await(() -> group.node("learner").members().size() == 4);
+    group.restart(leader);
+    group.run(30_000);
+    assertThat(group.node("voter").members()).hasSize(5);
+    partition.end();
+
+    assertThat(group.get("voter", "balance")).isEqualTo("100");
   }
 
   @Test

@@ -58,6 +58,11 @@ public final class VirtualGroup {
     maps.put(node.name(), new KeyValueStore.Client(node(node.name()).client()));
   }
 
+  /** Starts a further process, which is not a member until a change adds it. */
+  public void addProcess(String name) {
+    simulation.addNode(name, this::start);
+  }
+
   public RaftNode node(String name) {
     return nodes.get(name);
   }

@@ -4,6 +4,7 @@ import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.testkit.simulation.SimulatedNode;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Whole members in virtual time: the code of production, from its event loop to its log, on the
@@ -27,7 +28,8 @@ public final class VirtualNodes {
     return RaftNode.builder(
             Cluster.of(
                     self,
-                    NAMES.stream()
+                    Stream.concat(NAMES.stream(), Stream.of(self))
+                        .distinct()
                         .map(name -> name + "=" + name + ":" + PORT)
                         .toArray(String[]::new))
                 .withDirectory(node.fileSystem().getPath("/")))

@@ -252,9 +252,7 @@ final class Network implements PeerHandler {
           name);
       reincarnate();
     } else if (isSuperseded(handshake)) {
-      LOG.info(
-          "{} is not a member of its group, and continues as a new incarnation", settings.label());
-      reincarnate();
+      rejoin();
     } else if (handshake.progress().isBehind(rollbacks.observedProgress(name))) {
       admission.reject(
           "the directory of " + name + " was rolled back; it returns as a new incarnation");
@@ -265,14 +263,19 @@ final class Network implements PeerHandler {
   }
 
   /**
-   * Returns whether this member's id is missing from the membership of a peer that is at least as
-   * up to date. Such an id must not join again, because the directory may be an old copy that no
-   * connected member can detect. An absent member that has seen the later state could then return,
-   * and would reject this member after it has become a voter.
+   * Returns whether a peer that is at least as up to date lists this member's name, but not its id.
+   * Such an id must not join again, because the directory may be an old copy that no connected
+   * member can detect. An absent member that has seen the later state could then return, and would
+   * reject this member after it has become a voter.
+   *
+   * <p>A membership without the name proves nothing: the removal may not be committed, and the
+   * group may need this member's vote to complete it. A leader adds the name again only after that,
+   * and announces the name before it binds an id to it.
    */
   private boolean isSuperseded(Handshake peer) {
+    String self = settings.cluster().self();
     return rollbacks.isIdFromEarlierStart()
-        && !peer.membership().members().isEmpty()
+        && peer.membership().members().stream().anyMatch(member -> member.name().equals(self))
         && peer.membership().find(id()) == null
         && peer.membershipIndex() >= core.membershipIndex()
         && peer.progress().term() >= core.term();
@@ -282,6 +285,11 @@ final class Network implements PeerHandler {
     long own = core.membership().clusterId();
     long other = handshake.membership().clusterId();
     return own != Membership.NO_CLUSTER_ID && other != Membership.NO_CLUSTER_ID && own != other;
+  }
+
+  private void rejoin() {
+    LOG.info("{} joins its group as a new incarnation", settings.label());
+    reincarnate();
   }
 
   /** Drops all connections of the old id, and connects again once the new one is durable. */
@@ -327,7 +335,12 @@ final class Network implements PeerHandler {
         rollbacks.recordAcknowledgement(peer.name(), response);
       }
     } else if (kind == MessageKind.HANDSHAKE) {
-      update(peer.name(), (Handshake) MessageFormat.decodeOther(kind, message));
+      Handshake handshake = (Handshake) MessageFormat.decodeOther(kind, message);
+      if (isSuperseded(handshake)) {
+        rejoin();
+      } else {
+        update(peer.name(), handshake);
+      }
     } else {
       inputs.received(peer.name(), MessageFormat.decodeOther(kind, message));
     }
