@@ -264,21 +264,27 @@ final class Network implements PeerHandler {
 
   /**
    * Returns whether a peer that is at least as up to date lists this member's name, but not its id.
-   * Such an id must not join again, because the directory may be an old copy that no connected
+   * Such an id should not join again, because the directory may be an old copy that no connected
    * member can detect. An absent member that has seen the later state could then return, and would
    * reject this member after it has become a voter.
    *
    * <p>A membership without the name proves nothing: the removal may not be committed, and the
-   * group may need this member's vote to complete it. A leader adds the name again only after that,
-   * and announces the name before it binds an id to it.
+   * group may need this member's vote to complete it. A leader adds a removed name again only after
+   * that, and announces it before it binds an id to it. A member that misses this announcement
+   * keeps its id, which is safe unless its directory is an old copy.
    */
   private boolean isSuperseded(Handshake peer) {
-    String self = settings.cluster().self();
     return rollbacks.isIdFromEarlierStart()
-        && peer.membership().members().stream().anyMatch(member -> member.name().equals(self))
+        && !isOfOtherGroup(peer)
+        && listsOwnName(peer)
         && peer.membership().find(id()) == null
         && peer.membershipIndex() >= core.membershipIndex()
         && peer.progress().term() >= core.term();
+  }
+
+  private boolean listsOwnName(Handshake peer) {
+    String self = settings.cluster().self();
+    return peer.membership().members().stream().anyMatch(member -> member.name().equals(self));
   }
 
   private boolean isOfOtherGroup(Handshake handshake) {
@@ -336,7 +342,7 @@ final class Network implements PeerHandler {
       }
     } else if (kind == MessageKind.HANDSHAKE) {
       Handshake handshake = (Handshake) MessageFormat.decodeOther(kind, message);
-      if (isSuperseded(handshake)) {
+      if (!listsOwnName(sender) && isSuperseded(handshake)) {
         rejoin();
       } else {
         update(peer.name(), handshake);
