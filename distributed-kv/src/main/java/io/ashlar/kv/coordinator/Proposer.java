@@ -256,8 +256,12 @@ final class Proposer {
       reject(call, Rejection.BUSY, Message.NO_CULPRIT);
       return;
     }
-    if (call.swap().isWrite() && !verdict.isApplied() && !isStopping) {
-      reservations.onLost(call, coordinator.now);
+    if (call.swap().isWrite() && !isStopping) {
+      if (verdict.isApplied()) {
+        reservations.onWon(call, coordinator.now);
+      } else {
+        reservations.onLost(call, coordinator.now);
+      }
     }
     coordinator.admission.shrink(call.bytes());
     ByteOutput batch = coordinator.links.to(call.sender(), Lane.COORDINATOR, found.length);

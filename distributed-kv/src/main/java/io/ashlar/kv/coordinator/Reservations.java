@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>If the retry loses too, the key is reserved for the next one, and other writes wait. Of
  *       several losers in one batch, the one with the most retries gets the reservation.
  *   <li>When that retry arrives, it is proposed in one batch with the writes that have waited.
+ *   <li>If further updates have queued up behind it, their write counts as a retry from the start.
+ *       A steady stream thus runs its functions twice for each write, instead of three times.
  * </ol>
  *
  * <p>A caller may never return, because it has died or given up, so a reservation expires after
@@ -65,8 +67,10 @@ final class Reservations {
 
   private final long maxWaitNanos;
 
-  /** For each retry that may arrive, the time at which the attempt before it lost. Oldest first. */
-  private final Map<Attempt, Long> lossNanos = new LinkedHashMap<>();
+  /**
+   * For each retry that may arrive, the time at which the attempt before it ended. Oldest first.
+   */
+  private final Map<Attempt, Long> responseNanos = new LinkedHashMap<>();
 
   private final Map<ByteBuffer, Reservation> reservations = new HashMap<>();
 
@@ -79,20 +83,40 @@ final class Reservations {
    * ForwardedCall#turnaroundNanos}.
    */
   long turnaroundOf(byte[] key, Neighbor sender, Swap swap, long now) {
-    Long lostNanos = lossNanos.get(new Attempt(ByteBuffer.wrap(key), sender, swap.retries()));
-    return lostNanos == null ? UNKNOWN_TURNAROUND : now - lostNanos;
+    Long endedNanos = responseNanos.get(new Attempt(ByteBuffer.wrap(key), sender, swap.retries()));
+    return endedNanos == null ? UNKNOWN_TURNAROUND : now - endedNanos;
   }
 
   /** Notes that the condition of a write has failed. Called in the order of the write's batch. */
   void onLost(ForwardedCall call, long now) {
     Attempt retry = Attempt.of(call).next();
-    lossNanos.remove(retry); // Replacing an entry would not move it to the end.
-    lossNanos.put(retry, now);
+    expect(retry, now);
     if (call.turnaroundNanos() != UNKNOWN_TURNAROUND) {
       long waitNanos = Math.min(TURNAROUNDS_PER_RESERVATION * call.turnaroundNanos(), maxWaitNanos);
       reservations.putIfAbsent(
           retry.key, new Reservation(retry, now + waitNanos, new ArrayList<>()));
     }
+  }
+
+  /** Notes that a write has been applied. */
+  void onWon(ForwardedCall call, long now) {
+    int retries = retriesAfterWin(call.swap().retries());
+    if (retries > 0) {
+      expect(new Attempt(ByteBuffer.wrap(call.key()), call.sender(), retries), now);
+    }
+  }
+
+  /**
+   * Returns the retries with which the next write of a queue begins. If the last one has needed a
+   * reservation, the next one gets its own after a single loss.
+   */
+  static int retriesAfterWin(int retries) {
+    return retries >= 2 ? 1 : 0;
+  }
+
+  private void expect(Attempt retry, long now) {
+    responseNanos.remove(retry); // Replacing an entry would not move it to the end.
+    responseNanos.put(retry, now);
   }
 
   boolean isReserved(byte[] key) {
@@ -133,9 +157,9 @@ final class Reservations {
    * proposer must dispatch again, because their reservations or their deadlines may have run out.
    */
   List<ForwardedCall> review(long now) {
-    Iterator<Long> losses = lossNanos.values().iterator();
-    while (losses.hasNext() && now - losses.next() >= maxWaitNanos) {
-      losses.remove();
+    Iterator<Long> responses = responseNanos.values().iterator();
+    while (responses.hasNext() && now - responses.next() >= maxWaitNanos) {
+      responses.remove();
     }
     List<ForwardedCall> waiting = takeWaiting();
     reservations.values().removeIf(reservation -> reservation.hasExpired(now));
@@ -160,6 +184,6 @@ final class Reservations {
 
   /** Returns whether nothing is left for {@link #review}. */
   boolean isEmpty() {
-    return lossNanos.isEmpty() && reservations.isEmpty();
+    return responseNanos.isEmpty() && reservations.isEmpty();
   }
 }

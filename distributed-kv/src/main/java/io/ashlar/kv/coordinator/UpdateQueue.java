@@ -79,7 +79,8 @@ final class UpdateQueue implements Operation.Sharers {
 
   /**
    * How many writes in a row have lost, which gives the next one precedence. The queue keeps that
-   * precedence even if the updates that have earned it expire.
+   * precedence even if the updates that have earned it expire, and keeps a part of it after a win:
+   * see {@link Reservations#retriesAfterWin}.
    */
   private int losses;
 
@@ -276,7 +277,7 @@ final class UpdateQueue implements Operation.Sharers {
   }
 
   private void onWritten(Evaluation done) {
-    losses = 0;
+    losses = Reservations.retriesAfterWin(losses);
     List<Outcome> outcomes = outcomesOfBatch(done);
     // The results occupy memory until the last caller has received its own.
     outcomes.get(outcomes.size() - 1).update().reservedBytes += heldBytes;

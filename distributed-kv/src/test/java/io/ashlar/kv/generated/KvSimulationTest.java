@@ -17,6 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link SimulatedCluster}, each {@link Episode} and {@link OptionPairs} with many seeds. */
 @Tag("long")
@@ -172,6 +174,13 @@ class KvSimulationTest {
     if (isExhaustive(plan, UpdateStreams.CI_SEEDS)) {
       assertThat(reached.keySet()).containsAll(UpdateStreams.situations());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {UpdateStreams.SEED_OF_REPEATED_LOSSES, UpdateStreams.SEED_OF_PASSING_TIMEOUTS})
+  void backlogOfSlowFunctionsDrains(int seed) {
+    UpdateStreams.check().check(seed);
   }
 
   @Test

@@ -175,6 +175,16 @@ enum Mutant {
       "coordinator/Proposer",
       "reservations.onLost(call, coordinator.now);",
       ""),
+  LETS_A_STREAM_LOSE_TWICE_FOR_EACH_WRITE(
+      streaming(UpdateStreams.SEED_OF_REPEATED_LOSSES, "with enough time"),
+      "coordinator/Reservations",
+      "return retries >= 2 ? 1 : 0;",
+      "return 0;"),
+  LETS_A_TIMEOUT_SPOIL_AN_EVALUATION(
+      streaming(UpdateStreams.SEED_OF_PASSING_TIMEOUTS, "with enough time"),
+      "coordinator/Evaluation",
+      "deadlineNanos[i] - startNanos",
+      "update.callerDeadlineNanos - startNanos"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",
@@ -215,6 +225,10 @@ enum Mutant {
   /** Returns the seeds of {@link UpdateStreams} that run in the long tier. */
   private static Check streaming(String symptom) {
     return new Check(seed -> run(UpdateStreams.check(), seed), UpdateStreams.CI_SEEDS, symptom);
+  }
+
+  private static Check streaming(long seed, String symptom) {
+    return new Check(attempt -> run(UpdateStreams.check(), seed), 1, symptom);
   }
 
   private static void run(SimulationCheck check, long seed) {

@@ -42,6 +42,12 @@ import org.jspecify.annotations.Nullable;
 final class UpdateStreams {
   static final int CI_SEEDS = 30;
 
+  /** The backlog of this seed drains only if a steady stream loses once for each write. */
+  static final int SEED_OF_REPEATED_LOSSES = 157;
+
+  /** The backlog of this seed drains only if no timeout passes while the functions run. */
+  static final int SEED_OF_PASSING_TIMEOUTS = 1_927;
+
   private static final String KEY = "counter";
   private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
   private static final int TIMEOUT_MILLIS = 3_000;
