@@ -12,7 +12,8 @@ import java.util.List;
  *
  * @param name its name
  * @param address its {@code host:port}
- * @param id its incarnation, which changes when it loses its directory; 0 before it has connected
+ * @param id its incarnation, which changes when it loses its directory, and can change when it is
+ *     removed and added again; 0 before it has connected
  * @param role its role in the group
  * @param isConnected whether the observing member can send to it
  * @param lag the number of the leader's entries that it lacks; 0 unless the leader is the observer

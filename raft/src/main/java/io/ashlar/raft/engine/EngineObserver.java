@@ -25,7 +25,10 @@ public interface EngineObserver {
   /** The core starts with the recovered state. */
   default void joined(int id, StoredState stored) {}
 
-  /** The member continues under a new id, because its directory was rolled back. */
+  /**
+   * The member continues under a new id, because its directory was rolled back, or because the
+   * group lists its name without its id.
+   */
   default void reincarnated(int id) {}
 
   /** The algorithm has produced an output, which is carried out next. */
