@@ -124,6 +124,6 @@ class RaftSimulationTest {
             .runner()
             .checkReproducible(2);
 
-    assertThat(result.traceHash()).isEqualTo(0x2ed195429824e813L);
+    assertThat(result.traceHash()).isEqualTo(0x46608d99f5ce5ce9L);
   }
 }
