@@ -157,7 +157,7 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * effect. Each attempt has its own timeout. A call that keeps losing to other writes for a whole
    * timeout fails with an {@link OverloadedException}, and had no effect.
    *
-   * <p>An update that has lost twice gets its turn: other writes of the key wait for its next
+   * <p>After at most two losses, an update gets its turn: other writes of the key wait for its next
    * attempt, for at most two fifths of the nodes' {@linkplain KvStoreBuilder#timeout timeout}. A
    * function that takes more than a tenth of that timeout may still keep losing, and so may the
    * updates that share its write.
@@ -173,8 +173,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * <p>A waiting update counts toward {@link KvStoreBuilder#maxCalls} and the memory budget. It has
    * no effect if its deadline passes before its write is sent, or if its thread is interrupted
    * while it waits for its turn. It fails with an {@link OverloadedException}, also without effect,
-   * after waiting for a whole timeout, or if its deadline leaves too little time for a write that
-   * it would share with more patient updates.
+   * after waiting for a whole timeout, or if its deadline or the rest of its timeout leaves too
+   * little time for a write that it would share with more patient updates.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

@@ -24,8 +24,8 @@ final class Evaluation implements Runnable {
   private static final double MAX_TIME_FRACTION = 0.25;
 
   /**
-   * They may also take this fraction of the time until the earliest deadline or timeout. With less,
-   * hurried updates would keep the batches so small that the patient ones pile up.
+   * They may also take this fraction of the time until the earliest deadline. With less, hurried
+   * updates would keep the batches so small that the patient ones pile up.
    */
   private static final double MAX_DEADLINE_FRACTION = 0.5;
 
@@ -55,10 +55,6 @@ final class Evaluation implements Runnable {
   private final Coordinator coordinator;
   private final UpdateQueue queue;
   private final List<Update> updates;
-
-  /** When each update expires. This is a copy, because the original is confined to the loop. */
-  private final long[] deadlineNanos;
-
   private final int typeVersion;
 
   /**
@@ -75,7 +71,6 @@ final class Evaluation implements Runnable {
     this.coordinator = coordinator;
     this.queue = queue;
     this.updates = List.copyOf(updates);
-    this.deadlineNanos = updates.stream().mapToLong(update -> update.deadlineNanos).toArray();
     this.found = found;
     this.typeVersion = typeVersion;
   }
@@ -87,8 +82,7 @@ final class Evaluation implements Runnable {
             (long) (coordinator.admission.memoryLimit() * MAX_MEMORY_FRACTION), MAX_RESULT_BYTES);
     long maxNanos = (long) (coordinator.timeoutNanos() * MAX_TIME_FRACTION);
     long startNanos = coordinator.readTicker();
-    for (int i = 0; i < updates.size(); i++) {
-      Update update = updates.get(i);
+    for (Update update : updates) {
       long nanos = coordinator.readTicker();
       long bytes = earlierResultBytes + resultBytes();
       if (!outcomes.isEmpty() && (bytes > maxBytes || nanos - startNanos > maxNanos)) {
@@ -96,7 +90,7 @@ final class Evaluation implements Runnable {
       } else if (!update.isAbandoned(nanos)) {
         outcomes.add(apply(update));
         // If this update expired before the write, all results would have to be discarded.
-        long leftNanos = deadlineNanos[i] - startNanos;
+        long leftNanos = update.callerDeadlineNanos - startNanos;
         maxNanos = Math.min(maxNanos, (long) (leftNanos * MAX_DEADLINE_FRACTION));
       }
     }

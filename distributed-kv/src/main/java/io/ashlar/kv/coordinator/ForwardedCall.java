@@ -9,8 +9,8 @@ import io.ashlar.kv.protocol.Swap;
  * @param topologyVersion the version of the topology by which the sender chose this node as the
  *     proposer
  * @param bytes the memory that is reserved for the call
- * @param turnaroundNanos how long after its last loss the call has arrived; see {@link
- *     Reservations}
+ * @param turnaroundNanos how long after the response to its caller's last attempt the call has
+ *     arrived; see {@link Reservations}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ForwardedCall(

@@ -371,17 +371,18 @@ final class UpdateQueue implements Operation.Sharers {
   }
 
   /**
-   * Fails the updates that would probably expire during the attempt, and so make its write overdue
-   * for all. Repeating that write does not help in a backlog, where the next update is then about
-   * to expire. The most patient updates always stay, so that their attempt corrects the estimate.
+   * Fails the updates whose deadline or timeout would probably pass during the attempt, and so
+   * waste it for all. Repeating the attempt does not help in a backlog, where the next update is
+   * then about to expire. The most patient updates always stay, so that their attempt corrects the
+   * estimate.
    */
   private void dropHurried() {
     long maxLeftNanos =
         updates().mapToLong(update -> update.deadlineNanos - coordinator.now).max().orElse(0);
     requiredNanos = Math.min(requiredNanos, maxLeftNanos / 2);
     for (Update update : List.copyOf(batch)) {
-      if (update.callerDeadlineNanos - coordinator.now < requiredNanos) {
-        takeOut(update).fail(update.overloaded("its deadline left too little time for the write"));
+      if (update.deadlineNanos - coordinator.now < requiredNanos) {
+        takeOut(update).fail(update.overloaded("too little time was left for the write"));
       }
     }
   }

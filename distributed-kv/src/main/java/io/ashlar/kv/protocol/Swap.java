@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call on a key of a conditional bucket, as its proposer receives it.
  *
- * @param retries how often the caller has lost to other writes, which gives it precedence
+ * @param retries how often the caller has lost to other writes, which gives it precedence. A queue
+ *     of updates counts one more if its last write has needed two or more retries
  * @param expected the {@link #fingerprint} that the key must have, or null for any value
  * @param next the cell to write, without a tag; null for a read
  * @param keepsExpiry whether the expiry of the current value, if it has one, replaces that of the

@@ -178,7 +178,11 @@ class KvSimulationTest {
 
   @ParameterizedTest
   @ValueSource(
-      ints = {UpdateStreams.SEED_OF_REPEATED_LOSSES, UpdateStreams.SEED_OF_PASSING_TIMEOUTS})
+      ints = {
+        UpdateStreams.SEED_OF_REPEATED_LOSSES,
+        UpdateStreams.SEED_OF_PASSING_TIMEOUTS,
+        UpdateStreams.SEED_OF_SLOW_FUNCTIONS
+      })
   void backlogOfSlowFunctionsDrains(int seed) {
     UpdateStreams.check().check(seed);
   }

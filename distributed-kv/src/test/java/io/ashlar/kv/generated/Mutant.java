@@ -182,9 +182,9 @@ enum Mutant {
       "return 0;"),
   LETS_A_TIMEOUT_SPOIL_AN_EVALUATION(
       streaming(UpdateStreams.SEED_OF_PASSING_TIMEOUTS, "with enough time"),
-      "coordinator/Evaluation",
-      "deadlineNanos[i] - startNanos",
-      "update.callerDeadlineNanos - startNanos"),
+      "coordinator/UpdateQueue",
+      "update.deadlineNanos - coordinator.now < requiredNanos",
+      "update.callerDeadlineNanos - coordinator.now < requiredNanos"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",

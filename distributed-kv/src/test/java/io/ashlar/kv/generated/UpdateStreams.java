@@ -48,6 +48,9 @@ final class UpdateStreams {
   /** The backlog of this seed drains only if no timeout passes while the functions run. */
   static final int SEED_OF_PASSING_TIMEOUTS = 1_927;
 
+  /** This seed recovers from its slow functions only if updates fail before they time out. */
+  static final int SEED_OF_SLOW_FUNCTIONS = 361;
+
   private static final String KEY = "counter";
   private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
   private static final int TIMEOUT_MILLIS = 3_000;
@@ -98,7 +101,9 @@ final class UpdateStreams {
     STALLED_NETWORK,
     SUSPENDED_PROCESS,
     /** One function takes more than a tenth of the timeout, and may lose until it fails. */
-    OVERLONG_FUNCTION
+    OVERLONG_FUNCTION,
+    /** The functions of each process need twice as much time as there is. */
+    SLOW_FUNCTIONS
   }
 
   private record Call(long startMillis, Patience patience, CompletableFuture<String> result) {
@@ -158,6 +163,9 @@ final class UpdateStreams {
     }
 
     private Duration nextCost() {
+      if (areFunctionsSlow) {
+        return Duration.ofMillis(2L * intervalMillis);
+      }
       unusedMillis += meanCostMillis;
       double millis = meanCostMillis;
       if (costs == Costs.UNEQUAL_FUNCTIONS) {
@@ -210,6 +218,7 @@ final class UpdateStreams {
   private final int roundTripMillis;
   private final List<Source> sources = new ArrayList<>();
   private boolean isControl = true;
+  private boolean areFunctionsSlow;
   private long ampleMillis;
 
   private UpdateStreams(Stage stage) {
@@ -289,6 +298,11 @@ final class UpdateStreams {
       }
       case OVERLONG_FUNCTION ->
           awaitEnd(stage.any(sources).begin(Patience.UNLIMITED, Duration.ofMillis(millis)));
+      case SLOW_FUNCTIONS -> {
+        areFunctionsSlow = true;
+        stage.run(millis);
+        areFunctionsSlow = false;
+      }
     }
   }
 
