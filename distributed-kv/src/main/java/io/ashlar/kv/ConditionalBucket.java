@@ -173,8 +173,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * <p>A waiting update counts toward {@link KvStoreBuilder#maxCalls} and the memory budget. It has
    * no effect if its deadline passes before its write is sent, or if its thread is interrupted
    * while it waits for its turn. It fails with an {@link OverloadedException}, also without effect,
-   * after waiting for a whole timeout, or if its deadline or the rest of its timeout leaves too
-   * little time for a write that it would share with more patient updates.
+   * after waiting for a whole timeout. Beside more patient updates, it fails in the same way once
+   * its deadline or its timeout leaves less time than their recent shared writes took.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or
