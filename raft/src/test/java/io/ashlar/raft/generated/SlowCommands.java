@@ -115,6 +115,13 @@ final class SlowCommands {
       call(clients.get(0));
     }
     requireSuccesses();
+    // A follower that applied this burst at the slow rate would be as busy as a restarted member.
+    group.await(
+        "the followers' progress",
+        60,
+        () ->
+            group.running().stream()
+                .allMatch(member -> member.machine.state.lines() == group.ledger.size()));
     group.commandMillis = millis;
     Future<?> load = startLoad(troubles.any(List.of(0.05, 0.25, 0.5)));
     List<String> remaining = new ArrayList<>(group.voters);
