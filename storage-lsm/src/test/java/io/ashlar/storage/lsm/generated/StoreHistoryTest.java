@@ -194,6 +194,12 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
     } catch (WriteStallException e) {
       count("stall");
       verify(store, state());
+    } catch (StorageException e) {
+      // The held executor cannot retry a flush that has failed in an earlier step.
+      if (!e.getMessage().startsWith("cannot flush now")) {
+        throw e;
+      }
+      verify(store, state());
     } finally {
       executor.release();
     }
