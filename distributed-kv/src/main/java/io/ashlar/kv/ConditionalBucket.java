@@ -173,8 +173,9 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * <p>A waiting update counts toward {@link KvStoreBuilder#maxCalls} and the memory budget. It has
    * no effect if its deadline passes before its write is sent, or if its thread is interrupted
    * while it waits for its turn. It fails with an {@link OverloadedException}, also without effect,
-   * after waiting for a whole timeout. Beside more patient updates, it fails in the same way once
-   * its deadline or its timeout leaves less time than their recent shared writes took.
+   * after waiting for a whole timeout. While other updates have more time left, it may fail in the
+   * same way once its deadline or its timeout leaves less time than their recent shared writes
+   * took. After a loss, a deadline must also leave time to run their functions once more.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

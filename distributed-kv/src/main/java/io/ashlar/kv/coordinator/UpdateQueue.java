@@ -90,6 +90,9 @@ final class UpdateQueue implements Operation.Sharers {
   /** The time that an update must have left to join an attempt: the longest recent attempt. */
   private long requiredNanos;
 
+  /** The longest recent evaluation. */
+  private long evaluationNanos;
+
   UpdateQueue(Updater updater, byte[] key) {
     this.updater = updater;
     this.coordinator = updater.coordinator;
@@ -202,9 +205,14 @@ final class UpdateQueue implements Operation.Sharers {
   private void endAttempt() {
     if (evaluation != null) {
       evaluation = null;
-      long attemptNanos = coordinator.now - attemptStartNanos;
-      requiredNanos = Math.max(attemptNanos, (long) (requiredNanos * REQUIRED_TIME_DECAY));
+      requiredNanos = longestRecent(requiredNanos);
     }
+  }
+
+  /** Returns the time since the attempt began, or the decayed earlier maximum if that is longer. */
+  private long longestRecent(long earlierNanos) {
+    long elapsedNanos = coordinator.now - attemptStartNanos;
+    return Math.max(elapsedNanos, (long) (earlierNanos * REQUIRED_TIME_DECAY));
   }
 
   /** Writes the result of an evaluation, unless it is no longer valid. */
@@ -212,6 +220,7 @@ final class UpdateQueue implements Operation.Sharers {
     if (!done.equals(evaluation)) {
       return; // All its updates have ended.
     }
+    evaluationNanos = longestRecent(evaluationNanos);
     dropAbandoned();
     List<Update> evaluated = done.outcomes.stream().map(Outcome::update).toList();
     if (evaluated.isEmpty() || !batch.containsAll(evaluated)) {
@@ -375,13 +384,19 @@ final class UpdateQueue implements Operation.Sharers {
    * waste it for all. Repeating the attempt does not help in a backlog, where the next update is
    * then about to expire. The most patient updates always stay, so that their attempt corrects the
    * estimate.
+   *
+   * <p>After a loss, the batch has grown, and a deadline that passes would also waste its turn. A
+   * deadline, which is never renewed, must then leave time for functions that take twice as long.
    */
   private void dropHurried() {
     long maxLeftNanos =
         updates().mapToLong(update -> update.deadlineNanos - coordinator.now).max().orElse(0);
     requiredNanos = Math.min(requiredNanos, maxLeftNanos / 2);
+    long marginNanos = losses > 0 ? evaluationNanos : 0;
+    long requiredWithMarginNanos = Math.min(requiredNanos + marginNanos, maxLeftNanos / 2);
     for (Update update : List.copyOf(batch)) {
-      if (update.deadlineNanos - coordinator.now < requiredNanos) {
+      if (update.deadlineNanos - coordinator.now < requiredNanos
+          || update.callerDeadlineNanos - coordinator.now < requiredWithMarginNanos) {
         takeOut(update).fail(update.overloaded("too little time was left for the write"));
       }
     }

@@ -178,12 +178,13 @@ class KvSimulationTest {
 
   @ParameterizedTest
   @ValueSource(
-      ints = {
+      longs = {
         UpdateStreams.SEED_OF_REPEATED_LOSSES,
         UpdateStreams.SEED_OF_PASSING_TIMEOUTS,
-        UpdateStreams.SEED_OF_SLOW_FUNCTIONS
+        UpdateStreams.SEED_OF_SLOW_FUNCTIONS,
+        UpdateStreams.SEED_OF_WASTED_TURNS
       })
-  void backlogOfSlowFunctionsDrains(int seed) {
+  void backlogOfSlowFunctionsDrains(long seed) {
     UpdateStreams.check().check(seed);
   }
 

@@ -185,6 +185,11 @@ enum Mutant {
       "coordinator/UpdateQueue",
       "update.deadlineNanos - coordinator.now < requiredNanos",
       "update.callerDeadlineNanos - coordinator.now < requiredNanos"),
+  LETS_A_DEADLINE_WASTE_A_TURN(
+      streaming(UpdateStreams.SEED_OF_WASTED_TURNS, "with enough time"),
+      "coordinator/UpdateQueue",
+      "losses > 0 ? evaluationNanos : 0",
+      "0"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",

@@ -43,13 +43,16 @@ final class UpdateStreams {
   static final int CI_SEEDS = 30;
 
   /** The backlog of this seed drains only if a steady stream loses once for each write. */
-  static final int SEED_OF_REPEATED_LOSSES = 157;
+  static final int SEED_OF_REPEATED_LOSSES = 6_439;
 
   /** The backlog of this seed drains only if no timeout passes while the functions run. */
   static final int SEED_OF_PASSING_TIMEOUTS = 1_927;
 
   /** This seed recovers from its slow functions only if updates fail before they time out. */
   static final int SEED_OF_SLOW_FUNCTIONS = 361;
+
+  /** The backlog of this seed drains only if hasty updates do not waste the turns of a batch. */
+  static final long SEED_OF_WASTED_TURNS = 211_104_513_774_228L;
 
   private static final String KEY = "counter";
   private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
