@@ -175,7 +175,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * while it waits for its turn. It fails with an {@link OverloadedException}, also without effect,
    * after waiting for a whole timeout. While other updates have more time left, it may fail in the
    * same way once its deadline or its timeout leaves less time than their recent shared writes
-   * took. After a loss, a deadline must also leave time to run their functions once more.
+   * took. After a loss or in a backlog, a deadline must also leave time to run their functions once
+   * more.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

@@ -57,6 +57,9 @@ public final class Update extends Operation<@Nullable Throwable> {
   /** When the first of those writes lost. */
   long firstConflictNanos;
 
+  /** Whether an evaluation has ended before it reached this update, which indicates a backlog. */
+  boolean wasPostponed;
+
   boolean hasJoinedABatch;
   private boolean hasBegun;
 

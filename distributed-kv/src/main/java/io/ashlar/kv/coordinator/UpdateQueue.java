@@ -247,6 +247,7 @@ final class UpdateQueue implements Operation.Sharers {
     if (evaluated.size() < batch.size()) {
       Set<Update> postponed = batch;
       evaluated.forEach(postponed::remove);
+      postponed.forEach(update -> update.wasPostponed = true);
       postponed.addAll(waiting);
       waiting = postponed;
       batch = new LinkedHashSet<>(evaluated);
@@ -385,18 +386,20 @@ final class UpdateQueue implements Operation.Sharers {
    * then about to expire. The most patient updates always stay, so that their attempt corrects the
    * estimate.
    *
-   * <p>After a loss, the batch has grown, and a deadline that passes would also waste its turn. A
-   * deadline, which is never renewed, must then leave time for functions that take twice as long.
+   * <p>A deadline is never renewed, so it must leave time for a second evaluation in two cases.
+   * After a loss, the batch has grown, and a deadline that passes would also waste its turn. In a
+   * backlog, the oldest update would otherwise cut each evaluation as short as the last one, and
+   * the batches could never grow enough to catch up.
    */
   private void dropHurried() {
     long maxLeftNanos =
         updates().mapToLong(update -> update.deadlineNanos - coordinator.now).max().orElse(0);
     requiredNanos = Math.min(requiredNanos, maxLeftNanos / 2);
-    long marginNanos = losses > 0 ? evaluationNanos : 0;
-    long requiredWithMarginNanos = Math.min(requiredNanos + marginNanos, maxLeftNanos / 2);
+    long withMarginNanos = Math.min(requiredNanos + evaluationNanos, maxLeftNanos / 2);
     for (Update update : List.copyOf(batch)) {
+      boolean needsMargin = losses > 0 || update.wasPostponed;
       if (update.deadlineNanos - coordinator.now < requiredNanos
-          || update.callerDeadlineNanos - coordinator.now < requiredWithMarginNanos) {
+          || (needsMargin && update.callerDeadlineNanos - coordinator.now < withMarginNanos)) {
         takeOut(update).fail(update.overloaded("too little time was left for the write"));
       }
     }

@@ -182,7 +182,8 @@ class KvSimulationTest {
         UpdateStreams.SEED_OF_REPEATED_LOSSES,
         UpdateStreams.SEED_OF_PASSING_TIMEOUTS,
         UpdateStreams.SEED_OF_SLOW_FUNCTIONS,
-        UpdateStreams.SEED_OF_WASTED_TURNS
+        UpdateStreams.SEED_OF_WASTED_TURNS,
+        UpdateStreams.SEED_OF_SMALL_BATCHES
       })
   void backlogOfSlowFunctionsDrains(long seed) {
     UpdateStreams.check().check(seed);

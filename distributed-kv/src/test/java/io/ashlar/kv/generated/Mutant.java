@@ -188,8 +188,13 @@ enum Mutant {
   LETS_A_DEADLINE_WASTE_A_TURN(
       streaming(UpdateStreams.SEED_OF_WASTED_TURNS, "with enough time"),
       "coordinator/UpdateQueue",
-      "losses > 0 ? evaluationNanos : 0",
-      "0"),
+      "losses > 0 || update.wasPostponed",
+      "update.wasPostponed"),
+  KEEPS_THE_BATCHES_OF_A_BACKLOG_SMALL(
+      streaming(UpdateStreams.SEED_OF_SMALL_BATCHES, "with enough time"),
+      "coordinator/UpdateQueue",
+      "losses > 0 || update.wasPostponed",
+      "losses > 0"),
   COMPARES_WITH_AN_EXPIRED_VALUE(
       episodic(Episode.WRONG_CLOCK, "an expired value"),
       "coordinator/Proposal",

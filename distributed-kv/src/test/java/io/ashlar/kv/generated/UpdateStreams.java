@@ -54,6 +54,9 @@ final class UpdateStreams {
   /** The backlog of this seed drains only if hasty updates do not waste the turns of a batch. */
   static final long SEED_OF_WASTED_TURNS = 211_104_513_774_228L;
 
+  /** The backlog of this seed drains only if its oldest updates do not keep the batches small. */
+  static final long SEED_OF_SMALL_BATCHES = 77_000_000_002_959L;
+
   private static final String KEY = "counter";
   private static final String BUSY_RIVALS = "an ample deadline beside busy rivals";
   private static final int TIMEOUT_MILLIS = 3_000;
