@@ -1141,13 +1141,13 @@
     </profile>
 
     <profile>
-      <!-- Fails on an incompatible change to the packages that a library declares stable; see docs/compatibility.md. -->
-      <id>stable-api</id>
+      <!-- Fails on an incompatible change to a library's API that the changelog does not name; see docs/compatibility.md. -->
+      <id>api-check</id>
       <activation>
         <file>
-          <exists>${basedir}/stable-api.properties</exists>
+          <exists>${basedir}/api.properties</exists>
         </file>
-        <!-- After the first release, .mvn/maven.config sets this property. -->
+        <!-- .ci/compatibility/check builds the released commit, and sets this property to its version. -->
         <property>
           <name>ashlar.previous.version</name>
         </property>
@@ -1164,7 +1164,7 @@
                   <goal>read-project-properties</goal>
                 </goals>
                 <configuration>
-                  <files>${project.basedir}/stable-api.properties</files>
+                  <files>${project.basedir}/api.properties</files>
                 </configuration>
               </execution>
             </executions>
@@ -1173,6 +1173,14 @@
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
             <version>0.23.1</version>
+            <dependencies>
+              <dependency>
+                <!-- The plugin's own version of Groovy does not run on JDK 25. -->
+                <groupId>org.apache.groovy</groupId>
+                <artifactId>groovy-jsr223</artifactId>
+                <version>4.0.32</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
                 <phase>verify</phase>
@@ -1188,15 +1196,14 @@
                     </dependency>
                   </oldVersion>
                   <parameter>
-                    <includes>${ashlar.stable.packages}</includes>
-                    <!-- A subpackage is stable only if it is listed, too. -->
+                    <includes>${ashlar.api.packages}</includes>
+                    <!-- A subpackage belongs to the API only if it is listed, too. -->
                     <includeExclusively>true</includeExclusively>
                     <!-- Exported packages, classes and methods that are outside the promise. Most libraries have none. -->
-                    <excludes>${ashlar.stable.excludes}</excludes>
-                    <postAnalysisScript>${maven.multiModuleProjectDirectory}/.ci/release/growing-records.groovy</postAnalysisScript>
+                    <excludes>${ashlar.api.excludes}</excludes>
+                    <!-- This script fails the build, because japicmp cannot read the changelog. -->
+                    <postAnalysisScript>${maven.multiModuleProjectDirectory}/.ci/compatibility/api-breaks.groovy</postAnalysisScript>
                     <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                   </parameter>
                 </configuration>
               </execution>

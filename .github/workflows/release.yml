@@ -17,6 +17,8 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The released commit is built from the history.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

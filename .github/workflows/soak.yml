@@ -29,6 +29,8 @@ jobs:
         part: ${{ fromJSON(needs.parts.outputs.list) }}
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The released commit is built from the history.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

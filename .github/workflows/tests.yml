@@ -23,6 +23,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The released commit is built from the history.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -71,6 +73,6 @@ jobs:
           cache: maven
       - name: Test the stable libraries, but not the testkit that they need
         run: |
-          libraries=$(git ls-files '*/stable-api.properties' | sed 's|/[^/]*$||' | paste -sd, -)
+          libraries=cache,resilience,loadbalancer,storage-btree,storage-lsm,rpc,raft,distributed-kv,capacity
           tests=$(printf 'io/ashlar/%s/**/*Test.java\n' cache resilience loadbalancer storage rpc raft kv capacity network | paste -sd, -)
           ./mvnw -B --fail-at-end verify -pl "$libraries" -am -Dashlar.tests="$tests"

@@ -584,7 +584,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   /**
    * Returns a description of the current tree, in O(n).
    *
-   * <p>This method is exempt from the compatibility promise, so any minor release may change it.
+   * <p>This method is exempt from the compatibility promise, so it has had fewer tests.
    *
    * @return all nodes, with their keys as strings
    */

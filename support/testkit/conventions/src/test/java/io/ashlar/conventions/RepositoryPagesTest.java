@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,31 +60,37 @@ class RepositoryPagesTest {
         .isEmpty();
   }
 
+  /** A package that has been deleted stays in the list, so that the check reports its classes. */
   @Test
   @Tag("lint")
-  void apiCheckCoversEveryExportedPackageOfAStableLibrary() {
-    assertThat(stableLibraries())
+  void apiCheckCoversEveryExportedPackageOfALibrary() {
+    assertThat(libraries())
         .isNotEmpty()
-        .allSatisfy(library -> {
-          String packages =
-              EXPORT_TO_EVERYONE
-                  .matcher(textOf(library.resolve(DESCRIPTOR)))
-                  .results()
-                  .map(export -> export.group(1))
-                  .collect(Collectors.joining(","));
-          assertThat(MarkdownSnippets.linesOf(library.resolve("stable-api.properties")))
-              .contains("ashlar.stable.packages=" + packages);
-        });
+        .allSatisfy(library ->
+            assertThat(checkedPackagesOf(library)).containsAll(exportedPackagesOf(library)));
+  }
+
+  private static List<String> checkedPackagesOf(Path library) {
+    return MarkdownSnippets.linesOf(library.resolve("api.properties")).stream()
+        .filter(line -> line.startsWith("ashlar.api.packages="))
+        .flatMap(line -> Stream.of(line.split("[=,]")).skip(1))
+        .toList();
+  }
+
+  private static List<String> exportedPackagesOf(Path library) {
+    return EXPORT_TO_EVERYONE
+        .matcher(textOf(library.resolve(DESCRIPTOR)))
+        .results()
+        .map(export -> export.group(1))
+        .toList();
   }
 
   private static Path moduleOf(Path file) {
     return Files.exists(file.resolve("pom.xml")) ? file : moduleOf(file.getParent());
   }
 
-  /** A library with a module descriptor is stable unless its README marks it as a preview. */
-  private static Stream<Path> stableLibraries() {
+  private static Stream<Path> libraries() {
     return filesIn(ROOT.toFile(), "README.md")
-        .filter(readme -> !textOf(readme).contains("is a [preview]"))
         .map(Path::getParent)
         .filter(folder -> Files.exists(folder.resolve(DESCRIPTOR)));
   }
