@@ -13,8 +13,6 @@ import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
-import java.util.Iterator;
-import java.util.Map;
 
 /** Ashlar's B+tree store, with serializable transactions. */
 final class AshlarBTreeStore implements TransactionalStore, MapLikeStore {
@@ -39,11 +37,11 @@ final class AshlarBTreeStore implements TransactionalStore, MapLikeStore {
 
   @Override
   public byte[] iterate(byte[] from, int count) {
-    Iterator<Map.Entry<byte[], byte[]>> range = entries.entries(from, null).iterator();
-    for (int i = 1; i < count; i++) {
-      range.next();
-    }
-    return range.next().getValue();
+    return entries.entries(from, null).stream()
+        .skip(count - 1L)
+        .findFirst()
+        .orElseThrow()
+        .getValue();
   }
 
   @Override

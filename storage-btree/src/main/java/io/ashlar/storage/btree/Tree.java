@@ -1,11 +1,12 @@
 package io.ashlar.storage.btree;
 
 import io.ashlar.storage.btree.cow.KeyRange;
-import io.ashlar.storage.log.SortedEntries;
+import io.ashlar.storage.log.Scan;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
-import io.ashlar.storage.log.scan.RangeEntries;
+import io.ashlar.storage.log.scan.LiveScan;
+import io.ashlar.storage.log.scan.ScanOrder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -145,35 +146,31 @@ public final class Tree<K, V> {
   }
 
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
-  public SortedEntries<K, V> entries() {
+  public Scan<K, V> entries() {
     return entries(null, null);
   }
 
   /**
-   * {@return the entries of a range in ascending order} They are read page by page, and the scan
-   * holds no snapshot in between, so a loop may end early, and its body may write.
-   *
-   * <p>A scan returns each key at most once, and every key that exists from its start to its end.
-   * <b>It is not a snapshot</b>: it may or may not see a write that commits meanwhile, even one of
-   * the loop's own body, and can see a part of a transaction. For a consistent scan, use {@link
-   * #forEach(Object, Object, BiConsumer) forEach} or {@link #at}.
+   * {@return the entries of a range in ascending order} Each scan sees all commits that were
+   * acknowledged before it began, and no later one. For a {@code for} loop, use {@link #at} or
+   * {@link #in}.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public SortedEntries<K, V> entries(@Nullable K from, @Nullable K to) {
-    return pagedEntries(space.range(from, to));
+  public Scan<K, V> entries(@Nullable K from, @Nullable K to) {
+    return scan(space.range(from, to));
   }
 
   /**
-   * {@return the entries whose keys begin with some components, in ascending order} Like {@link
-   * #entries(Object, Object)}, this is not a snapshot.
+   * {@return the entries whose keys begin with some components, in ascending order} Each scan sees
+   * one moment, as with {@link #entries(Object, Object)}.
    *
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
    */
-  public SortedEntries<K, V> entriesWithPrefix(Object... leading) {
-    return pagedEntries(space.prefixRange(leading));
+  public Scan<K, V> entriesWithPrefix(Object... leading) {
+    return scan(space.prefixRange(leading));
   }
 
   /**
@@ -195,11 +192,7 @@ public final class Tree<K, V> {
    *     see those writes
    */
   public void forEach(@Nullable K from, @Nullable K to, BiConsumer<? super K, ? super V> action) {
-    try (Snapshot snapshot = openSnapshot()) {
-      at(snapshot)
-          .entries(from, to)
-          .forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
-    }
+    entries(from, to).forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /**
@@ -283,9 +276,21 @@ public final class Tree<K, V> {
     write(writer -> writer.deletePrefix(leading));
   }
 
-  private SortedEntries<K, V> pagedEntries(KeyRange range) {
+  private Scan<K, V> scan(KeyRange range) {
     requireDirectAccess();
-    return new RangeEntries<>(order -> new PagedEntries<>(this, space, range, order));
+    return new LiveScan<>(order -> openScan(range, order));
+  }
+
+  private SnapshotScan<K, V> openScan(KeyRange range, ScanOrder order) {
+    Snapshot snapshot = openSnapshot();
+    try {
+      requireUsable(snapshot);
+      return new SnapshotScan<>(
+          snapshot, new Cursor<>(snapshot.state, space, range).iterator(order));
+    } catch (Throwable e) {
+      snapshot.close();
+      throw e;
+    }
   }
 
   private <R extends @Nullable Object> R read(Function<TreeReader<K, V>, R> reads) {
@@ -304,17 +309,17 @@ public final class Tree<K, V> {
     return store.inTransaction(tx -> change.apply(in(tx)));
   }
 
-  Snapshot openSnapshot() {
+  private Snapshot openSnapshot() {
     requireDirectAccess();
     return store.snapshot();
   }
 
-  void requireDirectAccess() {
+  private void requireDirectAccess() {
     store.requireDirectAccess(space.name);
   }
 
   /** Checks that a view is open, belongs to this store, and has keys that the codec can read. */
-  void requireUsable(ReadView view) {
+  private void requireUsable(ReadView view) {
     if (!view.store.equals(store)) {
       throw new IllegalArgumentException(
           "%s belongs to another store than %s, namely %s; get the tree from that store, also after reopening a directory"

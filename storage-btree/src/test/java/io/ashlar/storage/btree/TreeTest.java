@@ -6,13 +6,11 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.testkit.files.CrashFileSystem;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +30,8 @@ class TreeTest {
           tree::size,
           () -> tree.countRange(null, null),
           () -> tree.countPrefix("ann"),
-          () -> tree.entries().iterator().hasNext(),
-          () -> tree.entriesWithPrefix("ann").descending().iterator().hasNext(),
+          () -> tree.entries().stream().findFirst(),
+          () -> tree.entriesWithPrefix("ann").descending().forEach(entry -> {}),
           () -> tree.forEach((key, value) -> {}),
           () -> tree.put(KEY, ""),
           () -> tree.putIfAbsent(KEY, ""),
@@ -61,17 +59,13 @@ class TreeTest {
   }
 
   @Test
-  void scanThatBeganOutsideATransactionCannotContinueInside() {
+  void streamFromOutsideATransactionCannotRunInside() {
     tree.put(KEY, "a");
-    Iterator<Map.Entry<Key, String>> scan = tree.entries().iterator();
-    assertThat(scan.hasNext()).isTrue();
+    Stream<Map.Entry<Key, String>> scan = tree.entries().stream();
 
     assertThatIllegalStateException()
-        .isThrownBy(() -> store.useTransaction(tx -> scan.next()))
+        .isThrownBy(() -> store.inTransaction(tx -> scan.toList()))
         .withMessageContaining("in(tx)");
-
-    assertThat(scan.next()).isEqualTo(Map.entry(KEY, "a"));
-    assertThatThrownBy(scan::next).isInstanceOf(NoSuchElementException.class);
   }
 
   @Test
@@ -111,11 +105,13 @@ class TreeTest {
     String fillsAPage = "x".repeat(300_000);
     List.of(KEY, new Key("ann", 2), new Key("anna", 1)).forEach(key -> tree.put(key, fillsAPage));
 
-    assertThat(tree.entriesWithPrefix("ann").descending())
+    assertThat(tree.entriesWithPrefix("ann").descending().stream())
         .extracting(Map.Entry::getKey)
         .containsExactly(new Key("ann", 2), KEY);
     assertThat(tree.countPrefix("ann")).isEqualTo(2);
     tree.deletePrefix("ann");
-    assertThat(tree.entries()).extracting(Map.Entry::getKey).containsExactly(new Key("anna", 1));
+    assertThat(tree.entries().stream())
+        .extracting(Map.Entry::getKey)
+        .containsExactly(new Key("anna", 1));
   }
 }

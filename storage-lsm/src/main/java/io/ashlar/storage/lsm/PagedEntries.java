@@ -9,9 +9,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a range of a typed view. A for-each loop can end at any time without notice, so
- * this class never keeps an {@link LsmIterator} open between two calls. It reads a page of entries
- * at a time. The pages are consistent with each other only if the source is a snapshot.
+ * Iterates over a range of a typed view in a snapshot. A for-each loop can end at any time without
+ * notice, so this class never keeps an {@link LsmIterator} open between two calls. It reads a page
+ * of entries at a time.
  */
 final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   /** The first page is small, because many loops end after a few entries. */
@@ -22,7 +22,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
 
   private static final int PAGE_BYTES = 256 << 10;
 
-  private final LsmView source;
+  private final Snapshot snapshot;
   private final KeySpace<K, V> space;
   private final ReadOptions bounds;
   private final ScanOrder order;
@@ -32,8 +32,8 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   /** Where the next page begins, or null after the last page. */
   private byte @Nullable [] nextKey;
 
-  PagedEntries(LsmView source, KeySpace<K, V> space, KeySpace.Range range, ScanOrder order) {
-    this.source = source;
+  PagedEntries(Snapshot snapshot, KeySpace<K, V> space, KeySpace.Range range, ScanOrder order) {
+    this.snapshot = snapshot;
     this.space = space;
     bounds = range.readOptions();
     this.order = order;
@@ -42,9 +42,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
 
   @Override
   public boolean hasNext() {
-    if (source instanceof Snapshot snapshot) {
-      snapshot.requireOpen(); // Otherwise only ranges of several pages would reveal this mistake.
-    }
+    snapshot.requireOpen(); // Otherwise only ranges of several pages would reveal this mistake.
     if (page.isEmpty() && nextKey != null) {
       readPage(nextKey);
     }
@@ -52,7 +50,7 @@ final class PagedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
   }
 
   private void readPage(byte[] from) {
-    try (LsmIterator iterator = source.iterator(bounds)) {
+    try (LsmIterator iterator = snapshot.iterator(bounds)) {
       long bytes = 0;
       if (order == ScanOrder.ASCENDING) {
         iterator.seek(from);

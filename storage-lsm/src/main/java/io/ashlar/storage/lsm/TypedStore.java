@@ -1,8 +1,8 @@
 package io.ashlar.storage.lsm;
 
-import io.ashlar.storage.log.SortedEntries;
+import io.ashlar.storage.log.Scan;
 import io.ashlar.storage.log.StorageCodec;
-import io.ashlar.storage.log.scan.RangeEntries;
+import io.ashlar.storage.log.scan.LiveScan;
 import io.ashlar.storage.lsm.spi.PrefixExtractor;
 import java.time.Duration;
 import java.util.Arrays;
@@ -94,28 +94,24 @@ public final class TypedStore<K, V> {
   }
 
   /** {@return all entries in ascending order, as {@link #entries(Object, Object)} reads them} */
-  public SortedEntries<K, V> entries() {
+  public Scan<K, V> entries() {
     return entries(null, null);
   }
 
   /**
-   * {@return the entries of a range in ascending order} They are read page by page as the iteration
-   * proceeds. A scan returns each key at most once, and every key that exists from its start to its
-   * end. <b>It is not a snapshot</b>: it may or may not see a concurrent write, and can see a part
-   * of a batch. For a consistent scan, use {@link #forEach(Object, Object, BiConsumer) forEach} or
-   * {@link #at}.
+   * {@return the entries of a range in ascending order} Each scan sees all writes that returned
+   * before it began, and none that begins later. For a {@code for} loop, use {@link #at}.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound
    */
-  public SortedEntries<K, V> entries(@Nullable K from, @Nullable K to) {
-    KeySpace.Range range = space.range(from, to);
-    return new RangeEntries<>(order -> new PagedEntries<>(store, space, range, order));
+  public Scan<K, V> entries(@Nullable K from, @Nullable K to) {
+    return scan(space.range(from, to));
   }
 
   /**
-   * {@return the entries whose keys begin with some components, in ascending order} Like {@link
-   * #entries(Object, Object)}, this is not a snapshot.
+   * {@return the entries whose keys begin with some components, in ascending order} Each scan sees
+   * one moment, as with {@link #entries(Object, Object)}.
    *
    * @param leading the values of the first components of a {@linkplain StorageCodec#recordKeys
    *     record key}, at least one. They are matched exactly, so "ann" does not match "anna"
@@ -123,9 +119,16 @@ public final class TypedStore<K, V> {
    *     type
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
-  public SortedEntries<K, V> entriesWithPrefix(Object... leading) {
-    KeySpace.Range range = space.prefixRange(leading);
-    return new RangeEntries<>(order -> new PagedEntries<>(store, space, range, order));
+  public Scan<K, V> entriesWithPrefix(Object... leading) {
+    return scan(space.prefixRange(leading));
+  }
+
+  private Scan<K, V> scan(KeySpace.Range range) {
+    return new LiveScan<>(order -> new CursorScan<>(cursor(range), order));
+  }
+
+  private TypedCursor<K, V> cursor(KeySpace.Range range) {
+    return new TypedCursor<>(store, space, range);
   }
 
   /**
@@ -136,7 +139,7 @@ public final class TypedStore<K, V> {
    * @return the cursor, which must be closed
    */
   public TypedCursor<K, V> cursor(@Nullable K from, @Nullable K to) {
-    return new TypedCursor<>(store, space, space.range(from, to));
+    return cursor(space.range(from, to));
   }
 
   /**
@@ -151,7 +154,7 @@ public final class TypedStore<K, V> {
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public TypedCursor<K, V> cursorWithPrefix(Object... leading) {
-    return new TypedCursor<>(store, space, space.prefixRange(leading));
+    return cursor(space.prefixRange(leading));
   }
 
   /**
@@ -171,11 +174,7 @@ public final class TypedStore<K, V> {
    * @param action receives the key and the value
    */
   public void forEach(@Nullable K from, @Nullable K to, BiConsumer<? super K, ? super V> action) {
-    try (TypedCursor<K, V> cursor = cursor(from, to)) {
-      for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-        action.accept(cursor.key(), cursor.value());
-      }
-    }
+    entries(from, to).forEach(entry -> action.accept(entry.getKey(), entry.getValue()));
   }
 
   /**

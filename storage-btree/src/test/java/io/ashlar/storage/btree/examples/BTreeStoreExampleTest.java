@@ -68,14 +68,12 @@ class BTreeStoreExampleTest {
       finishers.put(450, "Cem");
 
       long before400 = finishers.countRange(0, 400); // 2, without reading the entries
-      for (Map.Entry<Integer, String> finisher : finishers.entries(300, 500)) {
-        System.out.println(finisher); // 310=Ann, 450=Cem
-      }
+      finishers.entries(300, 500).forEach(System.out::println); // 310=Ann, 450=Cem
       var slowest = finishers.entries().descending().stream().findFirst(); // 450=Cem
       // end
 
       assertThat(before400).isEqualTo(2);
-      assertThat(finishers.entries(300, 500))
+      assertThat(finishers.entries(300, 500).stream())
           .containsExactly(Map.entry(310, "Ann"), Map.entry(450, "Cem"));
       assertThat(slowest).contains(Map.entry(450, "Cem"));
     }

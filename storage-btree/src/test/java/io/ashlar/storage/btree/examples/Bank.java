@@ -40,9 +40,8 @@ class Bank {
       bank.accounts.put(checking, new Account("checking", 100)); // a transaction of its own
       bank.accounts.put(savings, new Account("savings", 0));
       bank.transfer(checking, savings, 30);
-      for (var entry : bank.accounts.entriesWithPrefix("Ann")) {
-        System.out.println(entry.getValue().balance()); // 70, then 30
-      }
+      var accountsOfAnn = bank.accounts.entriesWithPrefix("Ann");
+      accountsOfAnn.forEach(entry -> System.out.println(entry.getValue().balance())); // 70, then 30
     }
   }
 }

@@ -102,6 +102,8 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
     BACK_UP,
     @Weight(4)
     LOSE_A_CONFLICT,
+    @Weight(4)
+    SCAN,
     @Weight(22)
     READ
   }
@@ -122,8 +124,18 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<BTreeStore> {
         }
       }
       case LOSE_A_CONFLICT -> loseAConflict(store);
+      case SCAN -> scan(store);
       case READ -> read(store);
     }
+  }
+
+  /** A scan of the handle finds the entries of one moment: no writer's count has a gap. */
+  private static void scan(BTreeStore store) {
+    int[] counts = new int[WRITERS];
+    Stores.handle(store)
+        .entries()
+        .forEach(entry ->
+            assertThat(entry.getKey() / WRITERS).isEqualTo(++counts[entry.getKey() % WRITERS]));
   }
 
   /** A conflict makes the commit of the winner visible, which may still wait for its fsync. */

@@ -1,6 +1,7 @@
 package io.ashlar.storage.btree.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
@@ -13,7 +14,7 @@ import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.TreeReader;
 import io.ashlar.storage.btree.TreeWriter;
 import io.ashlar.storage.btree.VerificationReport;
-import io.ashlar.storage.log.Entries;
+import io.ashlar.storage.log.Scan;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
@@ -21,17 +22,15 @@ import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 
@@ -44,7 +43,7 @@ class StoreModelTest {
   /** Keys and values in hexadecimal, whose order is that of the bytes. */
   private static final StorageCodec<String> CODEC = StorageCodec.of(HEX::parseHex, HEX::formatHex);
 
-  /** More entries than two pages of a handle's scan hold. */
+  /** Enough entries to fill several leaves. */
   private static final int SEVERAL_PAGES = 150;
 
   private SeededRandom random;
@@ -123,7 +122,7 @@ class StoreModelTest {
     }
   }
 
-  /** Scans several pages through the handle, first undisturbed and then from loops that write. */
+  /** Scans several pages through the handle, while other transactions commit. */
   private Map<String, NavigableMap<String, String>> scanWhileWriting(
       BTreeStore store, Map<String, NavigableMap<String, String>> before) {
     Map<String, NavigableMap<String, String>> after = copy(before);
@@ -144,12 +143,17 @@ class StoreModelTest {
     NavigableMap<String, String> range = range(model, from, to);
 
     long readers = store.stats().openReaders();
-    assertThat(tree.entries().iterator().next()).isEqualTo(model.firstEntry());
-    assertThat(tree.entries().descending().iterator().next()).isEqualTo(model.lastEntry());
+    assertThat(tree.entries().stream().findFirst()).contains(model.firstEntry());
+    assertThat(tree.entries().descending().stream().findFirst()).contains(model.lastEntry());
+    assertThat(tree.entries().stream().iterator().next()).isEqualTo(model.firstEntry());
+    assertThatThrownBy(() -> tree.entries().forEach(entry -> entry.setValue("")))
+        .isInstanceOf(UnsupportedOperationException.class);
+    assertThatThrownBy(() -> tree.entries().stream().anyMatch(entry -> entry.setValue("") == null))
+        .isInstanceOf(UnsupportedOperationException.class);
     assertThat(store.stats().openReaders()).as("after abandoned scans").isEqualTo(readers);
 
-    scanInPages(tree.entries(from, to), range, maybeWrite);
-    scanInPages(tree.entries(from, to).descending(), range.descendingMap(), maybeWrite);
+    assertOneMoment(tree.entries(from, to), range, maybeWrite);
+    assertOneMoment(tree.entries(from, to).descending(), range.descendingMap(), maybeWrite);
 
     Map<String, String> atStart = new TreeMap<>(range);
     Map<String, String> seen = new TreeMap<>();
@@ -164,20 +168,22 @@ class StoreModelTest {
     return after;
   }
 
-  /** A scan keeps its order, and returns every key that exists from its start to its end. */
-  private static void scanInPages(
-      Entries<String, String> entries, NavigableMap<String, String> model, Runnable body) {
-    assertThat(entries.stream().toList()).isEqualTo(List.copyOf(model.entrySet()));
-    Set<String> missed = new HashSet<>(model.keySet());
-    NavigableSet<String> seen = new TreeSet<>(model.comparator());
-    for (Map.Entry<String, String> entry : entries) {
-      assertThat(seen.ceiling(entry.getKey())).as("a key that came too early").isNull();
-      seen.add(entry.getKey());
-      missed.remove(entry.getKey());
-      body.run();
-      missed.retainAll(model.keySet());
+  /** A scan returns the entries of its start, whatever commits meanwhile. */
+  private void assertOneMoment(
+      Scan<String, String> scan, NavigableMap<String, String> model, Runnable body) {
+    List<Map.Entry<String, String>> atStart = List.copyOf(new TreeMap<>(model).entrySet());
+    List<Map.Entry<String, String>> seen = new ArrayList<>();
+    Consumer<Map.Entry<String, String>> action =
+        entry -> {
+          seen.add(entry);
+          body.run();
+        };
+    switch (random.nextInt(3)) {
+      case 0 -> scan.forEach(action);
+      case 1 -> scan.stream().forEach(action);
+      default -> scan.stream().limit(atStart.size() + 1L).forEach(action);
     }
-    assertThat(missed).isEmpty();
+    assertThat(seen).isEqualTo(atStart);
   }
 
   private enum Write {

@@ -36,9 +36,7 @@ class ReadmeTest {
                 seen.update(
                     new SightingKey("Hyde", "lark"),
                     old -> new Sightings(old == null ? 1 : old.count() + 1));
-                for (var entry : seen.entries()) {
-                  System.out.println(entry.getKey() + ": " + entry.getValue());
-                }
+                seen.forEach((key, value) -> System.out.println(key + ": " + value));
               }
             }
           }

@@ -4,8 +4,10 @@ import static io.ashlar.storage.log.StorageCodec.strings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.ashlar.storage.log.Scan;
 import io.ashlar.storage.log.SortedEntries;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.CountingOrder;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -134,23 +137,34 @@ class TypedViewModelTest {
     }
   }
 
-  /** A live scan is sorted, and returns every key that exists from its start to its end. */
+  /** A live scan returns the entries of its start, whatever is written meanwhile. */
   private void scanWhileWriting(LsmStore store, TypedStore<Key, String> view) {
-    NavigableMap<Key, String> expected = model.get(view.name());
-    List<Key> lasting = new ArrayList<>(expected.keySet());
-    List<Key> seen = new ArrayList<>();
+    NavigableMap<Key, String> atStart = new TreeMap<>(model.get(view.name()));
     boolean ascends = random.nextBoolean();
-    for (Map.Entry<Key, String> entry : ascends ? view.entries() : view.entries().descending()) {
-      seen.add(entry.getKey());
-      if (random.nextInt(40) == 0) {
-        writeOne(store, view);
-        lasting.retainAll(expected.keySet());
-      }
+    Scan<Key, String> scan = ascends ? view.entries() : view.entries().descending();
+    List<Map.Entry<Key, String>> seen = new ArrayList<>();
+    Consumer<Map.Entry<Key, String>> action =
+        entry -> {
+          seen.add(entry);
+          if (random.nextInt(40) == 0) {
+            writeOne(store, view);
+          } else if (random.nextInt(200) == 0) {
+            writeBatch(store);
+          }
+        };
+    switch (random.nextInt(3)) {
+      case 0 -> scan.forEach(action);
+      case 1 -> scan.stream().forEach(action);
+      default -> scan.stream().limit(atStart.size() + 1L).forEach(action);
     }
     assertThat(seen)
-        .isSortedAccordingTo(ascends ? ORDER : ORDER.reversed())
-        .doesNotHaveDuplicates()
-        .containsAll(lasting);
+        .isEqualTo(List.copyOf((ascends ? atStart : atStart.descendingMap()).entrySet()));
+    if (!view.isEmpty()) { // Scans that end with an exception must release their moment too.
+      assertThatThrownBy(() -> scan.forEach(entry -> entry.setValue("")))
+          .isInstanceOf(UnsupportedOperationException.class);
+      assertThatThrownBy(() -> scan.stream().anyMatch(entry -> entry.setValue("") == null))
+          .isInstanceOf(UnsupportedOperationException.class);
+    }
   }
 
   private void writeBatch(LsmStore store) {
@@ -280,6 +294,13 @@ class TypedViewModelTest {
     assertThat(all).isEqualTo(new HashMap<>(expected));
     verify(reader.cursor(from, to), range);
     verify(reader.cursorWithPrefix(key.group), group);
+  }
+
+  private static void verify(Scan<Key, String> scan, NavigableMap<Key, String> expected) {
+    assertThat(scan.stream().toList()).isEqualTo(List.copyOf(expected.entrySet()));
+    assertThat(scan.descending().stream().toList())
+        .isEqualTo(List.copyOf(expected.descendingMap().entrySet()));
+    assertThat(scan.descending().stream().findFirst().orElse(null)).isEqualTo(expected.lastEntry());
   }
 
   private static void verify(

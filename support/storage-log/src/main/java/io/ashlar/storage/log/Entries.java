@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The entries of a store, for a for-each loop or as a stream.
+ * The entries of a snapshot, a transaction or a replicated bucket, for a for-each loop or as a
+ * stream.
  *
  * <pre>{@code
  * for (var entry : prices.entries()) {

@@ -1,10 +1,12 @@
 package io.ashlar.storage.log;
 
 /**
- * The entries of a store that sorts its keys, in ascending order.
+ * The entries of a snapshot or a transaction, in ascending order.
  *
  * <pre>{@code
- * var newestTen = messages.entriesWithPrefix("ann").descending().stream().limit(10).toList();
+ * for (var newestFirst : messages.at(snapshot).entriesWithPrefix("ann").descending()) {
+ *   show(newestFirst.getValue());
+ * }
  * }</pre>
  *
  * <p>Like {@link Entries}, this interface is implemented only by the stores.
