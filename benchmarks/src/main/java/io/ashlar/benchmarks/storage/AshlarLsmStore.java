@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
@@ -17,7 +18,8 @@ final class AshlarLsmStore implements DeletingStore {
   private final LsmStore store;
 
   AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
-    WriteOptions writes = sync ? WriteOptions.sync() : WriteOptions.ofDefaults();
+    WriteOptions writes =
+        WriteOptions.ofDefaults().with(sync ? Durability.SYNC : Durability.OS_BUFFERED);
     store =
         LsmStore.open(
             folder, LsmOptions.builder().memoryBytes(memoryBytes).writeOptions(writes).build());

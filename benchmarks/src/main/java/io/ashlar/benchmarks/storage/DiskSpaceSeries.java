@@ -1,7 +1,9 @@
 package io.ashlar.benchmarks.storage;
 
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.testkit.steady.ResourceUsage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -137,6 +139,7 @@ public final class DiskSpaceSeries {
     AtomicLong now = new AtomicLong();
     LsmOptions options =
         LsmOptions.builder()
+            .writeOptions(WriteOptions.ofDefaults().with(Durability.OS_BUFFERED))
             .memoryBytes(MEMORY_BYTES)
             .clock(() -> Instant.ofEpochMilli(now.get()))
             .build();

@@ -1,8 +1,10 @@
 package io.ashlar.benchmarks.storage;
 
 import io.ashlar.benchmarks.runner.Charts;
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.testkit.steady.ResourceUsage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +57,10 @@ public final class LongRunChart {
         LsmStore store =
             LsmStore.open(
                 folder.path(),
-                LsmOptions.builder().memoryBytes(DiskSpaceSeries.MEMORY_BYTES).build())) {
+                LsmOptions.builder()
+                    .writeOptions(WriteOptions.ofDefaults().with(Durability.OS_BUFFERED))
+                    .memoryBytes(DiskSpaceSeries.MEMORY_BYTES)
+                    .build())) {
       for (long count = 1; count <= ENTRIES; count++) {
         random.nextBytes(value);
         store.put(DiskSpaceSeries.key(count), value);

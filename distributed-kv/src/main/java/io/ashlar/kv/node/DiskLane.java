@@ -135,6 +135,7 @@ final class DiskLane implements Outbox {
         LsmOptions.builder()
             .memoryBytes(memoryBytes - cacheBytes)
             .reserveBytes(0) // It would reject tombstones, so DiskSpace takes its place.
+            .writeOptions(DiskStore.BUFFERED)
             .clock(settings.clock());
     // The engine keeps the logs of several memtables for reuse, which must not fill a small disk.
     long diskShare = Machine.diskBytes(parent) / MEMTABLES_PER_DISK;

@@ -9,6 +9,7 @@ import io.ashlar.kv.version.Cell;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmStore;
@@ -38,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * same batches as the cells, so trees and cells agree after any crash.
  */
 public final class DiskStore implements ShardStore {
+  /** Must also be the default of the engine, which maps its log only for buffered writes. */
+  public static final WriteOptions BUFFERED =
+      WriteOptions.ofDefaults().with(Durability.OS_BUFFERED);
+
   // The keys of the node's own records begin with the reserved bucket id 0.
   private static final byte[] RECORD = {0, 0, 0, 0, 'r'};
   private static final byte[] TOPOLOGY = {0, 0, 0, 0, 't'};
@@ -280,7 +285,7 @@ public final class DiskStore implements ShardStore {
   }
 
   private void write() {
-    WriteOptions options = needsSync ? WriteOptions.sync() : WriteOptions.ofDefaults();
+    WriteOptions options = needsSync ? WriteOptions.sync() : BUFFERED;
     try {
       store.write(batch, options);
     } catch (StorageException e) {

@@ -13,9 +13,12 @@ import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.SnapshotTask;
 import io.ashlar.raft.Snapshotter;
 import io.ashlar.raft.TypedStateMachine;
+import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
+import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.testkit.process.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -57,7 +60,9 @@ public class ReplicatedStoreExampleTest {
 
     /** A view belongs to one open store, so a restore needs new views too. */
     private void open() {
-      store = LsmStore.open(directory);
+      // Raft has synced each command already, and replays those that the store loses.
+      WriteOptions buffered = WriteOptions.ofDefaults().with(Durability.OS_BUFFERED);
+      store = LsmStore.open(directory, LsmOptions.builder().writeOptions(buffered).build());
       values = store.typed("values", strings(), bytes());
       indexes = store.typed("indexes", strings(), longs());
     }

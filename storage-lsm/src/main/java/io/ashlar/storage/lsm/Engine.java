@@ -293,6 +293,13 @@ final class Engine implements AutoCloseable {
     return writeSide;
   }
 
+  /** Waits until the visible writes are fsynced, if that is the store's durability. */
+  void syncVisibleWrites() {
+    if (writeSide != null && options.writeOptions.durability() == Durability.SYNC) {
+      writeSide.write(new WriteBatch(), options.writeOptions);
+    }
+  }
+
   /** Gives the cache the memory that open tables and iterators do not need now. */
   void divideMemory() {
     ReadState state = tree.enter();

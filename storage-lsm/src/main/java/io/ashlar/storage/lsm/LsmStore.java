@@ -40,9 +40,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> All methods are thread-safe. Reads take no lock and never wait for writes.
  *
- * <p><b>Durability.</b> Each write chooses which failures it survives once it has returned: see
- * {@link Durability}. After a crash the store returns to its state at one point in time, with all
- * writes up to that point and none after it.
+ * <p><b>Durability.</b> By default, a write survives a power loss once it has returned. Concurrent
+ * writes share one fsync, and other threads can read a write while it waits for that. A store or a
+ * write can choose a weaker {@link Durability}. After a crash the store returns to its state at one
+ * point in time, with all writes up to that point and none after it.
  *
  * <p><b>Errors.</b> Only one store at a time can have a directory open. If an I/O error may have
  * left memory and disk in different states, the store becomes read-only, and writes throw {@link
@@ -343,7 +344,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   /**
-   * Sets the value of a key if it has none.
+   * Sets the value of a key if it has none. Either way, the key's value has the store's durability
+   * when this method returns.
    *
    * @param key the key
    * @param value the value
@@ -353,8 +355,11 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public boolean putIfAbsent(byte[] key, byte[] value) {
     WriteBatch batch = new WriteBatch().put(key, value);
-    return get(key) == null
-        && engine.writeSide().write(batch, writeOptions, () -> get(key) == null);
+    if (get(key) == null && engine.writeSide().write(batch, writeOptions, () -> get(key) == null)) {
+      return true;
+    }
+    engine.syncVisibleWrites(); // The caller relies on the value that another thread has written.
+    return false;
   }
 
   /** Atomically sets the value of a key if it has exactly the expected bytes. */

@@ -5,9 +5,7 @@ import java.util.Objects;
 
 /** The options of a write. Immutable. */
 public final class WriteOptions {
-  private static final WriteOptions DEFAULTS =
-      new WriteOptions(Durability.OS_BUFFERED, StallPolicy.block());
-  private static final WriteOptions SYNC = DEFAULTS.with(Durability.SYNC);
+  private static final WriteOptions SYNC = new WriteOptions(Durability.SYNC, StallPolicy.block());
 
   private final Durability durability;
   private final StallPolicy onStall;
@@ -20,16 +18,17 @@ public final class WriteOptions {
   }
 
   /**
-   * Returns the default options: the write survives the end of the process, and waits if necessary.
+   * Returns the default options: the write survives a power loss, and waits if necessary.
    *
-   * @return {@link Durability#OS_BUFFERED}, {@link StallPolicy#block()}
+   * @return {@link Durability#SYNC}, {@link StallPolicy#block()}
    */
   public static WriteOptions ofDefaults() {
-    return DEFAULTS;
+    return SYNC;
   }
 
   /**
-   * Returns options for a write that survives a power loss, and waits if necessary.
+   * Returns the default options under a name that states their durability. Pass them to a write
+   * that must survive a power loss in a store whose other writes are buffered.
    *
    * @return {@link Durability#SYNC}, {@link StallPolicy#block()}
    */

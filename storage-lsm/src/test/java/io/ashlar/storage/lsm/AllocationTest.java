@@ -30,7 +30,7 @@ class AllocationTest {
   void fill() {
     store =
         LsmStore.open(
-            directory, LsmOptions.builder().memoryBytes(128 << 20).memTableBytes(16 << 20).build());
+            directory, Buffered.options().memoryBytes(128 << 20).memTableBytes(16 << 20).build());
     for (int i = 0; i < KEYS; i++) {
       store.put(key(i), value);
     }

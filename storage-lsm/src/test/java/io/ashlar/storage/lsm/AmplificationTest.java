@@ -31,7 +31,7 @@ class AmplificationTest {
 
   private Cost overwrite(CompactionStyle style) {
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(64 << 20)
             .memTableBytes(KEYS)
             .compactionStyle(style)
@@ -46,7 +46,7 @@ class AmplificationTest {
       random.nextBytes(value);
       Arrays.fill(value, 0, VALUE / 2, (byte) 0);
       byte[] key = ByteBuffer.allocate(16).putInt(12, random.nextInt(KEYS)).array();
-      writeSide.write(new WriteBatch().put(key, value), WriteOptions.ofDefaults());
+      writeSide.write(new WriteBatch().put(key, value), Buffered.WRITES);
     }
     writeSide.flush();
     LsmStats stats = engine.stats();

@@ -37,7 +37,7 @@ class CompactionRaceTest {
   private LsmStore open(Path directory) {
     SeededRandom ids = SeededRandom.of(disk.operationCount());
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(16 << 10)
             .tableBytes(4096)

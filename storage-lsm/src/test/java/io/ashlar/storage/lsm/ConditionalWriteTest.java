@@ -24,7 +24,7 @@ class ConditionalWriteTest {
   private static final byte[] NEW = {20};
 
   private final CrashFileSystem disk = CrashFileSystem.create();
-  private final LsmStore store = open(LsmOptions.builder());
+  private final LsmStore store = open(Buffered.options());
 
   private LsmStore open(LsmOptionsBuilder options) {
     return LsmStore.open(
@@ -77,7 +77,7 @@ class ConditionalWriteTest {
   @Test
   void rejectsASnapshotOfAnotherStore() {
     WriteBatch batch = new WriteBatch().put(KEY, NEW);
-    try (LsmStore other = open(LsmOptions.builder())) {
+    try (LsmStore other = open(Buffered.options())) {
       for (int i = 0; i < 10; i++) {
         other.put(KEY, OLD);
       }
@@ -158,7 +158,7 @@ class ConditionalWriteTest {
     store.deleteRange(new byte[] {100}, null);
     assertThat(firstBytes(store)).containsExactly(0, 5, 10);
 
-    try (LsmStore reversed = open(LsmOptions.builder().comparator(reverse))) {
+    try (LsmStore reversed = open(Buffered.options().comparator(reverse))) {
       for (int i = 0; i < 20; i += 5) {
         reversed.put(new byte[] {(byte) i}, OLD);
       }
@@ -190,7 +190,7 @@ class ConditionalWriteTest {
   void deletesARangeWithoutAnUpperBoundWhileKeysAreAppended() {
     BusyOrder order = new BusyOrder();
     int[] appended = {0};
-    try (LsmStore events = open(LsmOptions.builder().comparator(order))) {
+    try (LsmStore events = open(Buffered.options().comparator(order))) {
       events.put(new byte[] {1}, OLD);
       order.beforeWrite =
           () -> {

@@ -42,7 +42,7 @@ class DamagedDirectoryTest {
   private CrashFileSystem disk = CrashFileSystem.create();
 
   private static LsmOptionsBuilder options() {
-    return LsmOptions.builder().memoryBytes(1 << 20).mergeOperator(SUM).executor(Runnable::run);
+    return Buffered.options().memoryBytes(1 << 20).mergeOperator(SUM).executor(Runnable::run);
   }
 
   private LsmStore open(String directory) {

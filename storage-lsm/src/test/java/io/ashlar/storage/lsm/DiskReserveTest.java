@@ -75,7 +75,7 @@ class DiskReserveTest {
   }
 
   private LsmOptionsBuilder options() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .reserveBytes(64 << 10)
@@ -173,7 +173,7 @@ class DiskReserveTest {
     boolean isAutomatic = random.nextInt(3) == 0;
     long bytes = (isAutomatic ? 8 << 20 : 1 << 20) + random.nextInt(1 << 19);
     LsmOptionsBuilder builder =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(isAutomatic ? 64 << 10 : 16 << 10)
             .ticker(() -> nanos += 100_000)
@@ -304,7 +304,7 @@ class DiskReserveTest {
   @Test
   void aDeletionThatWouldHaveToWaitDoesNotFreeTheReserve() {
     Queue<Runnable> neverRun = new ArrayDeque<>();
-    WriteOptions failFast = WriteOptions.ofDefaults().with(StallPolicy.failFast());
+    WriteOptions failFast = Buffered.WRITES.with(StallPolicy.failFast());
     LsmOptions options =
         options()
             .executor(neverRun::add)

@@ -51,7 +51,7 @@ class FileCountTest extends InMemoryStoreFixture {
 
   @Test
   void aStoreThatIsAlwaysClosedImmediatelyHasFewTables() {
-    LsmOptions options = LsmOptions.builder().memoryBytes(1 << 20).build();
+    LsmOptions options = Buffered.options().memoryBytes(1 << 20).build();
     for (int i = 0; i < 100; i++) {
       try (LsmStore store = LsmStore.open(directory, options)) {
         store.put(key(i), VALUE);

@@ -30,7 +30,7 @@ class FootprintTest extends InMemoryStoreFixture {
     Path folder = fileSystem.getPath("/db");
     // With system calls, the file grows only when a record exceeds its first block.
     byte[] value = isMapped ? VALUE : noise(1, 4096);
-    WriteOptions defaults = isUnloggedByDefault ? UNLOGGED : WriteOptions.ofDefaults();
+    WriteOptions defaults = isUnloggedByDefault ? UNLOGGED : Buffered.WRITES;
     try (LsmStore store =
         LsmStore.open(folder, options().memoryBytes(64 << 20).writeOptions(defaults).build())) {
       for (int i = 0; i < 5; i++) {

@@ -60,7 +60,7 @@ class FullDiskTest {
   }
 
   private LsmOptions options(SeededRandom random) {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .ticker(() -> nanos)
@@ -89,7 +89,7 @@ class FullDiskTest {
         byte[] value = ByteBuffer.allocate(4 + random.nextInt(400)).putInt(i).array();
         try {
           WriteBatch batch = new WriteBatch().put(bytes(key), value);
-          store.write(batch, i % 3 == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults());
+          store.write(batch, i % 3 == 0 ? WriteOptions.sync() : Buffered.WRITES);
           written.put(key, value);
         } catch (StorageException e) {
           assertThat(time).as("%s", e).isLessThanOrEqualTo(PERIOD / 2 + PAUSE);
@@ -133,7 +133,7 @@ class FullDiskTest {
   private LsmStore openForLongValues() {
     return LsmStore.open(
         disk.getPath("/db"),
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(64 << 20)
             .memTableBytes(4 << 20)
             .random(SeededRandom.of(1))

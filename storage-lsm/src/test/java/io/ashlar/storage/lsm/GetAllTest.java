@@ -66,7 +66,7 @@ class GetAllTest {
   @Test
   void returnsWhatSingleLookupsReturn() {
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(4 << 20)
             .memTableBytes(4096)
             .mergeOperator(NEWEST)

@@ -22,7 +22,7 @@ class HeldTablesTest {
   void compactionWaitsForOneOfItsInputsAndTheNextOpeningDeletesThem() {
     CrashFileSystem disk = CrashFileSystem.builder().windows().build();
     Path directory = disk.getPath("/store");
-    LsmOptions options = LsmOptions.builder().executor(Runnable::run).build();
+    LsmOptions options = Buffered.options().executor(Runnable::run).build();
     Map<String, Integer> attempts = new HashMap<>();
     try (LsmStore store = LsmStore.open(directory, options)) {
       for (byte value = 0; value < TABLES; value++) {

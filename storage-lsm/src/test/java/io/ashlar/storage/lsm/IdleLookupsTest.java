@@ -20,7 +20,7 @@ class IdleLookupsTest {
   private LsmStore open() {
     return LsmStore.open(
         directory,
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(4096)
             .random(SeededRandom.of(1))

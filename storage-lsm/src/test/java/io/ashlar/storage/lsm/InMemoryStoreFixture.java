@@ -18,7 +18,7 @@ abstract class InMemoryStoreFixture {
   long nanos;
 
   LsmOptionsBuilder options() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .clock(() -> now)
         .ticker(() -> nanos)

@@ -115,7 +115,7 @@ class LargeStoreTest {
     }
 
     private void open() {
-      store = LsmStore.open(directory, LsmOptions.builder().memoryBytes(budget).build());
+      store = LsmStore.open(directory, Buffered.options().memoryBytes(budget).build());
     }
 
     /** Incompressible values need the most files. Random keys get cheaper ones, to save time. */

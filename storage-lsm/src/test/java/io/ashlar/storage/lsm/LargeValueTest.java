@@ -30,7 +30,7 @@ class LargeValueTest extends InMemoryStoreFixture {
     public static void main(String[] arguments) {
       for (int memTableBytes : new int[] {1 << 20, 2 * BYTES + (1 << 20)}) {
         LsmOptions options =
-            LsmOptions.builder().memoryBytes(1 << 30).memTableBytes(memTableBytes).build();
+            Buffered.options().memoryBytes(1 << 30).memTableBytes(memTableBytes).build();
         Path directory = Path.of(arguments[0], "of" + memTableBytes);
         try (LsmStore store = LsmStore.open(directory, options)) {
           try {

@@ -43,7 +43,7 @@ class LifeCycleTest {
   private final Path directory = disk.getPath("/db");
 
   private static LsmOptionsBuilder small() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .random(SeededRandom.of(1))
@@ -135,7 +135,7 @@ class LifeCycleTest {
   @Test
   void rejectsAWriteThatWouldStall() {
     Queue<Runnable> neverRun = new ArrayDeque<>();
-    WriteOptions failFast = WriteOptions.ofDefaults().with(StallPolicy.failFast());
+    WriteOptions failFast = Buffered.WRITES.with(StallPolicy.failFast());
     LsmOptions options =
         small().executor(neverRun::add).closeTimeout(Duration.ZERO).writeOptions(failFast).build();
     try (LsmStore store = LsmStore.open(directory, options)) {
@@ -173,14 +173,13 @@ class LifeCycleTest {
     try (LsmStore store = LsmStore.open(slow.getPath("/db"), options)) {
       store.put(KEY, new byte[3000]);
       store.put(KEY, new byte[3000]); // Each takes the place of two memtables.
-      WriteOptions anHour =
-          WriteOptions.ofDefaults().with(StallPolicy.maxWait(Duration.ofHours(1)));
+      WriteOptions anHour = Buffered.WRITES.with(StallPolicy.maxWait(Duration.ofHours(1)));
       FutureTask<Void> late = write(store, anHour);
       Thread writer = start(late);
       awaitParkedIn(Maintenance.class, writer);
       meanwhile.set(() -> {
-        awaitParkedIn(CommitPipeline.class, start(write(store, WriteOptions.ofDefaults())));
-        awaitParkedIn(CommitPipeline.class, start(write(store, WriteOptions.ofDefaults())));
+        awaitParkedIn(CommitPipeline.class, start(write(store, Buffered.WRITES)));
+        awaitParkedIn(CommitPipeline.class, start(write(store, Buffered.WRITES)));
         tasks.remove().run();
         awaitParkedIn(CommitPipeline.class, writer);
         passed.set(Duration.ofHours(2).toNanos());
@@ -413,11 +412,11 @@ class LifeCycleTest {
     Engine engine = new Engine(directory, small().build());
     WriteSide writeSide = engine.writeSide();
     for (int i = 0; i < 100; i++) {
-      writeSide.write(batch(i).put(new byte[] {(byte) i}, new byte[50]), WriteOptions.ofDefaults());
+      writeSide.write(batch(i).put(new byte[] {(byte) i}, new byte[50]), Buffered.WRITES);
     }
     writeSide.compact(null);
     for (int i = 0; i < 100; i++) {
-      writeSide.write(new WriteBatch().delete(new byte[] {(byte) i}), WriteOptions.ofDefaults());
+      writeSide.write(new WriteBatch().delete(new byte[] {(byte) i}), Buffered.WRITES);
     }
     writeSide.flush();
     writeSide.runPeriodicCheck();
@@ -433,7 +432,7 @@ class LifeCycleTest {
   void anIteratorSeesAllWritesUpToItsSequenceNumber() {
     Engine engine = new Engine(directory, small().build());
     WriteSide writeSide = engine.writeSide();
-    writeSide.write(batch(1), WriteOptions.ofDefaults());
+    writeSide.write(batch(1), Buffered.WRITES);
     AtomicBoolean isWritten = new AtomicBoolean();
     Reads reads =
         new Reads(
@@ -443,7 +442,7 @@ class LifeCycleTest {
             () -> {
               if (!isWritten.getAndSet(true)) {
                 writeSide.flush();
-                writeSide.write(batch(2), WriteOptions.ofDefaults());
+                writeSide.write(batch(2), Buffered.WRITES);
               }
               return engine.publication.visible();
             });
@@ -532,7 +531,7 @@ class LifeCycleTest {
     LsmOptions options =
         small().memoryBytes(16 << 20).memTableBytes(1 << 20).ticker(nanos::get).build();
     WriteBatch large = new WriteBatch().put(KEY, new byte[600_000]);
-    WriteOptions failFast = WriteOptions.ofDefaults().with(StallPolicy.failFast());
+    WriteOptions failFast = Buffered.WRITES.with(StallPolicy.failFast());
     try (LsmStore store = LsmStore.open(directory, options)) {
       disk.inject(
           FileFault.ioError(),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LsmMetricsTest {
   @Test
   void reportsBloomFilterEffectiveness() {
-    LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
+    LsmOptions options = Buffered.options().memoryBytes(8 << 20).executor(Runnable::run).build();
     try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
       for (int i = 0; i < 2000; i += 2) {
         store.put(key(i), new byte[10]);
@@ -31,7 +31,7 @@ class LsmMetricsTest {
 
   @Test
   void countsTablesThatGetAllSkips() {
-    LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
+    LsmOptions options = Buffered.options().memoryBytes(8 << 20).executor(Runnable::run).build();
     try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
       List<byte[]> older = new ArrayList<>();
       for (int i = 0; i < 200; i += 2) {
@@ -59,7 +59,7 @@ class LsmMetricsTest {
   @Test
   void publishesStoreStatistics() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    LsmOptions options = LsmOptions.builder().memoryBytes(8 << 20).executor(Runnable::run).build();
+    LsmOptions options = Buffered.options().memoryBytes(8 << 20).executor(Runnable::run).build();
     LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/birds"), options);
     new LsmMetrics(store).bindTo(registry);
 

@@ -118,7 +118,7 @@ class LsmOptionsTest {
             "LsmOptions[memoryBytes=67108864, memTableBytes=4194304, tableBytes=4194304,"
                 + " blockBytes=4096, filterBitsPerKey=10, compression=lz4, compactionStyle=LEVELED,"
                 + " compactionThreads=2, comparator=ashlar.bytewise.v1, mergeOperator=none, prefixExtractor=none,"
-                + " writeOptions=WriteOptions[durability=OS_BUFFERED, onStall=block],"
+                + " writeOptions=WriteOptions[durability=SYNC, onStall=block],"
                 + " recoveryMode=POINT_IN_TIME, readOnly=false]");
   }
 

@@ -42,7 +42,7 @@ class LsmStorePitfallsTest {
   private LsmStore store = LsmStore.open(directory, small().build());
 
   private LsmOptionsBuilder small() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .levelRatio(3)
@@ -413,15 +413,15 @@ class LsmStorePitfallsTest {
     for (int i = 0; i < 5_000; i++) {
       batch.put(key(i), OLD);
     }
-    engine.writeSide().write(batch, WriteOptions.ofDefaults());
+    engine.writeSide().write(batch, Buffered.WRITES);
     WriteBatch deletion = new WriteBatch().deleteRange(key(0), key(4_000));
-    engine.writeSide().write(deletion, WriteOptions.ofDefaults());
+    engine.writeSide().write(deletion, Buffered.WRITES);
     for (int i = 0; i < 150; i++) {
       seekToFirst(engine);
     }
 
     if (isWritten) {
-      engine.writeSide().write(new WriteBatch().put(key(9_000), NEW), WriteOptions.ofDefaults());
+      engine.writeSide().write(new WriteBatch().put(key(9_000), NEW), Buffered.WRITES);
     } else {
       engine.writeSide().runPeriodicCheck();
     }

@@ -22,7 +22,7 @@ class MemoryBudgetTest {
   private final AtomicLong nanos = new AtomicLong();
   private final MemoryBudget memory = MemoryBudget.ofBytes(BYTES);
   private final LsmOptions options =
-      LsmOptions.builder()
+      Buffered.options()
           .memory(memory)
           .memTableBytes(64 << 10)
           .compression(Compression.none())
@@ -112,7 +112,7 @@ class MemoryBudgetTest {
 
   /** The largest memtables that the budget allows, flushed by the writer. */
   private LsmOptionsBuilder largeMemTables() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memTableBytes(BYTES / 8)
         .executor(Runnable::run)
         .ticker(() -> nanos.addAndGet(100_000));
@@ -134,7 +134,7 @@ class MemoryBudgetTest {
    */
   @Test
   void anyNumberOfStoresOpenAndHoldAlmostNothingWhileIdle() {
-    List<LsmStore> stores = open(40, LsmOptions.builder().executor(Runnable::run));
+    List<LsmStore> stores = open(40, Buffered.options().executor(Runnable::run));
     for (LsmStore store : stores) {
       write(store, 50);
       store.flush();
@@ -191,8 +191,7 @@ class MemoryBudgetTest {
     makeStuck(stores.get(0), 0);
     makeStuck(stores.get(1), 1);
 
-    assertThatThrownBy(
-            () -> healthy.write(batch, WriteOptions.ofDefaults().with(StallPolicy.failFast())))
+    assertThatThrownBy(() -> healthy.write(batch, Buffered.WRITES.with(StallPolicy.failFast())))
         .isInstanceOf(WriteStallException.class)
         .hasMessageContaining("memory budget");
     Thread.currentThread().interrupt();
@@ -232,7 +231,7 @@ class MemoryBudgetTest {
 
     try (LsmStore store =
         LsmStore.open(
-            disk.getPath("/one"), LsmOptions.builder().memory(memory).readOnly(true).build())) {
+            disk.getPath("/one"), Buffered.options().memory(memory).readOnly(true).build())) {
       assertThat(store.stats().cacheCapacityBytes()).isLessThan(BYTES - 50_000);
     }
   }

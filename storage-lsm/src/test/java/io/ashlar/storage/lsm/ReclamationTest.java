@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead data that continuous writes alone would not free. */
 class ReclamationTest extends InMemoryStoreFixture {
-  private static final WriteOptions DEFAULTS = WriteOptions.ofDefaults();
+  private static final WriteOptions DEFAULTS = Buffered.WRITES;
 
   @Test
   void rangeTombstonesLeaveTheHeapWhenTheirSnapshotEnds() {

@@ -174,7 +174,7 @@ class RestoreTest {
 
   @Test
   void verifiesABackupWithoutItsComparator() {
-    LsmOptions options = LsmOptions.builder().comparator(new CountingOrder()).build();
+    LsmOptions options = Buffered.options().comparator(new CountingOrder()).build();
     try (LsmStore store = LsmStore.open(directory, options)) {
       put(store, 1);
       store.backup(backup);

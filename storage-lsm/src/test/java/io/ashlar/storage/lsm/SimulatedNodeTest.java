@@ -40,7 +40,7 @@ class SimulatedNodeTest {
    */
   private static LsmStore open(SimulatedNode node, int memTableBytes) {
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .executor(Runnable::run)
             .clock(node.clock())
             .ticker(node.clock().ticker())
@@ -137,7 +137,7 @@ class SimulatedNodeTest {
   /** Shows that the test above can fail. */
   @Test
   void losesWritesThatAreNotSynced() {
-    assertThat(check(WriteOptions.ofDefaults()).run(1).passed()).isFalse();
+    assertThat(check(Buffered.WRITES).run(1).passed()).isFalse();
   }
 
   /** A follower that catches up writes many megabytes at once; a flush must not wait for a task. */

@@ -44,7 +44,7 @@ class TransientErrorTest extends InMemoryStoreFixture {
         nanos += Duration.ofSeconds(1).toNanos();
         try {
           WriteBatch batch = new WriteBatch().put(key(i), new byte[100]);
-          store.write(batch, i % 20 == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults());
+          store.write(batch, i % 20 == 0 ? WriteOptions.sync() : Buffered.WRITES);
           written.add(i);
         } catch (StorageException e) {
           rejected++;

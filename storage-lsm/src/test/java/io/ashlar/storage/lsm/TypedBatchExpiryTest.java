@@ -15,7 +15,7 @@ class TypedBatchExpiryTest {
   @Test
   void timeToLiveInABatchUsesTheClockOfTheViewsStore(@TempDir Path directory) {
     AtomicReference<Instant> now = new AtomicReference<>(Instant.ofEpochSecond(1_000));
-    try (LsmStore store = LsmStore.open(directory, LsmOptions.builder().clock(now::get).build())) {
+    try (LsmStore store = LsmStore.open(directory, Buffered.options().clock(now::get).build())) {
       TypedStore<String, Long> codes = store.typed("codes", strings(), longs());
 
       store.write(

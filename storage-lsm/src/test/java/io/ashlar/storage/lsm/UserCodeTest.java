@@ -79,7 +79,7 @@ class UserCodeTest {
       };
 
   private static LsmOptionsBuilder small() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(16 << 10)
         .random(SeededRandom.of(1))
@@ -241,7 +241,7 @@ class UserCodeTest {
           }
         };
     LsmOptions options =
-        LsmOptions.builder().memoryBytes(1 << 20).reserveBytes(0).mergeOperator(rejecting).build();
+        Buffered.options().memoryBytes(1 << 20).reserveBytes(0).mergeOperator(rejecting).build();
     try (LsmStore opened = LsmStore.open(CrashFileSystem.create().getPath("/db"), options)) {
       opened.merge(new byte[] {1}, new byte[] {2});
       opened.put(new byte[] {1}, new byte[] {7});

@@ -1,9 +1,11 @@
 package io.ashlar.storage.lsm.examples;
 
 import static io.ashlar.testkit.files.CrashPolicy.LOSE_UNSYNCED;
+import static io.ashlar.testkit.files.CrashPolicy.PROCESS_KILL;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -97,7 +99,25 @@ class LsmStoreExampleTest {
   }
 
   @Test
-  void syncedBatchSurvivesAPowerLoss() {
+  void bufferedWriteSurvivesAKillWithoutWaitingForTheDisk() {
+    // snippet: buffered
+    WriteOptions buffered = WriteOptions.ofDefaults().with(Durability.OS_BUFFERED);
+    LsmOptions options = LsmOptions.builder().writeOptions(buffered).build();
+    // end
+    CrashFileSystem disk = CrashFileSystem.create();
+    CrashFileSystem afterKill;
+    try (LsmStore store = LsmStore.open(disk.getPath("/clicks"), options)) {
+      store.put(bytes("ann"), bytes("1"));
+      afterKill = disk.crash(PROCESS_KILL, new Random(1));
+    }
+
+    try (LsmStore store = LsmStore.open(afterKill.getPath("/clicks"))) {
+      assertThat(text(store.get(bytes("ann")))).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void batchSurvivesAPowerLoss() {
     CrashFileSystem disk = CrashFileSystem.create(); // A disk in memory, which can be crashed.
     CrashFileSystem afterPowerLoss;
     try (LsmStore store = LsmStore.open(disk.getPath("/bank"))) {
@@ -105,7 +125,7 @@ class LsmStoreExampleTest {
       WriteBatch transfer = new WriteBatch();
       transfer.put(bytes("ann"), bytes("50"));
       transfer.put(bytes("bob"), bytes("20"));
-      store.write(transfer, WriteOptions.sync()); // survives a power loss when it returns
+      store.write(transfer); // survives a power loss when it returns
       // end
       afterPowerLoss = disk.crash(LOSE_UNSYNCED, new Random(1));
     }

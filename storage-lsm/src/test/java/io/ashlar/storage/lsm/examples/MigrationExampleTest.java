@@ -9,7 +9,6 @@ import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.TypedCursor;
 import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
-import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
@@ -86,7 +85,7 @@ class MigrationExampleTest {
       }
       batch.deleteRange(source, null, cursor.isValid() ? cursor.key() : null);
     }
-    store.write(batch, WriteOptions.sync());
+    store.write(batch);
     return moved > 0;
   }
 }

@@ -3,8 +3,8 @@ package io.ashlar.storage.lsm.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmIterator;
-import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;
@@ -137,7 +137,7 @@ class ByteFlipTest {
   }
 
   private static LsmOptionsBuilder options(SeededRandom random) {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .blockBytes(256)

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
@@ -46,7 +47,7 @@ class ConcurrencyTest {
   @Seeds(1)
   void everyReaderSeesWholeBatchesOnly(SeededRandom random) throws Exception {
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(2 << 20)
             .memTableBytes(32 << 10)
             .compactionThreads(3)
@@ -95,7 +96,7 @@ class ConcurrencyTest {
   void conditionalWritesAreAtomicAndReadsAreNeverStale(SeededRandom random) throws Exception {
     int steps = Tier.select(150, 500, 20_000);
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(4_096L << random.nextInt(4))
             .comparator(random.nextBoolean() ? new Jitter(300) : KeyComparator.bytewise())

@@ -6,9 +6,9 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.LsmIterator;
-import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.LsmView;
 import io.ashlar.storage.lsm.ReadOptions;
@@ -97,7 +97,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
     }
     return LsmStore.open(
         directory,
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(4_096L << random.nextInt(3))
             .tableBytes(4_096)
@@ -143,7 +143,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
       WriteBatch batch =
           new WriteBatch().put(counter(writer), new byte[count]).put(row(writer, count), filler);
       if (isSynced || writer < 2) {
-        WriteOptions options = isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults();
+        WriteOptions options = isSynced ? WriteOptions.sync() : Buffered.WRITES;
         batch.merge(TOTAL, new byte[] {(byte) writer});
         try {
           store.write(batch, options.with(STALL_POLICIES.get(count % STALL_POLICIES.size())));
@@ -248,7 +248,7 @@ class ConcurrentStoreTest extends ConcurrentWritesContract<LsmStore> {
         try (LsmStore opened =
             LsmStore.open(
                 copy,
-                LsmOptions.builder()
+                Buffered.options()
                     .memoryBytes(1 << 20)
                     .mergeOperator(StoreModel.APPEND)
                     .comparator(order)

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CountingOrder;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -41,7 +42,7 @@ class DeadRunTest {
   private static final int KEYS = 3000;
 
   private static LsmOptionsBuilder small() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(2 << 20)
         .memTableBytes(32 << 10)
         .mergeOperator(StoreModel.APPEND)

@@ -2,8 +2,8 @@ package io.ashlar.storage.lsm.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
-import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStats;
 import io.ashlar.storage.lsm.LsmStore;
@@ -116,7 +116,7 @@ class DiskSpaceTest {
 
     private LsmStore open() {
       LsmOptionsBuilder options =
-          LsmOptions.builder()
+          Buffered.options()
               .memoryBytes(BUDGET)
               .compactionStyle(style)
               .clock(() -> Instant.ofEpochMilli(nowMillis.get()))
@@ -175,7 +175,7 @@ class DiskSpaceTest {
             store.close();
             store =
                 LsmStore.open(
-                    directory, LsmOptions.builder().memoryBytes(BUDGET).readOnly(true).build());
+                    directory, Buffered.options().memoryBytes(BUDGET).readOnly(true).build());
           }
           assertBounded(retained + interval, time);
           if (lifetime == Lifetime.BRIEF) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.WriteBatch;
@@ -84,7 +85,7 @@ class FaultTest {
         boolean sync = number % 5 == 0;
         store.write(
             new WriteBatch().put(key(number), new byte[100]).put(key(0), key(number)),
-            sync ? WriteOptions.sync() : WriteOptions.ofDefaults());
+            sync ? WriteOptions.sync() : Buffered.WRITES);
         synced = sync ? number : synced;
         assertThat(store.get(key(number))).isNotNull();
       }
@@ -121,7 +122,7 @@ class FaultTest {
   }
 
   private static LsmOptions options(SeededRandom random) {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .executor(Runnable::run)
@@ -239,7 +240,7 @@ class FaultTest {
           }
         };
     LsmOptions options =
-        LsmOptions.builder()
+        Buffered.options()
             .memoryBytes(1 << 20)
             .memTableBytes(4096)
             .comparator(failing)
@@ -306,7 +307,7 @@ class FaultTest {
         }
         boolean isSynced = random.nextBoolean();
         try {
-          store.write(rows, isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults());
+          store.write(rows, isSynced ? WriteOptions.sync() : Buffered.WRITES);
           acknowledged.add(batch);
           synced = isSynced ? acknowledged.size() : synced;
           if (batch % 7 == 6) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
@@ -117,7 +118,7 @@ final class FileLoss {
 
   private void writeToTheLog(LsmStore store, boolean isSynced) {
     WriteOptions writing =
-        (isSynced ? WriteOptions.sync() : WriteOptions.ofDefaults()).with(StallPolicy.failFast());
+        (isSynced ? WriteOptions.sync() : Buffered.WRITES).with(StallPolicy.failFast());
     try {
       for (int i = 0, count = random.nextInt(kind == Kind.RECORD ? 2 : 0, 7); i < count; i++) {
         store.write(

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageException;
-import io.ashlar.storage.lsm.LsmOptions;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.testkit.Tier;
 import io.ashlar.testkit.process.ChildJvm;
@@ -67,7 +67,7 @@ class HeapExhaustionTest {
     private static void trial(Path live, Path killed, int freeBytes) throws IOException {
       LsmStore store =
           LsmStore.open(
-              live, LsmOptions.builder().memoryBytes(1 << 20).executor(Runnable::run).build());
+              live, Buffered.options().memoryBytes(1 << 20).executor(Runnable::run).build());
       byte[] value = new byte[30_000];
       byte[] during = "during".getBytes(UTF_8);
       for (int i = 0; i < 3; i++) {

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.WriteBatch;
@@ -79,7 +80,7 @@ class KillTest {
     private Writer() {}
 
     static LsmOptions options() {
-      return LsmOptions.builder().memoryBytes(4 << 20).memTableBytes(64 << 10).build();
+      return Buffered.options().memoryBytes(4 << 20).memTableBytes(64 << 10).build();
     }
 
     static byte[] key(int thread, int number) {
@@ -110,7 +111,7 @@ class KillTest {
 
     private static void write(LsmStore store, int thread) {
       for (int number = newest(store, thread) + 1; ; number++) {
-        WriteOptions options = number % 64 == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults();
+        WriteOptions options = number % 64 == 0 ? WriteOptions.sync() : Buffered.WRITES;
         store.write(new WriteBatch().put(key(thread, number), value(thread, number)), options);
         String line = thread + " " + number;
         synchronized (Writer.class) {

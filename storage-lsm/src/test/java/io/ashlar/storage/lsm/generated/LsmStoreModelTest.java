@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.LsmIterator;
@@ -96,7 +97,7 @@ class LsmStoreModelTest {
     }
 
     LsmOptionsBuilder options() {
-      return LsmOptions.builder()
+      return Buffered.options()
           .compactionStyle(style)
           .compression(codec)
           .comparator(order)

@@ -1,13 +1,17 @@
 package io.ashlar.storage.lsm.generated;
 
+import static io.ashlar.storage.log.StorageCodec.ints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.file.FileKind;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStats;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.ReadOptions;
+import io.ashlar.storage.lsm.StallPolicy;
+import io.ashlar.storage.lsm.TypedStore;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
 import io.ashlar.testkit.Tier;
@@ -20,9 +24,11 @@ import io.ashlar.testkit.recovery.DurableStoreContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +57,7 @@ class PowerLossTest extends DurableStoreContract {
   }
 
   private static LsmOptions options() {
-    return LsmOptions.builder()
+    return Buffered.options()
         .memoryBytes(1 << 20)
         .memTableBytes(4096)
         .levelRatio(3)
@@ -73,6 +79,41 @@ class PowerLossTest extends DurableStoreContract {
   @Seeds(value = 3, longTier = 2, quick = 1)
   void unmappedWritesSurviveAKillAndAPowerLossKeepsAPrefix(SeededRandom random) {
     assertThat(crashAfterEachWrite(CrashFileSystem.create(), random)).isZero();
+  }
+
+  @Seeds(value = 20, longTier = 3, quick = 1)
+  void everyKindOfWriteSurvivesAPowerLossByDefault(SeededRandom random) {
+    CrashFileSystem disk = CrashFileSystem.builder().mapping().build();
+    try (LsmStore store = LsmStore.open(disk.getPath("/db"))) {
+      TypedStore<Integer, Integer> view = store.typed("v", ints(), ints());
+      List<IntConsumer> writes =
+          List.of(
+              key -> view.put(key, random.nextInt()),
+              key -> view.put(key, random.nextInt(), Duration.ofDays(1)),
+              key -> view.putIfAbsent(key, random.nextInt()),
+              key -> view.compareAndSet(key, view.getOrDefault(key, 0), random.nextInt()),
+              key -> view.update(key, old -> random.nextInt()),
+              view::delete,
+              key -> view.deleteRange(key, key + 2),
+              key ->
+                  store.write(
+                      new WriteBatch().put(view, key, random.nextInt()),
+                      WriteOptions.ofDefaults().with(StallPolicy.failFast())),
+              key -> { // A caller that finds its key relies on a write that was not yet synced.
+                store.write(new WriteBatch().put(view, key, random.nextInt()), Buffered.WRITES);
+                assertThat(view.putIfAbsent(key, 0)).isFalse();
+              });
+      for (int step = 0; step < 5 * writes.size(); step++) {
+        writes.get(step % writes.size()).accept(random.nextInt(4));
+
+        Path image = disk.crash(CrashPolicy.LOSE_UNSYNCED, random).getPath("/db");
+        try (LsmStore recovered = LsmStore.open(image)) {
+          assertThat(recovered.typed("v", ints(), ints()).entries().stream().toList())
+              .as("step %s", step)
+              .isEqualTo(view.entries().stream().toList());
+        }
+      }
+    }
   }
 
   /** Returns the number of writes that needed no file operation. */
@@ -146,7 +187,7 @@ class PowerLossTest extends DurableStoreContract {
 
     @Override
     public void commitUnsynced() {
-      write(WriteOptions.ofDefaults());
+      write(Buffered.WRITES);
     }
 
     private void write(WriteOptions options) {

@@ -3,9 +3,9 @@ package io.ashlar.storage.lsm.generated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.LsmIterator;
-import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.LsmView;
@@ -125,7 +125,7 @@ class PrefixScanModelTest {
 
   private void open() {
     LsmOptionsBuilder options =
-        LsmOptions.builder()
+        Buffered.options()
             .comparator(order)
             .mergeOperator(StoreModel.APPEND)
             .memoryBytes(2 << 20)

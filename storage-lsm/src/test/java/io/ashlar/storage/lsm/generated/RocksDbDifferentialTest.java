@@ -3,6 +3,7 @@ package io.ashlar.storage.lsm.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -141,7 +142,7 @@ class RocksDbDifferentialTest {
 
     Pair(CompactionStyle style) throws RocksDBException {
       options =
-          LsmOptions.builder()
+          Buffered.options()
               .memoryBytes(1 << 20)
               .memTableBytes(4096)
               .blockBytes(256)

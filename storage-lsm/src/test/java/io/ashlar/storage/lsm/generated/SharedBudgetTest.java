@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.Internals;
-import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmOptionsBuilder;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.MemoryBudget;
@@ -197,7 +197,7 @@ class SharedBudgetTest {
       durability = Durability.values()[random.nextInt(3)];
       hasExecutor = random.nextInt(6) == 0;
       options =
-          LsmOptions.builder()
+          Buffered.options()
               .memory(budget)
               .memTableBytes(budget.bytes() / 8 >> random.nextInt(5) / 2)
               .compactionThreads(1 + random.nextInt(3))
@@ -270,7 +270,7 @@ class SharedBudgetTest {
     private void fill() {
       try {
         for (long bytes = 0; bytes < budget.bytes(); ) {
-          bytes += write(WriteOptions.ofDefaults().with(BRIEF_WAIT));
+          bytes += write(Buffered.WRITES.with(BRIEF_WAIT));
         }
       } catch (StorageException expected) {
         // The store has all the memtables that it may have, or has failed.

@@ -6,6 +6,7 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.Buffered;
 import io.ashlar.storage.lsm.CompactionStyle;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.Internals;
@@ -179,13 +180,11 @@ class StoreHistoryTest extends FaultHistoryContract<LsmStore, NavigableMap<Strin
 
   /** The store reads from all its memtables and segments, and a rejected write has no effect. */
   private void writeUntilStalled(LsmStore store) {
-    store.write(
-        new WriteBatch(), WriteOptions.ofDefaults()); // Flushes the writes that are not logged.
+    store.write(new WriteBatch(), Buffered.WRITES); // Flushes the writes that are not logged.
     executor.hold();
     try {
       for (int left = random().nextInt(24); left > 0; left--) {
-        WriteOptions logged =
-            random().nextInt(4) == 0 ? WriteOptions.sync() : WriteOptions.ofDefaults();
+        WriteOptions logged = random().nextInt(4) == 0 ? WriteOptions.sync() : Buffered.WRITES;
         writeBatch(
             store,
             random().nextInt(8) == 0 ? 40 : 4 + random().nextInt(16),

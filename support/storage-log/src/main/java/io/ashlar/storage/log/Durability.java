@@ -15,11 +15,13 @@ public enum Durability {
   /**
    * Survives the end of the process, even by {@code kill -9}, because the operating system has the
    * write. A power loss may remove the newest writes. It always removes a suffix, so the store
-   * returns to a state that it once had. This is the default for {@code LsmStore}, whereas {@code
-   * BTreeStore} defaults to {@link #SYNC}.
+   * returns to a state that it once had.
    */
   OS_BUFFERED,
 
-  /** Survives a power loss: the disk has acknowledged the write and all writes before it. */
+  /**
+   * Survives a power loss: the disk has acknowledged the write and all writes before it. This is
+   * the default of both stores.
+   */
   SYNC
 }
