@@ -133,12 +133,11 @@ public final class BTreeStore implements AutoCloseable {
 
   /**
    * Returns the handle of a named tree, which can be kept for as long as the store is open. This
-   * method reads and registers nothing, so it is cheap, and also works inside a transaction's
-   * function.
+   * method reads nothing, so it is cheap, and also works inside a transaction's function.
    *
-   * <p>The codecs are not stored. Instead, the handle's first use tries the key codec on the tree's
-   * first key, and throws an {@link IllegalArgumentException} if it cannot read that key. For raw
-   * keys or values, pass {@link StorageCodec#bytes}.
+   * <p>The handle's methods throw an {@link IllegalArgumentException} if {@linkplain StorageCodec
+   * other codecs} have written the tree's entries. For raw keys or values, pass {@link
+   * StorageCodec#bytes}.
    *
    * @param name 1 to 254 bytes in UTF-8. It counts towards the length of each key
    * @param keys converts keys. The unsigned order of its bytes is the order of the tree
@@ -151,7 +150,7 @@ public final class BTreeStore implements AutoCloseable {
    */
   public <K, V> Tree<K, V> tree(String name, StorageCodec<K> keys, StorageCodec<V> values) {
     engine.requireOpen();
-    return new Tree<>(this, new KeySpace<>(name, keys, values), keyCodecs);
+    return new Tree<>(this, new KeySpace<>(name, keys, values, engine.notes), keyCodecs);
   }
 
   /**

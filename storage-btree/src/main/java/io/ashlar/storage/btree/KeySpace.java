@@ -7,6 +7,8 @@ import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.codec.CodecNotes;
+import io.ashlar.storage.log.codec.CodecUse;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,9 @@ final class KeySpace<K, V> {
 
   final StorageCodec<K> keys;
   private final StorageCodec<V> values;
+  final CodecUse codecs;
 
-  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values) {
+  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values, CodecNotes notes) {
     byte[] bytes = StorageCodec.strings().encode(name);
     if (bytes.length == 0 || bytes.length > Keys.MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -31,6 +34,7 @@ final class KeySpace<K, V> {
     this.prefix = Keys.prefix(bytes);
     this.keys = requireNonNull(keys, "keys");
     this.values = requireNonNull(values, "values");
+    this.codecs = notes.use(name, keys, values);
   }
 
   byte[] storedKey(K key) {

@@ -26,15 +26,20 @@ public abstract sealed class ReadView implements AutoCloseable permits Snapshot,
   /** {@return the sorted names of the trees that have entries} */
   public final List<String> treeNames() {
     List<String> names = new ArrayList<>();
-    EntryCursor cursor = state.cursor(new KeyRange(Keys.FIRST_NAMED_TREE, Keys.MAX));
-    cursor.seek(Keys.FIRST_NAMED_TREE);
+    addTreeNames(new KeyRange(Keys.FIRST_NAMED_TREE, Keys.NOTES.from()), names);
+    addTreeNames(new KeyRange(Keys.NOTES.to(), Keys.MAX), names);
+    names.sort(null);
+    return names;
+  }
+
+  private void addTreeNames(KeyRange range, List<String> names) {
+    EntryCursor cursor = state.cursor(range);
+    cursor.seek(range.from());
     while (cursor.isValid()) {
       byte[] name = Keys.name(cursor.key(/* skipped= */ 0));
       names.add(new String(name, UTF_8));
       cursor.seek(Keys.end(Keys.prefix(name)));
     }
-    names.sort(null);
-    return names;
   }
 
   /**

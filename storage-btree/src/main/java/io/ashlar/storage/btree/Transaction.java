@@ -40,6 +40,8 @@ public final class Transaction extends ReadView {
    * @return the version that this commit created, or the snapshot's version if the transaction
    *     wrote nothing
    * @throws ConflictException if the validation fails
+   * @throws IllegalArgumentException if another transaction has meanwhile given one of its trees
+   *     the first entry, with other codecs
    * @throws StorageException if the commit cannot be written. After a failed fsync, or a crash
    *     right after a failed write, the commit may nevertheless be recovered when the store is
    *     opened again

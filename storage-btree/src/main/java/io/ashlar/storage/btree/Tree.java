@@ -54,14 +54,14 @@ public final class Tree<K, V> {
 
   /**
    * Returns this tree as a part of a transaction. The call is cheap, so you can repeat it for each
-   * read and write. The first use of a key codec reads a stored key, to check that it fits.
+   * read and write. The first use of the codecs reads the store, to check that they fit.
    *
    * @param tx an open transaction of this tree's store
    * @return a view, which is valid until the transaction ends
-   * @throws IllegalArgumentException if the transaction belongs to another store, or the key codec
-   *     cannot read the stored keys
+   * @throws IllegalArgumentException if the transaction belongs to another store, or other codecs
+   *     have written the entries
    * @throws IllegalStateException if the transaction has ended
-   * @throws StorageException if the check of the key codec cannot read the data file
+   * @throws StorageException if the check of the codecs cannot read the data file
    */
   public TreeWriter<K, V> in(Transaction tx) {
     requireUsable(tx);
@@ -75,10 +75,10 @@ public final class Tree<K, V> {
    * @param snapshot an open snapshot of this tree's store. Code that only reads can also pass a
    *     transaction, which then validates the reads as it does for {@link #in}
    * @return a view, which is valid until the snapshot is closed
-   * @throws IllegalArgumentException if the snapshot belongs to another store, or the key codec
-   *     cannot read the stored keys
+   * @throws IllegalArgumentException if the snapshot belongs to another store, or other codecs have
+   *     written the entries
    * @throws IllegalStateException if the snapshot is closed
-   * @throws StorageException if the check of the key codec cannot read the data file
+   * @throws StorageException if the check of the codecs cannot read the data file
    */
   public TreeReader<K, V> at(ReadView snapshot) {
     requireUsable(snapshot);
@@ -318,7 +318,9 @@ public final class Tree<K, V> {
     store.requireDirectAccess(space.name);
   }
 
-  /** Checks that a view is open, belongs to this store, and has keys that the codec can read. */
+  /**
+   * Checks that a view is open, belongs to this store, and has entries that the codecs can read.
+   */
   private void requireUsable(ReadView view) {
     if (!view.store.equals(store)) {
       throw new IllegalArgumentException(
@@ -327,6 +329,7 @@ public final class Tree<K, V> {
     }
     view.state.requireOpen();
     keyCodecs.require(space.name, space.keys, () -> space.firstKey(view.state.committed()));
+    view.state.requireReadable(space.codecs);
   }
 
   @Override

@@ -34,7 +34,7 @@ public final class TreeWriter<K, V> extends TreeReader<K, V> {
    * @param value the value
    */
   public void put(K key, V value) {
-    transaction.write(space.storedKey(key), space.encodeValue(value).clone());
+    transaction.put(space.codecs, space.storedKey(key), space.encodeValue(value).clone());
   }
 
   /**
@@ -103,7 +103,7 @@ public final class TreeWriter<K, V> extends TreeReader<K, V> {
    * @param key the key
    */
   public void delete(K key) {
-    transaction.write(space.storedKey(key), null);
+    transaction.delete(space.storedKey(key));
   }
 
   /** Deletes all entries, which drops the tree. This counts as one small write. */

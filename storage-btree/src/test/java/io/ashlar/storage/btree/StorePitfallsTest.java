@@ -186,8 +186,10 @@ class StorePitfallsTest {
             })
             .build();
     try (BTreeStore stalled = Stores.open(slow)) {
+      Stores.put(stalled, 0, 1, "one"); // The first commit also stores the note on the codecs.
+      long before = stalled.stats().logBytes();
       Stores.put(stalled, 0, 1, "old");
-      long oneCommit = stalled.stats().logBytes();
+      long oneCommit = stalled.stats().logBytes() - before;
       long forces = slow.operationCount(OperationKind.FORCE);
       slow.injectAt(1, FileFault.delay(Duration.ofSeconds(1)), OperationKind.FORCE);
       CompletableFuture<Void> first = Stores.inThread(() -> Stores.put(stalled, 0, 1, "new"));
@@ -201,7 +203,7 @@ class StorePitfallsTest {
                         tx.setDurability(i == 0 ? Durability.OS_BUFFERED : Durability.SYNC);
                         tree(tx).put(i + 1, "new");
                       })));
-      while (stalled.stats().logBytes() < 6 * oneCommit) {
+      while (stalled.stats().logBytes() < before + 6 * oneCommit) {
         LockSupport.parkNanos(1_000_000);
       }
 

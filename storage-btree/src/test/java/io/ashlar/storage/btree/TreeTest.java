@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import static io.ashlar.storage.log.StorageCodec.doubles;
 import static io.ashlar.storage.log.StorageCodec.longs;
 import static io.ashlar.storage.log.StorageCodec.recordKeys;
 import static io.ashlar.storage.log.StorageCodec.strings;
@@ -76,6 +77,47 @@ class TreeTest {
       assertThatIllegalArgumentException()
           .isThrownBy(call::run)
           .withMessageContaining("does not match its codec");
+    }
+  }
+
+  @Test
+  void transactionsThatCreateATreeConflictOnlyInTheirCodecs() {
+    try (Transaction first = store.begin(Isolation.REPEATABLE_READ);
+        Transaction same = store.begin(Isolation.REPEATABLE_READ);
+        Transaction other = store.begin(Isolation.SERIALIZABLE)) {
+      store.tree("stock", strings(), longs()).in(first).put("tea", 1L);
+      store.tree("stock", strings(), longs()).in(same).put("rice", 2L);
+      store.tree("stock", strings(), doubles()).in(other).put("salt", 0.5);
+
+      first.commit();
+      same.commit();
+
+      assertThatIllegalArgumentException()
+          .isThrownBy(other::commit)
+          .withMessageContaining("the values of 'stock' were written as longs, not as doubles");
+    }
+    assertThat(store.verify().entries()).isEqualTo(2);
+  }
+
+  @Test
+  void transactionCanReplaceAllEntriesAndTheirCodecsWhileASnapshotKeepsTheOldOnes() {
+    Tree<String, Long> old = store.tree("stock", strings(), longs());
+    Tree<String, Double> converted = store.tree("stock", strings(), doubles());
+    old.put("tea", 100L);
+    try (Snapshot before = store.snapshot()) {
+
+      store.useTransaction(tx -> {
+        TreeWriter<String, Long> oldWriter = old.in(tx);
+        oldWriter.delete("tea");
+        converted.in(tx).put("tea", 100.0);
+        assertThatIllegalArgumentException().isThrownBy(() -> old.in(tx));
+        assertThatIllegalArgumentException().isThrownBy(() -> oldWriter.put("rice", 1L));
+      });
+
+      assertThat(converted.get("tea")).isEqualTo(100.0);
+      assertThatIllegalArgumentException().isThrownBy(() -> old.get("tea"));
+      assertThat(old.at(before).get("tea")).isEqualTo(100L);
+      assertThatIllegalArgumentException().isThrownBy(() -> converted.at(before));
     }
   }
 

@@ -74,6 +74,7 @@ final class CommitPipeline {
   private final Flushes flushes;
   private final DiskReserve reserve;
   private final WriteStalls stalls;
+  private final ViewNotes notes;
 
   /** Runs, without the lock, after memtables have been frozen. */
   private final Runnable whenFrozen;
@@ -133,6 +134,7 @@ final class CommitPipeline {
       Flushes flushes,
       DiskReserve reserve,
       WriteStalls stalls,
+      ViewNotes notes,
       Runnable whenFrozen,
       Runnable flushUnlogged) {
     this.tree = tree;
@@ -147,6 +149,7 @@ final class CommitPipeline {
     this.flushes = flushes;
     this.reserve = reserve;
     this.stalls = stalls;
+    this.notes = notes;
     this.whenFrozen = whenFrozen;
     this.flushUnlogged = flushUnlogged;
     lastSequence = publication.visible();
@@ -183,6 +186,10 @@ final class CommitPipeline {
             return false;
           }
         }
+        if (notes.needsNotes(batch)) {
+          publication.awaitVisible(lastSequence);
+          notes.addNotes(batch);
+        }
         if (needsMemTable
             || reserve.isShort()
             || writtenBytes + batch.sizeBytes() > nextSpaceCheck) {
@@ -212,6 +219,7 @@ final class CommitPipeline {
       apply(batch, target);
       publication.publish(ticket, last);
     } finally {
+      batch.removeHidden();
       if (froze) {
         whenFrozen.run(); // Even if this write failed for lack of disk space.
       }

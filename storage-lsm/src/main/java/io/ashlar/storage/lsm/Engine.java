@@ -29,12 +29,11 @@ import io.ashlar.storage.lsm.state.ResourceStack;
 import io.ashlar.storage.lsm.state.SequencePublisher;
 import io.ashlar.storage.lsm.state.SnapshotList;
 import io.ashlar.storage.lsm.state.TableFiles;
+import io.ashlar.storage.lsm.state.TableSet;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.table.TableOptions;
-import io.ashlar.storage.lsm.version.FileMetadata;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.ManifestState;
-import io.ashlar.storage.lsm.version.Version;
 import io.ashlar.storage.lsm.version.VersionEdit;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,6 +77,7 @@ final class Engine implements AutoCloseable {
   final CleanupExecutor disposal;
   final Tree tree;
   final Reads reads;
+  final ViewNotes notes;
   final Reclamation reclamation;
 
   /** Null if the store is read-only. */
@@ -160,6 +160,7 @@ final class Engine implements AutoCloseable {
                   replayed));
       parts.add(disposal); // Closed before the tree, whose resources are then released immediately.
       reads = new Reads(tree, options, clock, publication::visible);
+      notes = new ViewNotes(reads, publication::visible);
       reclamation = new Reclamation(tree, snapshots, surveyClock());
       writeSide =
           log == null ? null : parts.add(new WriteSide(this, log, memTables, active, background));
@@ -331,7 +332,7 @@ final class Engine implements AutoCloseable {
       state.lookups.leave(); // Idle lookups report their filter counts when they leave.
       WriteSide.Counts counts = writeSide == null ? WriteSide.Counts.NONE : writeSide.counts(state);
       return new LsmStats(
-          levels(state.tables.version),
+          levels(state.tables),
           state.frozen.size() + 1,
           state.memTables().mapToLong(table -> table.entries.bytes()).sum(),
           indexBytes(state),
@@ -357,16 +358,19 @@ final class Engine implements AutoCloseable {
     }
   }
 
-  private static List<LsmStats.Level> levels(Version version) {
+  private List<LsmStats.Level> levels(TableSet set) {
     List<LsmStats.Level> levels = new ArrayList<>();
-    for (int level = 0; level < version.levels(); level++) {
-      List<FileMetadata> tables = version.level(level);
+    for (int level = 0; level < set.version.levels(); level++) {
+      long entries = 0;
+      long tombstones = 0;
+      for (OpenTable table : set.level(level)) {
+        OpenTable.Notes hidden = table.notes(options.comparator);
+        entries += table.file.entries() - hidden.entries();
+        tombstones += table.file.tombstones() - hidden.tombstones();
+      }
       levels.add(
           new LsmStats.Level(
-              tables.size(),
-              version.bytes(level),
-              tables.stream().mapToLong(FileMetadata::entries).sum(),
-              tables.stream().mapToLong(FileMetadata::tombstones).sum()));
+              set.level(level).length, set.version.bytes(level), entries, tombstones));
     }
     return levels;
   }

@@ -3,8 +3,8 @@ package io.ashlar.storage.lsm;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.codec.CodecUse;
 import io.ashlar.storage.lsm.entry.PrefixRule;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -34,22 +34,47 @@ final class KeySpace<K, V> {
   private static final int HEADER_BYTES = 2;
 
   final String name;
+  final CodecUse codecs;
   private final byte[] prefix;
   private final StorageCodec<K> keys;
   private final StorageCodec<V> values;
   private final PrefixRule prefixRule;
 
-  KeySpace(String name, StorageCodec<K> keys, StorageCodec<V> values, PrefixRule prefixRule) {
+  KeySpace(
+      String name,
+      StorageCodec<K> keys,
+      StorageCodec<V> values,
+      PrefixRule prefixRule,
+      ViewNotes notes) {
+    this.name = name;
+    this.prefixRule = prefixRule;
+    this.prefix = prefixOf(name);
+    this.keys = requireNonNull(keys, "keys");
+    this.values = requireNonNull(values, "values");
+    this.codecs = notes.use(name, keys, values);
+  }
+
+  /** Returns the bytes that precede the encoded key in each raw key of a view. */
+  static byte[] prefixOf(String name) {
     byte[] bytes = StorageCodec.strings().encode(name);
     if (bytes.length == 0 || bytes.length > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
           "view name '" + name + "' must have 1 to " + MAX_NAME_BYTES + " bytes");
     }
-    this.name = name;
-    this.prefixRule = prefixRule;
-    this.prefix = concat(new byte[] {MARKER, (byte) bytes.length}, bytes);
-    this.keys = requireNonNull(keys, "keys");
-    this.values = requireNonNull(values, "values");
+    return concat(new byte[] {MARKER, (byte) bytes.length}, bytes);
+  }
+
+  /** Returns whether a range of raw keys may contain a whole view, or a note on its codecs. */
+  static boolean mayCoverAView(byte[] from, byte[] to) {
+    if (to.length == 0 || to[0] != MARKER) {
+      return false;
+    }
+    int length = viewPrefixLength(to, 0, to.length);
+    boolean isWithinOneView =
+        length > HEADER_BYTES
+            && from.length >= length
+            && Arrays.equals(from, 0, length, to, 0, length);
+    return !isWithinOneView;
   }
 
   /** Returns how many bytes precede the encoded key in a raw key, or -1 if it is not in a view. */
@@ -126,7 +151,9 @@ final class KeySpace<K, V> {
   }
 
   private static byte[] concat(byte[] left, byte[] right) {
-    return ByteBuffer.allocate(left.length + right.length).put(left).put(right).array();
+    byte[] both = Arrays.copyOf(left, left.length + right.length);
+    System.arraycopy(right, 0, both, left.length, right.length);
+    return both;
   }
 
   private <T> T fromCodec(@Nullable T result) {

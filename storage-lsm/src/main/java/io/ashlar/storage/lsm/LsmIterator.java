@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.Cursor;
+import io.ashlar.storage.lsm.entry.NoteKeys;
 import io.ashlar.storage.lsm.entry.Printable;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -86,6 +87,12 @@ public final class LsmIterator implements AutoCloseable {
   /** Null unless the iterator is restricted to an exact prefix. */
   private final @Nullable PrefixScan prefix;
 
+  /**
+   * Whether the notes on the codecs of views are skipped. Only a range that begins among them shows
+   * them.
+   */
+  private final boolean hidesNotes;
+
   private final DeadRun deadRun;
   private Place place = Place.NOWHERE;
   private boolean closed;
@@ -135,6 +142,8 @@ public final class LsmIterator implements AutoCloseable {
     this.upper = upper;
     this.prefix = prefix;
     order = state.tables.version.order();
+    hidesNotes =
+        order.equals(KeyComparator.bytewise()) && (lower == null || !NoteKeys.contains(lower));
     deadRun = new DeadRun(tree, state, snapshot, clock, prefix);
   }
 
@@ -341,6 +350,9 @@ public final class LsmIterator implements AutoCloseable {
         }
       } else if (hasReachedUpper()) {
         break;
+      } else if (isAtHiddenNote()) {
+        deadRun.interrupt(/* forwards= */ true);
+        cursor.seek(NoteKeys.END, 0, NoteKeys.END.length, NEWEST);
       } else if (hasOtherPrefix()) {
         cursor.next();
       } else if (tryPositionAtEntry()) {
@@ -417,6 +429,11 @@ public final class LsmIterator implements AutoCloseable {
   private void findBackward() {
     deadRun.begin();
     while (cursor.isValid() && !isBeforeLower()) {
+      if (isAtHiddenNote()) {
+        deadRun.interrupt(/* forwards= */ false);
+        seekBefore(NoteKeys.PREFIX, NoteKeys.PREFIX.length, NEWEST);
+        continue;
+      }
       if (hasOtherPrefix()) {
         cursor.previous();
         continue;
@@ -547,6 +564,10 @@ public final class LsmIterator implements AutoCloseable {
             0,
             rememberedLength)
         == 0;
+  }
+
+  private boolean isAtHiddenNote() {
+    return hidesNotes && NoteKeys.contains(cursor);
   }
 
   private boolean hasOtherPrefix() {

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.log.codec.CodecUse;
 import io.ashlar.storage.log.codec.KeyCodecCheck;
 import io.ashlar.storage.log.file.UnfinishedCopy;
 import io.ashlar.storage.lsm.cache.ObjectPool;
@@ -264,12 +265,13 @@ public final class LsmStore implements LsmView, AutoCloseable {
     writeAndRecycle(batch().merge(key, operand));
   }
 
-  private WriteBatch batch() {
+  /** Returns an empty batch for {@link #writeAndRecycle}. */
+  WriteBatch batch() {
     WriteBatch spare = batches.take();
     return spare == null ? new WriteBatch() : spare;
   }
 
-  private void writeAndRecycle(WriteBatch batch) {
+  void writeAndRecycle(WriteBatch batch) {
     write(batch);
     if (batch.sizeBytes() <= SPARE_BATCH_BYTES) {
       batch.clear();
@@ -354,7 +356,10 @@ public final class LsmStore implements LsmView, AutoCloseable {
    *     the key
    */
   public boolean putIfAbsent(byte[] key, byte[] value) {
-    WriteBatch batch = new WriteBatch().put(key, value);
+    return writeIfAbsent(new WriteBatch().put(key, value), key);
+  }
+
+  boolean writeIfAbsent(WriteBatch batch, byte[] key) {
     if (get(key) == null && engine.writeSide().write(batch, writeOptions, () -> get(key) == null)) {
       return true;
     }
@@ -362,9 +367,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
     return false;
   }
 
-  /** Atomically sets the value of a key if it has exactly the expected bytes. */
-  boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
-    WriteBatch batch = new WriteBatch().put(key, value);
+  /** Atomically writes a batch if a key has exactly the expected bytes. */
+  boolean writeIfEquals(WriteBatch batch, byte[] key, byte[] expected) {
     return engine.writeSide().write(batch, writeOptions, () -> Arrays.equals(get(key), expected));
   }
 
@@ -387,6 +391,14 @@ public final class LsmStore implements LsmView, AutoCloseable {
    */
   public byte @Nullable [] update(
       byte[] key, Function<byte @Nullable [], byte @Nullable []> function) {
+    return update(key, function, /* codecs= */ null);
+  }
+
+  /** Updates a raw key, or a key of the view that uses some codecs. */
+  byte @Nullable [] update(
+      byte[] key,
+      Function<byte @Nullable [], byte @Nullable []> function,
+      @Nullable CodecUse codecs) {
     while (true) {
       try (Snapshot current = snapshot()) {
         Reads.ExpiringValue old = engine.reads.getWithExpiry(key, current.sequence(engine.reads));
@@ -399,6 +411,9 @@ public final class LsmStore implements LsmView, AutoCloseable {
         } else {
           batch.put(key, value, old.expiryMillis());
         }
+        if (value != null && codecs != null) {
+          batch.writtenWith(codecs);
+        }
         if (writeIfUnchanged(batch, current, List.of(key))) {
           return value;
         }
@@ -408,8 +423,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /**
    * Returns a named view with typed keys and values. Views with different names have separate key
-   * spaces. The codecs are not stored, so always use the same ones for a name. The first call with
-   * a key codec tries it on the view's first key.
+   * spaces.
    *
    * @param name 1 to 254 bytes in UTF-8. It is stored with each key, so prefer a short one
    * @param keys converts keys. The unsigned order of its bytes is the order of the view
@@ -417,20 +431,23 @@ public final class LsmStore implements LsmView, AutoCloseable {
    * @param <K> the type of the keys
    * @param <V> the type of the values
    * @return a view, which need not be closed
-   * @throws IllegalArgumentException if the name is empty or too long, if the key codec cannot read
-   *     that key or is {@link StorageCodec#recordValues}, or if the store has a custom comparator,
-   *     which would neither keep the keys of a view together nor sort them as their codec does
+   * @throws IllegalArgumentException if the name is empty or too long, if {@linkplain StorageCodec
+   *     other codecs} have written the view's entries, if the key codec is {@link
+   *     StorageCodec#recordValues}, or if the store has a custom comparator, which would neither
+   *     keep the keys of a view together nor sort them as their codec does
    */
   public <K, V> TypedStore<K, V> typed(String name, StorageCodec<K> keys, StorageCodec<V> values) {
     engine.reads.requireBytewiseOrder("a typed view");
-    KeySpace<K, V> space = new KeySpace<>(name, keys, values, engine.options.prefixRule);
+    KeySpace<K, V> space =
+        new KeySpace<>(name, keys, values, engine.options.prefixRule, engine.notes);
     keyCodecs.require(name, keys, () -> space.firstKey(this));
-    return new TypedStore<>(this, space);
+    engine.notes.requireReadable(space.codecs, Reads.NOW);
+    return new TypedStore<>(this, space, engine.notes);
   }
 
-  /** Throws an exception unless a snapshot is open and belongs to this store. */
-  void requireOwn(Snapshot snapshot) {
-    snapshot.sequence(engine.reads);
+  /** Returns the sequence number of a snapshot, which must be open and belong to this store. */
+  long sequenceOf(Snapshot snapshot) {
+    return snapshot.sequence(engine.reads);
   }
 
   // Reading

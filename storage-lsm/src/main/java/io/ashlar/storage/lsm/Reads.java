@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.NoteKeys;
 import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.Trailer;
 import io.ashlar.storage.lsm.spi.KeyComparator;
@@ -226,6 +227,7 @@ final class Reads {
   RangeEstimate estimate(byte[] from, byte @Nullable [] to) {
     long bytes = 0;
     double entries = 0;
+    boolean spansNotes = NoteKeys.areBetween(order, from, to == null ? NoteKeys.END : to);
     ReadState state = tree.enter();
     try {
       for (OpenTable table : state.tables.all()) {
@@ -235,9 +237,11 @@ final class Reads {
         long part = Math.max(0, end - start);
         bytes += part;
         entries += (double) part / all * table.file.entries();
+        entries -= spansNotes ? table.notes(order).entries() : 0;
       }
       for (MemorySource source : state.memTables().toList()) {
         long part = source.entries.estimateEntries(from, to);
+        part -= spansNotes ? source.entries.estimateEntries(NoteKeys.PREFIX, NoteKeys.END) : 0;
         if (part > 0) {
           bytes += (long) ((double) part / source.entries.entries() * source.entries.dataBytes());
           entries += part;
@@ -246,7 +250,7 @@ final class Reads {
     } finally {
       state.leave();
     }
-    return new RangeEstimate(bytes, Math.round(entries));
+    return new RangeEstimate(bytes, Math.max(0, Math.round(entries)));
   }
 
   /** Returns the approximate size of a table's part before a key. */

@@ -35,11 +35,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypedStore<K, V> {
   final LsmStore store;
-  final KeySpace<K, V> space;
+  private final KeySpace<K, V> space;
+  private final ViewNotes notes;
 
-  TypedStore(LsmStore store, KeySpace<K, V> space) {
+  TypedStore(LsmStore store, KeySpace<K, V> space, ViewNotes notes) {
     this.store = store;
     this.space = space;
+    this.notes = notes;
+  }
+
+  /** Returns the key space, unless other codecs have written the view since it was opened. */
+  KeySpace<K, V> checkedSpace() {
+    notes.requireReadable(space.codecs, Reads.NOW);
+    return space;
   }
 
   /**
@@ -64,7 +72,7 @@ public final class TypedStore<K, V> {
    * @return the value, or null if there is none
    */
   public @Nullable V get(K key) {
-    return space.valueOrNull(store.get(space.rawKey(key)));
+    return space.valueOrNull(store.get(checkedSpace().rawKey(key)));
   }
 
   /**
@@ -85,7 +93,7 @@ public final class TypedStore<K, V> {
    * @param key the key
    */
   public boolean containsKey(K key) {
-    return store.get(space.rawKey(key)) != null;
+    return store.get(checkedSpace().rawKey(key)) != null;
   }
 
   /** {@return whether the view has no entries} This costs as much as a seek to its first key. */
@@ -128,7 +136,7 @@ public final class TypedStore<K, V> {
   }
 
   private TypedCursor<K, V> cursor(KeySpace.Range range) {
-    return new TypedCursor<>(store, space, range);
+    return new TypedCursor<>(store, checkedSpace(), range);
   }
 
   /**
@@ -183,11 +191,12 @@ public final class TypedStore<K, V> {
    *
    * @param snapshot an open snapshot of this view's store
    * @return a reader, which is valid until the snapshot is closed
-   * @throws IllegalArgumentException if the snapshot belongs to another store
+   * @throws IllegalArgumentException if the snapshot belongs to another store, or other codecs had
+   *     written the entries that it sees
    * @throws IllegalStateException if the snapshot is closed
    */
   public TypedReader<K, V> at(Snapshot snapshot) {
-    store.requireOwn(snapshot);
+    notes.requireReadable(space.codecs, store.sequenceOf(snapshot));
     return new TypedReader<>(snapshot, space);
   }
 
@@ -199,7 +208,7 @@ public final class TypedStore<K, V> {
    * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public void put(K key, V value) {
-    store.put(space.rawKey(key), space.rawValue(value));
+    store.writeAndRecycle(store.batch().put(this, key, value));
   }
 
   /**
@@ -212,7 +221,7 @@ public final class TypedStore<K, V> {
    *     value is too long
    */
   public void put(K key, V value, Duration timeToLive) {
-    store.put(space.rawKey(key), space.rawValue(value), timeToLive);
+    store.writeAndRecycle(store.batch().put(this, key, value, timeToLive));
   }
 
   /**
@@ -224,7 +233,12 @@ public final class TypedStore<K, V> {
    * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public boolean putIfAbsent(K key, V value) {
-    return store.putIfAbsent(space.rawKey(key), space.rawValue(value));
+    byte[] rawKey = checkedSpace().rawKey(key);
+    return store.writeIfAbsent(batchOf(rawKey, value), rawKey);
+  }
+
+  private WriteBatch batchOf(byte[] rawKey, V value) {
+    return new WriteBatch().put(rawKey, space.rawValue(value)).writtenWith(space.codecs);
   }
 
   /**
@@ -239,16 +253,16 @@ public final class TypedStore<K, V> {
    * @throws IllegalArgumentException if the encoded key or value is too long
    */
   public boolean compareAndSet(K key, V expected, V value) {
-    byte[] rawKey = space.rawKey(key);
+    byte[] rawKey = checkedSpace().rawKey(key);
     byte[] rawExpected = space.rawValue(expected);
-    byte[] rawValue = space.rawValue(value);
+    WriteBatch batch = batchOf(rawKey, value);
     for (byte[] stored; (stored = store.get(rawKey)) != null; ) {
       // The stored bytes can differ from those of a matching value, if an older type wrote them.
       V found = space.value(stored.clone());
       if (!found.equals(expected) && !Arrays.equals(space.rawValue(found), rawExpected)) {
         return false;
       }
-      if (store.compareAndSet(rawKey, stored, rawValue)) {
+      if (store.writeIfEquals(batch, rawKey, stored)) {
         return true;
       }
     }
@@ -272,11 +286,12 @@ public final class TypedStore<K, V> {
   public @Nullable V update(K key, Function<? super @Nullable V, ? extends @Nullable V> function) {
     return space.valueOrNull(
         store.update(
-            space.rawKey(key),
+            checkedSpace().rawKey(key),
             current -> {
               V next = function.apply(space.valueOrNull(current));
               return next == null ? null : space.rawValue(next);
-            }));
+            },
+            space.codecs));
   }
 
   /**
@@ -286,7 +301,7 @@ public final class TypedStore<K, V> {
    * @throws IllegalArgumentException if the encoded key is too long
    */
   public void delete(K key) {
-    store.delete(space.rawKey(key));
+    store.delete(checkedSpace().rawKey(key));
   }
 
   /** Atomically removes all entries, at a cost that does not depend on their number. */
@@ -302,7 +317,7 @@ public final class TypedStore<K, V> {
    * @throws IllegalArgumentException if an encoded bound is too long
    */
   public void deleteRange(@Nullable K from, @Nullable K to) {
-    KeySpace.Range range = space.range(from, to);
+    KeySpace.Range range = checkedSpace().range(from, to);
     store.deleteRange(range.from(), range.to());
   }
 
@@ -317,7 +332,7 @@ public final class TypedStore<K, V> {
    * @throws UnsupportedOperationException if the view's key codec has no components
    */
   public void deletePrefix(Object... leading) {
-    KeySpace.Range range = space.prefixRange(leading);
+    KeySpace.Range range = checkedSpace().prefixRange(leading);
     store.deleteRange(range.from(), range.to());
   }
 
@@ -331,7 +346,8 @@ public final class TypedStore<K, V> {
    *     encoded key
    */
   public byte[] rawKey(K key) {
-    return space.rawKey(key);
+    notes.expectRawWrite(space.codecs);
+    return checkedSpace().rawKey(key);
   }
 
   @Override

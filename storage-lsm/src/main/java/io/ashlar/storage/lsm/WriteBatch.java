@@ -1,12 +1,16 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.codec.CodecUse;
 import io.ashlar.storage.lsm.entry.BatchFormat;
 import io.ashlar.storage.lsm.entry.BatchReader;
 import io.ashlar.storage.lsm.entry.Trailer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +41,21 @@ public final class WriteBatch {
   private int count;
   private boolean merges;
 
+  /** The part of the size and the count that the store has added for the write in progress. */
+  private int hiddenBytes;
+
+  private int hiddenCount;
+
   /** The store whose typed views the batch changes, or null if it has only raw keys. */
   private @Nullable LsmStore viewOwner;
+
+  /** The codecs with which the batch puts entries into views. */
+  private Set<CodecUse> writers = Set.of();
+
+  /** The names of the views whose earlier entries the batch deletes completely. */
+  private Set<String> clearedViews = Set.of();
+
+  private boolean mayDropViews;
 
   /** Creates an empty batch. */
   public WriteBatch() {
@@ -87,7 +104,7 @@ public final class WriteBatch {
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value) {
     KeySpace<K, V> space = spaceOf(view);
-    return put(space.rawKey(key), space.rawValue(value));
+    return put(space.rawKey(key), space.rawValue(value)).writtenWith(space.codecs);
   }
 
   /**
@@ -105,7 +122,18 @@ public final class WriteBatch {
    */
   public <K, V> WriteBatch put(TypedStore<K, V> view, K key, V value, Instant until) {
     KeySpace<K, V> space = spaceOf(view);
-    return put(space.rawKey(key), space.rawValue(value), until);
+    return put(space.rawKey(key), space.rawValue(value), until).writtenWith(space.codecs);
+  }
+
+  /** Records that the batch puts an entry into a view. */
+  WriteBatch writtenWith(CodecUse codecs) {
+    if (writers.isEmpty()) {
+      writers = Set.of(codecs);
+    } else if (!writers.contains(codecs)) {
+      writers = writers.size() == 1 ? new LinkedHashSet<>(writers) : writers;
+      writers.add(codecs);
+    }
+    return this;
   }
 
   /**
@@ -183,7 +211,9 @@ public final class WriteBatch {
    */
   public WriteBatch deleteRange(byte[] from, byte[] to) {
     checkKey(to);
-    return add(Trailer.DELETE_RANGE, from, to);
+    add(Trailer.DELETE_RANGE, from, to);
+    mayDropViews |= KeySpace.mayCoverAView(from, to);
+    return this;
   }
 
   /**
@@ -200,7 +230,12 @@ public final class WriteBatch {
    */
   public <K, V> WriteBatch deleteRange(TypedStore<K, V> view, @Nullable K from, @Nullable K to) {
     KeySpace.Range range = spaceOf(view).range(from, to);
-    return deleteRange(range.from(), range.to());
+    deleteRange(range.from(), range.to());
+    if (from == null && to == null) {
+      clearedViews = clearedViews.isEmpty() ? new HashSet<>() : clearedViews;
+      clearedViews.add(view.name());
+    }
+    return this;
   }
 
   /**
@@ -223,7 +258,7 @@ public final class WriteBatch {
   private <K, V> KeySpace<K, V> spaceOf(TypedStore<K, V> view) {
     requireViewsOf(view.store);
     viewOwner = view.store;
-    return view.space;
+    return view.checkedSpace();
   }
 
   /** Throws an exception if the batch changes a view of another store. */
@@ -271,6 +306,41 @@ public final class WriteBatch {
     count = 0;
     merges = false;
     viewOwner = null;
+    writers = Set.of();
+    clearedViews = Set.of();
+    mayDropViews = false;
+  }
+
+  Set<CodecUse> writers() {
+    return writers;
+  }
+
+  Set<String> clearedViews() {
+    return clearedViews;
+  }
+
+  /** Returns whether a range deletion may remove all entries of a view, or notes on codecs. */
+  boolean mayDropViews() {
+    return mayDropViews;
+  }
+
+  /** Adds a change of the store's own, which {@link #removeHidden} takes back after the write. */
+  void addHidden(byte[] key, byte @Nullable [] value) {
+    int sizeBefore = size;
+    if (value == null) {
+      delete(key);
+    } else {
+      put(key, value);
+    }
+    hiddenBytes += size - sizeBefore;
+    hiddenCount++;
+  }
+
+  void removeHidden() {
+    size -= hiddenBytes;
+    count -= hiddenCount;
+    hiddenBytes = 0;
+    hiddenCount = 0;
   }
 
   /** Returns whether the batch requires a merge operator. */

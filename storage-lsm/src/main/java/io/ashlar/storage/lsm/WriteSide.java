@@ -198,6 +198,7 @@ final class WriteSide implements AutoCloseable {
             flushes,
             reserve,
             stalls,
+            engine.notes,
             this::onMemTableFrozen,
             this::flushUnlogged);
     keyCheck =

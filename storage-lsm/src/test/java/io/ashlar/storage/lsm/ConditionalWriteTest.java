@@ -298,6 +298,6 @@ class ConditionalWriteTest {
     assertThatIllegalArgumentException()
         .isThrownBy(
             () -> store.typed("t", StorageCodec.strings(), StorageCodec.ints()).get("count"))
-        .withMessage("length=8, must be 4: not written by this codec");
+        .withMessageStartingWith("the values of 't' were written as longs, not as ints");
   }
 }

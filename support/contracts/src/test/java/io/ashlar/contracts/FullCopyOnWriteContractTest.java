@@ -11,7 +11,9 @@ import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.WriteOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -128,7 +130,9 @@ class FullCopyOnWriteContractTest {
   private record Store(LongConsumer put, LongPredicate contains, Runnable close) {
     static Store open(Engine engine, Path directory) {
       if (engine == Engine.LSM) {
-        LsmStore store = LsmStore.open(directory);
+        WriteOptions buffered = WriteOptions.ofDefaults().with(Durability.OS_BUFFERED);
+        LsmStore store =
+            LsmStore.open(directory, LsmOptions.builder().writeOptions(buffered).build());
         return new Store(
             key -> store.put(longs().encode(key), new byte[8]),
             key -> store.get(longs().encode(key)) != null,

@@ -8,7 +8,7 @@ import java.util.Comparator;
  * Maps user keys to stored keys. All named trees share one B+tree: a stored key is the length of a
  * tree's name, the name, and the user's key. Pages store common prefixes once, so the name costs
  * almost nothing, and one root is a snapshot of all trees. The empty name belongs to the {@link
- * Overflow} chunks.
+ * Overflow} chunks, and a name that is not UTF-8 to the {@linkplain #NOTES notes on codecs}.
  */
 public final class Keys {
   /** A bound below all keys. */
@@ -27,6 +27,10 @@ public final class Keys {
 
   /** The unsigned order of bytes. */
   public static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
+
+  /** The keys of the notes on the codecs of trees. The lower bound is their prefix. */
+  public static final KeyRange NOTES =
+      new KeyRange(new byte[] {1, (byte) 0xFE}, new byte[] {1, (byte) 0xFF});
 
   private Keys() {}
 

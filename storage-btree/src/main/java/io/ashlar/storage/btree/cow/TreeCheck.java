@@ -46,9 +46,9 @@ public final class TreeCheck {
     return check.reached.cardinality();
   }
 
-  /** Returns the number of entries that are not chunks of large values. */
+  /** Returns the number of entries that are neither chunks of large values nor notes on codecs. */
   public static long userEntries(PageTree tree) {
-    return tree.root().entries() - tree.count(Overflow.CHUNKS);
+    return tree.root().entries() - tree.count(Overflow.CHUNKS) - tree.count(Keys.NOTES);
   }
 
   private void visit(Page page, int expectedLevel, KeyRange bounds) {

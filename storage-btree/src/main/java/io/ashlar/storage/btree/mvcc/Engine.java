@@ -17,6 +17,7 @@ import io.ashlar.storage.btree.page.SpaceMapFormat;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.codec.CodecNotes;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
@@ -69,6 +70,9 @@ public final class Engine implements AutoCloseable {
   }
 
   final Versions versions;
+
+  /** Changed under the commit lock. */
+  public final CodecNotes notes = new CodecNotes();
 
   private final StoreDirectory directory;
   private final BTreeOptions options;
@@ -196,8 +200,12 @@ public final class Engine implements AutoCloseable {
     readers.decrement();
   }
 
-  /** Validates and commits writes, and returns the number of their version. */
-  long commit(WriteSet writes, Consumer<PageTree> validation, Durability durability) {
+  /**
+   * Commits writes, and returns the number of their version.
+   *
+   * @param preparation validates them against the latest version, and may add to them
+   */
+  long commit(WriteSet writes, Consumer<Version> preparation, Durability durability) {
     requireWritable();
     if (durability == Durability.SYNC) {
       requireFiles();
@@ -208,7 +216,7 @@ public final class Engine implements AutoCloseable {
       version =
           commitLock.call(() -> {
             requireWritable();
-            validation.accept(versions.latest().tree);
+            preparation.accept(versions.latest());
             return append(writes, durability, writes::applyTo);
           });
     } catch (ConflictException e) {

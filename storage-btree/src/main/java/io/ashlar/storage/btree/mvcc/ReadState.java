@@ -3,6 +3,7 @@ package io.ashlar.storage.btree.mvcc;
 import io.ashlar.storage.btree.cow.EntryCursor;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.log.codec.CodecUse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public sealed interface ReadState permits SnapshotState, TransactionState {
 
   /** Returns the number of the version that this reader sees. */
   long version();
+
+  /** Throws an exception if other codecs have written the entries of a tree. */
+  void requireReadable(CodecUse codecs);
 
   /** Throws an exception if this reader or its store is closed. */
   void requireOpen();

@@ -4,6 +4,7 @@ import io.ashlar.storage.btree.cow.EntryCursor;
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.log.codec.CodecUse;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,14 @@ public final class SnapshotState implements ReadState {
   @Override
   public long version() {
     return version.number;
+  }
+
+  @Override
+  public void requireReadable(CodecUse codecs) {
+    if (!engine.notes.isKnownReadable(codecs, version.number)) {
+      engine.notes.requireReadable(
+          codecs, version.number, new NotedTree(committed(), new WriteSet()));
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.log.Durability;
+import io.ashlar.storage.log.codec.CodecUse;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -22,6 +23,7 @@ public final class TransactionState implements ReadState {
   private final Isolation isolation;
   private final long maxBytes;
   private final WriteSet writes = new WriteSet();
+  private final WritingCodecs writingCodecs = new WritingCodecs(writes);
   private final ReadSet reads;
 
   private final Version snapshot;
@@ -119,11 +121,29 @@ public final class TransactionState implements ReadState {
     return new MergingCursor(tree, range, writes, this::recordRead);
   }
 
-  /** Sets or deletes an entry. The arrays belong to this transaction from now on. */
-  public void write(byte[] key, byte @Nullable [] value) {
+  @Override
+  public void requireReadable(CodecUse codecs) {
+    writingCodecs.requireCompatible(codecs);
+    if (!engine.notes.isKnownReadable(codecs, snapshot.number)) {
+      engine.notes.requireReadable(codecs, snapshot.number, new NotedTree(committed(), writes));
+    }
+  }
+
+  /** Sets an entry. The arrays belong to this transaction from now on. */
+  public void put(CodecUse codecs, byte[] key, byte[] value) {
+    writingCodecs.add(codecs);
+    write(Cell.of(key, value));
+  }
+
+  /** Deletes an entry. The array belongs to this transaction from now on. */
+  public void delete(byte[] key) {
+    write(Cell.of(key, null));
+  }
+
+  private void write(Cell entry) {
     requireOpen();
-    requireKeyFits(key);
-    writes.put(Cell.of(key, value));
+    requireKeyFits(entry.key());
+    writes.put(entry);
     requireWithinSizeLimit();
   }
 
@@ -181,10 +201,15 @@ public final class TransactionState implements ReadState {
         writes.deleted.ranges().forEach(reads::add);
       }
       writes.surveyDeletions(snapshot.tree);
-      return engine.commit(writes, this::validate, durability);
+      return engine.commit(writes, this::prepare, durability);
     } finally {
       close();
     }
+  }
+
+  private void prepare(Version latest) {
+    validate(latest.tree);
+    writingCodecs.addNotes(engine.notes, latest);
   }
 
   private void validate(PageTree latest) {

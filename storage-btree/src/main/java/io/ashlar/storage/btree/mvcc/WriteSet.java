@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The uncommitted changes of a transaction. They exist only here, so a rollback needs no undo log.
@@ -54,6 +55,16 @@ final class WriteSet {
 
   Collection<Cell> within(KeyRange range) {
     return entries.subMap(range.from(), range.to()).values();
+  }
+
+  /** Returns the first entry of a range that is not a deletion, or null. */
+  @Nullable Cell firstPut(KeyRange range) {
+    for (Cell entry : within(range)) {
+      if (!entry.isDeletion()) {
+        return entry;
+      }
+    }
+    return null;
   }
 
   /** Returns the size on the heap, which exceeds the size in the log. */

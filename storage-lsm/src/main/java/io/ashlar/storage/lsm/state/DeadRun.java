@@ -128,6 +128,12 @@ public final class DeadRun {
     }
   }
 
+  /** Ends the run and begins another one, because the iterator skips keys that may be live. */
+  public void interrupt(boolean forwards) {
+    end(forwards);
+    begin();
+  }
+
   /** Records the run, in the order of steps that {@link DeadRanges} requires. */
   private void record(boolean forwards) {
     if (snapshot < state.active.since) {

@@ -403,6 +403,36 @@ class TypedViewModelTest {
   }
 
   @Test
+  void batchIsRejectedIfOtherCodecsHaveWrittenItsViewMeanwhile() {
+    try (LsmStore store = open("store")) {
+      TypedStore<String, Long> longs = store.typed("a", strings(), StorageCodec.longs());
+      TypedStore<String, Double> doubles = store.typed("a", strings(), StorageCodec.doubles());
+      WriteBatch late = new WriteBatch().put(doubles, "salt", 0.5);
+
+      longs.put("tea", 100L);
+
+      assertThatIllegalArgumentException().isThrownBy(() -> store.write(late));
+      assertThat(longs.entries().stream()).containsExactly(Map.entry("tea", 100L));
+    }
+  }
+
+  @Test
+  void batchThatClearsAViewCanRefillItWithOtherBytes() {
+    try (LsmStore store = open("store")) {
+      store.typed("a", strings(), StorageCodec.longs()).put("tea", 100L);
+      TypedStore<String, byte[]> raw = store.typed("a", strings(), StorageCodec.bytes());
+      raw.put("rice", new byte[8]);
+
+      store.write(
+          new WriteBatch()
+              .deleteRange(raw, null, null)
+              .put(raw, "tea", StorageCodec.doubles().encode(0.5)));
+
+      assertThat(store.typed("a", strings(), StorageCodec.doubles()).get("tea")).isEqualTo(0.5);
+    }
+  }
+
+  @Test
   void entriesEndWithTheirSnapshot() {
     try (LsmStore store = open("store")) {
       view(store, "a").put(new Key("ann", 1), "value");

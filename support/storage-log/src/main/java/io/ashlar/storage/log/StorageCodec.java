@@ -2,6 +2,7 @@ package io.ashlar.storage.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.storage.log.codec.RecordKeyCodec;
 import io.ashlar.storage.log.codec.RecordValueCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
@@ -10,6 +11,10 @@ import java.util.function.Function;
  * Converts keys or values of a store to bytes and back. The codecs of this interface are
  * thread-safe. All except {@link #recordValues} preserve the order of their type: a store with the
  * default comparator sorts the bytes as it would sort the objects.
+ *
+ * <p>With its first entry, a tree or view remembers which of these codecs wrote it, and rejects
+ * another one for as long as it has entries. {@link #bytes} and your own codecs are not remembered,
+ * and may read any entries. {@link #strings} and {@link #recordValues} count as one.
  *
  * <pre>{@code
  * record MessageKey(String inbox, Instant sentAt, long id) {}
@@ -64,10 +69,8 @@ public interface StorageCodec<T> {
    * bytes, which differs from {@link String#compareTo} and {@link java.util.UUID#compareTo}. The
    * other types sort in their natural order.
    *
-   * <p>The bytes contain the types of the components, but not their names. You can rename
-   * components, but <b>must not reorder them</b>, add or remove one, or change a type, once keys
-   * are stored. Opening a tree or view throws an {@link IllegalArgumentException} if the types do
-   * not match, but it cannot notice that components of the same type have changed places.
+   * <p>Once keys are stored, you can rename components, but not reorder them, add or remove one, or
+   * change a type. The tree or view then throws an {@link IllegalArgumentException}.
    *
    * @param type the record. A Kotlin data class needs {@code @JvmRecord}. In a named module, its
    *     package must be open

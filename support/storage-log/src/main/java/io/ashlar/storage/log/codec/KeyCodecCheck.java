@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Detects that a tree or view is opened with a key codec that did not write its keys. Lookups would
  * otherwise silently find nothing.
  *
- * <p>A store keeps no schema, so the check decodes one stored key. It remembers the last codec that
- * passed for each name, so that later transactions read nothing for it. Thread-safe.
+ * <p>The check decodes one stored key, so it also covers what has no {@link CodecNote}: the
+ * application's own codecs, and older data. It remembers the last codec that passed for each name,
+ * so that later transactions read nothing for it. Thread-safe.
  */
 public final class KeyCodecCheck {
   /** Bounds the memory if names keep changing. A forgotten name is merely checked again. */

@@ -71,6 +71,11 @@ public enum KeyComponentType {
     return boxed.isInstance(value) || (this == LONG && value instanceof Integer);
   }
 
+  /** Returns the name of the Java type, which is a part of the {@linkplain CodecNote notes}. */
+  String javaName() {
+    return unboxed.getSimpleName();
+  }
+
   public void write(Object value, ByteArrayOutputStream out) {
     out.write(code);
     switch (this) {

@@ -1,6 +1,6 @@
-package io.ashlar.storage.log;
+package io.ashlar.storage.log.codec;
 
-import io.ashlar.storage.log.codec.KeyComponentType;
+import io.ashlar.storage.log.StorageCodec;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link StorageCodec#recordKeys}: a key is the concatenation of its components, as in
  * the tuple layer of FoundationDB. {@link KeyComponentType} explains why that preserves the order.
  */
-final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
+public final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
   /** A component. Its name includes the record's, for messages. */
   private record Component(String name, KeyComponentType type, Method accessor) {}
 
   private final Class<R> type;
   private final List<Component> components;
   private final Constructor<R> constructor;
+  private final Meaning meaning;
 
-  RecordKeyCodec(Class<R> type) {
+  public RecordKeyCodec(Class<R> type) {
     this.type = type;
     RecordComponent[] declared = type.getRecordComponents();
     if (declared == null || declared.length == 0) {
@@ -45,6 +46,14 @@ final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
               .formatted(type.getName(), type.getPackageName()));
     }
     components.forEach(component -> component.accessor.setAccessible(true));
+    meaning =
+        Meaning.ofRecord(
+            components.stream().map(Component::type).toList(),
+            Arrays.stream(declared).map(RecordComponent::getName).toList());
+  }
+
+  Meaning meaning() {
+    return meaning;
   }
 
   private Component component(RecordComponent declared) {

@@ -1,0 +1,62 @@
+package io.ashlar.storage.btree.mvcc;
+
+import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.log.codec.CodecNotes;
+import io.ashlar.storage.log.codec.CodecUse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The codecs with which a transaction has put entries. Its commit adds their notes under the commit
+ * lock, so transactions that create the same tree do not conflict. Not thread-safe.
+ */
+final class WritingCodecs {
+  private final WriteSet writes;
+  private final Map<String, CodecUse> byTree = new HashMap<>(2);
+
+  WritingCodecs(WriteSet writes) {
+    this.writes = writes;
+  }
+
+  /** Registers the codecs of the next put. */
+  void add(CodecUse writer) {
+    CodecUse earlier = byTree.putIfAbsent(writer.name(), writer);
+    if (earlier != null && earlier != writer) {
+      if (hasPuts(earlier)) {
+        writer.requireCompatible(earlier);
+      } else {
+        byTree.put(writer.name(), writer);
+      }
+    }
+  }
+
+  /** Throws an exception if codecs would misread what the transaction has put. */
+  void requireCompatible(CodecUse reader) {
+    CodecUse writer = byTree.get(reader.name());
+    if (writer != null && writer != reader && hasPuts(writer)) {
+      reader.requireCompatible(writer);
+    }
+  }
+
+  private boolean hasPuts(CodecUse writer) {
+    return writes.firstPut(NotedTree.rangeOf(writer.name())) != null;
+  }
+
+  /** Adds the notes that the puts need in the version after the latest one. */
+  void addNotes(CodecNotes notes, Version latest) {
+    for (CodecUse writer : byTree.values()) {
+      if (!notes.isRecorded(writer)) {
+        List<CodecUse> writers = new ArrayList<>(byTree.values());
+        writers.removeIf(each -> !hasPuts(each));
+        notes.record(
+            writers,
+            latest.number,
+            new NotedTree(latest.tree, writes),
+            (id, note) -> writes.put(Cell.of(NotedTree.keyOf(id), note)));
+        return;
+      }
+    }
+  }
+}
