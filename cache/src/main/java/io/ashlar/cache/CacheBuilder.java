@@ -218,6 +218,14 @@ public final class CacheBuilder<K, V extends @Nullable Object> {
   }
 
   /**
+   * {@return whether {@link #timeToLive} or {@link #jitter} is set} Code that completes another
+   * caller's builder can check this before it sets the time to live itself.
+   */
+  public boolean hasVariableTimeToLive() {
+    return timeToLive != null || jitter > 0;
+  }
+
+  /**
    * Reloads values in the background once they reach the given age. A {@link Cache#get(Object,
    * CacheLoader)} that finds such a stale value returns it immediately, and starts a refresh with
    * {@link CacheLoader#reload} of that call's loader. {@link Cache#getAll} reloads all values of

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * A second level in Redis 6 or newer: a single server, one managed by Sentinel, or a cluster.
  *
  * <pre>{@code
- * RedisStore.connect("redis://localhost")
- * RedisStore.connect("redis-sentinel://a,b,c/0#mymaster")
+ * RedisStore.builder("redis://localhost").prefix("users:").connect()
+ * RedisStore.builder("redis-sentinel://a,b,c/0#mymaster").prefix("users:").connect()
  * RedisStore.builder("redis://a", "redis://b").cluster().prefix("users:").connect()
  * }</pre>
  *
@@ -74,6 +75,10 @@ public final class RedisStore extends RemoteStore {
       """;
 
   private final byte[] prefix;
+
+  /** Whether the application has chosen the prefix, which may still be empty. */
+  private final boolean hasPrefix;
+
   private final ConnectionStateTracker states;
   private final RedisRoutes routes;
 
@@ -84,13 +89,15 @@ public final class RedisStore extends RemoteStore {
 
   private RedisStore(RedisStore owner, byte[] prefix) {
     this.prefix = prefix;
+    hasPrefix = true;
     states = owner.states;
     routes = owner.routes;
     disconnect = () -> {};
   }
 
   RedisStore(RedisStoreBuilder options) {
-    prefix = options.prefix.getBytes(UTF_8);
+    prefix = Objects.requireNonNullElse(options.prefix, "").getBytes(UTF_8);
+    hasPrefix = options.prefix != null;
     states = new ConnectionStateTracker();
     ScheduledExecutorService scheduler =
         Executors.newSingleThreadScheduledExecutor(RedisStore::heartbeatThread);
@@ -139,7 +146,7 @@ public final class RedisStore extends RemoteStore {
    *
    * @param uri an address in Lettuce's format: {@code redis://}, {@code rediss://} or {@code
    *     redis-sentinel://}
-   * @return a new store, for use by one cache
+   * @return a new store without a prefix, so each cache needs a {@link #namespace} of it
    * @throws IllegalArgumentException if the address is invalid
    */
   public static RedisStore connect(String uri) {
@@ -186,6 +193,10 @@ public final class RedisStore extends RemoteStore {
 
   @Override
   void listen(RemoteListener listener) {
+    if (!hasPrefix) {
+      throw new IllegalStateException(
+          "the store has no prefix, so this cache would return the values of other caches on its server: call prefix(\"users:\") on the store's builder, or use namespace(\"users:\"). To keep entries that were stored without a prefix, pass the empty string");
+    }
     states.listen(this, prefix, listener);
   }
 

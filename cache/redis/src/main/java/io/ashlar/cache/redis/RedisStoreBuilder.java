@@ -5,12 +5,13 @@ import io.lettuce.core.SslOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** A builder of {@link RedisStore} instances. Every option has a default. Not thread-safe. */
+/** A builder of {@link RedisStore} instances. Not thread-safe. */
 public final class RedisStoreBuilder {
   final List<RedisURI> uris;
   boolean cluster;
-  String prefix = "";
+  @Nullable String prefix;
   Duration timeout = Duration.ofSeconds(1);
   Duration heartbeat = Duration.ofSeconds(1);
   SslOptions ssl = SslOptions.create();
@@ -34,11 +35,13 @@ public final class RedisStoreBuilder {
   }
 
   /**
-   * Sets a prefix for all keys in Redis, so that several caches can share a server. Default: none.
-   * {@link TieredCache#invalidateAll} needs a prefix that ends with a delimiter. No cache's prefix
-   * may begin with the prefix of another.
+   * Sets a prefix for all keys in Redis, which keeps the caches on one server apart. A cache needs
+   * a prefix or a {@linkplain RedisStore#namespace namespace}. {@link TieredCache#invalidateAll}
+   * needs a prefix that ends with a delimiter. No cache's prefix may begin with the prefix of
+   * another.
    *
-   * @param prefix the prefix, for example {@code "users:"}
+   * @param prefix the prefix, for example {@code "users:"}; empty for a cache that has its database
+   *     to itself
    * @return this builder
    */
   public RedisStoreBuilder prefix(String prefix) {

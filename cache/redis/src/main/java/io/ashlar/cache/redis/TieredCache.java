@@ -29,7 +29,9 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * TieredCache<Long, User> users =
  *     TieredCache.of(
- *         Cache.builder().maximumSize(10_000), RedisStore.connect("redis://localhost"), codec);
+ *         Cache.builder().maximumSize(10_000),
+ *         RedisStore.builder("redis://localhost").prefix("users:").connect(),
+ *         codec);
  * User user = users.get(42L); // reads Redis once, then memory until the user changes
  * }</pre>
  *
@@ -88,6 +90,10 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     this.loader = loader;
     this.remote = options.remote;
     this.codec = options.codec;
+    if (options.local.hasVariableTimeToLive()) {
+      throw new IllegalStateException(
+          "the builder of the local level has timeToLive or jitter, but a copy must expire with its remote value: use localTimeToLive and jitter of the TieredCache builder, and a new local builder for each cache");
+    }
     if (options.maxLocalBytes >= 0) {
       options
           .local
@@ -119,7 +125,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * @param <K> type of the keys
    * @param <V> type of the values
    * @throws IllegalStateException if the local level has no bound, has expiration rules of its own
-   *     or has weak keys, or if the store already has a listener
+   *     or has weak keys, or if the store has no prefix or already serves a cache
    */
   public static <K, V> TieredCache<K, V> of(
       CacheBuilder<Object, @Nullable Object> local, RedisStore remote, CacheCodec<K, V> codec) {

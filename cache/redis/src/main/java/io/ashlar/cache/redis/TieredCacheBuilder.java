@@ -158,7 +158,7 @@ public final class TieredCacheBuilder<K, V> {
    *
    * @return a new cache
    * @throws IllegalStateException if the local level has no bound, has expiration rules of its own
-   *     or has weak keys, or if the store already has a listener
+   *     or has weak keys, or if the store has no prefix or already serves a cache
    */
   public TieredCache<K, V> build() {
     return new TieredCache<>(this, null);

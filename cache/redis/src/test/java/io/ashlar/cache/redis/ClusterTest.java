@@ -58,6 +58,7 @@ class ClusterTest {
         TieredCache.of(
             Cache.builder().maximumSize(100),
             RedisStore.builder(servers.get(0).uri(), servers.get(1).uri())
+                .prefix("")
                 .cluster()
                 .heartbeat(Duration.ofMillis(100))
                 .timeout(Duration.ofSeconds(5))
@@ -158,6 +159,7 @@ class ClusterTest {
           TieredCache.of(
               Cache.builder().maximumSize(100),
               RedisStore.builder(blank.uri(), servers.get(0).uri())
+                  .prefix("")
                   .cluster()
                   .timeout(RedisServer.TIME_LIMIT)
                   .connect(),

@@ -223,6 +223,7 @@ class RedisStoreTest {
             TieredCache.of(
                 Cache.builder().maximumSize(100),
                 RedisStore.builder(late.uri())
+                    .prefix("")
                     .heartbeat(Duration.ofMillis(50))
                     .timeout(RedisServer.TIME_LIMIT)
                     .connect(),
@@ -279,6 +280,22 @@ class RedisStoreTest {
     other.join();
 
     assertThat(shared).hasValue("first load");
+  }
+
+  @Test
+  void cacheNeedsAPrefixAndTheEmptyOneKeepsExistingEntries() {
+    others.set("7", "stored without a prefix");
+    try (RedisStore bare =
+        RedisStore.builder(server.uri()).timeout(RedisServer.TIME_LIMIT).connect()) {
+      assertThatThrownBy(() -> TieredCache.of(Cache.builder().maximumSize(1), bare, new Texts()))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContainingAll("prefix", "namespace");
+
+      try (TieredCache<String, String> whole =
+          TieredCache.of(Cache.builder().maximumSize(1), bare.namespace(""), new Texts())) {
+        assertThat(whole.get("7")).isEqualTo("stored without a prefix");
+      }
+    }
   }
 
   @Test

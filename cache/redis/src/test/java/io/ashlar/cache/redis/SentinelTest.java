@@ -62,6 +62,7 @@ class SentinelTest {
         TieredCache.builder(
                 Cache.builder().maximumSize(100),
                 RedisStore.builder("redis-sentinel://" + sentinels + "/0#main")
+                    .prefix("")
                     .heartbeat(Duration.ofMillis(100))
                     .timeout(Duration.ofSeconds(5))
                     .connect(),

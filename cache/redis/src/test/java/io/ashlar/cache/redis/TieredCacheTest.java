@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.Cache;
+import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.cache.RecursiveLoadException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -402,6 +403,18 @@ class TieredCacheTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
             "cache=cache, weakKeys is not supported: invalidations cannot find keys by identity");
+  }
+
+  @Test
+  void rejectsALocalLevelThatDecidesHowLongCopiesLive() {
+    for (CacheBuilder<Object, Object> local :
+        List.of(
+            Cache.builder().maximumSize(1).timeToLive((key, value) -> Duration.ofSeconds(1)),
+            Cache.builder().maximumSize(1).jitter(0.5))) {
+      assertThatThrownBy(new TieredCacheBuilder<>(local, new MapStore(), new Texts())::build)
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContaining("use localTimeToLive and jitter");
+    }
   }
 
   @Test
