@@ -2,6 +2,7 @@ package io.ashlar.capacity.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.capacity.Percent;
 import java.time.YearMonth;
@@ -55,6 +56,51 @@ class SilentMistakesTest {
     assertThat(
             model("results: {kept: 'storage(1 TB/day, 30 days, 3, 100 %)'}").value("kept").text())
         .isEqualTo("90 TB");
+  }
+
+  private static CapacityModel withPercentages(String formula) {
+    return model(
+        "inputs: {n: 1000, fifty: 50, margin: 20 %, load: 120 GB, room: 100 GB}",
+        "results: {r: '" + formula + "'}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1000 + 20 %                          | write * (1 + 20 %)
+          n - margin                           | write * (1 + 20 %)
+          margin + n                           | write * (1 + 20 %)
+          n + 2 * margin                       | write * (1 + 20 %)
+          n + max(margin, 5 %)                 | write * (1 + 20 %)
+          n + (margin + 5 %)                   | write * (1 + 20 %)
+          n * (1 + margin) + 5 %               | write * (1 + 20 %)
+          ceil(n / 3) + margin                 | write * (1 + 20 %)
+          storage(1 TB/day, 5 years, 3, 50)    | as a percentage, such as 50 %
+          storage(1 TB/day, 5 years, 3, fifty) | as a percentage, such as 50 %
+          storage(1 TB/day, 5 years, 3, 1)     | as a percentage, such as 50 %
+          """)
+  void percentageThatWouldBeMisreadIsRejected(String formula, String advice) {
+    assertThatThrownBy(() -> withPercentages(formula)).hasMessageContaining(advice);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          n * (1 + margin + 5 %)                     | 1250
+          n * (margin + 1)                           | 1200
+          n + n * margin                             | 1200
+          n + 1000 * margin                          | 1200
+          n * ((1 + margin) ^ 2 - 4 %)               | 1400
+          n * (load / room + margin)                 | 1400
+          storage(1 B/s, 2 years, 1, 200 %) / 365 B  | 345600
+          storage(1 B/s, 2 years, 1, 0.5) / 365 B    | 216000
+          """)
+  void sharesAndFactorsCanBeAdded(String formula, double expected) {
+    assertThat(withPercentages(formula).value("r").number()).isCloseTo(expected, within(1e-6));
   }
 
   @Test

@@ -108,6 +108,7 @@ public final class PlanReader {
     rejectReservedNames(
         costs.isEmpty() ? List.of(Costs.TOTAL) : List.of(Costs.MONTHLY, Costs.TOTAL));
     Plan computed = new Plan(untitled, units, entries, Plan.Sampling.DEFAULT);
+    PercentageChecker.rejectMistakes(computed);
     UnitConversionChecker.rejectCertainMistakes(computed);
     if (!costs.isEmpty()) {
       addTotals(computed, costs, ownership, period, limits.containsKey(Costs.TOTAL));

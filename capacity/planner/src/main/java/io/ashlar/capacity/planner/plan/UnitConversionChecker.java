@@ -59,11 +59,6 @@ final class UnitConversionChecker {
   static void rejectCertainMistakes(Plan plan) {
     UnitConversionChecker conversions = new UnitConversionChecker(plan);
     for (Value value : plan.values().values()) {
-      if (value.entry().formula().parts().anyMatch(conversions::addsPercentToCount)) {
-        throw plan.error(
-            value.entry(),
-            "a percentage is added to or subtracted from a count; for 20 % more, write * (1 + 20 %)");
-      }
       Optional<Conversion> found = conversions.in(value.entry());
       if (found.isPresent()
           && DEFINITE_TIME_FACTORS.contains(found.get().constant())
@@ -84,14 +79,6 @@ final class UnitConversionChecker {
       }
     }
     return in(entry.formula());
-  }
-
-  private boolean addsPercentToCount(Expression part) {
-    return part instanceof Operation sum
-        && (sum.operator() == Operator.PLUS || sum.operator() == Operator.MINUS)
-        && unitOf(sum.right()).equals("%")
-        && !unitOf(sum.left()).equals("%")
-        && !plan.evaluate(sum.left()).dimension().thing().isEmpty();
   }
 
   private Optional<Conversion> in(Expression formula) {
