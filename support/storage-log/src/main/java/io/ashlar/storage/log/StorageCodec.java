@@ -90,9 +90,9 @@ public interface StorageCodec<T> {
    * fields, or add one that has the annotation {@code io.ashlar.network.codec.Default}. Decoding
    * throws a {@code CodecException} that names the field if a value cannot be converted.
    *
-   * <p><b>A renamed field loses its stored values</b>, because it counts as one removed and one new
-   * field. That happens without an error if the field has a default, or is an {@code Optional} or
-   * {@code @Nullable}.
+   * <p>To rename a field, give it {@code @StoredAs} with its old name. Without that, decoding
+   * fails: a stored value must not both have an unknown field and lack one that has no {@code
+   * Default}.
    *
    * <p>This method needs two dependencies that are not transitive: {@code
    * io.ashlar:ashlar-network-codec}, and {@code jackson-databind} of Jackson 2 or 3.

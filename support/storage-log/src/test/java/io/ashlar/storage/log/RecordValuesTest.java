@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.Default;
+import io.ashlar.network.codec.StoredAs;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A stored value is matched with its record by the names of the fields. */
@@ -37,6 +40,37 @@ class RecordValuesTest {
         .isInstanceOf(CodecException.class)
         .hasMessageContainingAll("Later.reserved", "renamed")
         .hasMessageNotContaining("sender");
+  }
+
+  @Test
+  void renamedFieldIsAnErrorEvenIfItMayBeEmpty() {
+    record Renamed(int price, Optional<Integer> inStock) {}
+    record Shelf(List<Renamed> products) {}
+    byte[] nested = "{\"products\":[{\"price\":450,\"stock\":3}]}".getBytes(UTF_8);
+
+    assertThatThrownBy(() -> StorageCodec.recordValues(Renamed.class).decode(STORED))
+        .isInstanceOf(CodecException.class)
+        .hasMessageContainingAll("Renamed.inStock", "[stock]", "@StoredAs", "@Default");
+    assertThatThrownBy(() -> StorageCodec.recordValues(Shelf.class).decode(nested))
+        .hasMessageContaining("Renamed.inStock");
+  }
+
+  @Test
+  void renamedFieldKeepsItsValuesAndItsBytesWithStoredAs() {
+    record Renamed(int price, @StoredAs("stock") Optional<Integer> inStock) {}
+    StorageCodec<Renamed> codec = StorageCodec.recordValues(Renamed.class);
+
+    assertThat(codec.decode(STORED)).isEqualTo(new Renamed(450, Optional.of(3)));
+    assertThat(codec.encode(codec.decode(STORED))).isEqualTo(STORED);
+  }
+
+  @Test
+  void optionalFieldCanBeAddedAndWithADefaultCanReplaceAnother() {
+    record Added(int price, int stock, Optional<String> note) {}
+    record Replaced(int price, @Default Optional<String> note) {}
+
+    assertThat(StorageCodec.recordValues(Added.class).decode(STORED).note()).isEmpty();
+    assertThat(StorageCodec.recordValues(Replaced.class).decode(STORED).note()).isEmpty();
   }
 
   @Test

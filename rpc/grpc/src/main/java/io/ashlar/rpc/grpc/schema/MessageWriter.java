@@ -98,7 +98,8 @@ record MessageWriter(int depth) {
           .buildPartial();
     }
     return switch (field.getJavaType()) {
-      case ENUM -> field.getEnumType().findValueByName(((Enum<?>) value).name());
+      case ENUM ->
+          field.getEnumType().findValueByName(((TypeModel.Enumeration) model).nameOf(value));
       case INT -> ((Number) value).intValue();
       case STRING -> requireEncodable(field, value.toString());
       case BYTE_STRING -> UnsafeByteOperations.unsafeWrap((byte[]) value);

@@ -9,9 +9,11 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +117,67 @@ final class ClassShape extends StructShape {
           "a @Default in a constructor of "
               + type.getName()
               + " could belong to several fields; put it on the field");
+    }
+  }
+
+  /**
+   * Rejects a plain {@link Default} that contradicts its field's initializer. Using the initializer
+   * instead would change what stored values mean, and it may differ from process to process.
+   */
+  void requireDefaultsMatchInitializers() {
+    if (fields.stream().noneMatch(ClassShape::hasPlainDefault)) {
+      return;
+    }
+    @Nullable Object[] initial;
+    try {
+      Stream<Part> parameters = fields.stream().limit(constructor.getParameterCount());
+      initial =
+          valuesOf(
+              constructor.newInstance(parameters.map(part -> part.shape().absent()).toArray()));
+    } catch (ReflectiveOperationException demandsRealArguments) {
+      return;
+    }
+    for (int i = 0; i < initial.length; i++) {
+      Object value = initial[i];
+      Object absent = fields.get(i).shape().absent();
+      if (hasPlainDefault(fields.get(i)) && value != null && !means(value, absent)) {
+        throw contradiction(declared.get(i), fields.get(i).shape(), value);
+      }
+    }
+  }
+
+  private static boolean hasPlainDefault(Part part) {
+    return part.declared() != null && part.declared().value().length == 0;
+  }
+
+  private static boolean means(Object initial, @Nullable Object absent) {
+    return initial instanceof Collection<?> elements && absent instanceof Collection
+        ? elements.isEmpty()
+        : Objects.deepEquals(initial, absent);
+  }
+
+  private IllegalArgumentException contradiction(Field field, Shape shape, Object initial) {
+    Object absent = shape.absent();
+    String keep =
+        field.getType().isPrimitive()
+            ? "Write @Default(\"%s\")".formatted(absent)
+            : absent == null ? "Write @Nullable instead" : "Remove the initializer";
+    Object text = initial instanceof Optional<?> optional ? optional.orElse(null) : initial;
+    String adopt =
+        hasTextForm(shape, String.valueOf(text))
+            ? ", or write @Default(\"%s\") to use the initial value".formatted(text)
+            : "";
+    return new IllegalArgumentException(
+        "%s.%s is initialized to %s, but its plain @Default means %s. %s to keep that meaning%s"
+            .formatted(type.getSimpleName(), field.getName(), initial, absent, keep, adopt));
+  }
+
+  private static boolean hasTextForm(Shape shape, String text) {
+    try {
+      shape.parse(text);
+      return true;
+    } catch (RuntimeException e) {
+      return false;
     }
   }
 

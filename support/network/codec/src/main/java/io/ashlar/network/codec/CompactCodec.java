@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Fields, parameters, enum constants and variants match by name, in any order. Unknown fields
- *       are skipped.
+ *       are skipped. {@link StoredAs} keeps a name after a rename in Java.
  *   <li>A missing field takes its {@link Default}, or is empty or null if it is an {@code Optional}
  *       or {@code @Nullable}. Otherwise decoding fails and names it.
  *   <li>An unknown constant becomes the one with {@link Default}, or else decoding fails.
@@ -212,18 +212,20 @@ public final class CompactCodec implements Codec {
     List<Part> parts = new ArrayList<>();
     for (NamedType parameter : parameters) {
       String name = parameter.name();
-      if (parts.stream().anyMatch(part -> part.name().equals(name))) {
-        throw new IllegalArgumentException("two parameters have the name " + name);
-      }
+      Part part;
       try {
-        parts.add(
+        part =
             Part.of(
                 name,
                 compilation.shape(parameter.type()),
-                Stream.ofNullable(parameter.declaration()).toList()));
+                Stream.ofNullable(parameter.declaration()).toList());
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("parameter " + name + ": " + e.getMessage(), e);
       }
+      if (parts.stream().map(Part::name).anyMatch(part.name()::equals)) {
+        throw new IllegalArgumentException("two parameters have the name " + part.name());
+      }
+      parts.add(part);
     }
     return new ParametersShape(parts);
   }

@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
 public @interface Default {
   /**
    * {@return the default as text, for a number, boolean, string, enum or time} Without it, the
-   * default is null, zero, false or empty.
+   * default is null, zero, false or empty, and a class whose initializer says otherwise is
+   * rejected.
    */
   String[] value() default {};
 }

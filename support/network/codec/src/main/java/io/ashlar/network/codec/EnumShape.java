@@ -3,6 +3,7 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +23,29 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
   EnumShape(Class<?> type) {
     this.type = type;
     this.constants = type.getEnumConstants();
-    this.names = Stream.of(constants).map(constant -> ((Enum<?>) constant).name()).toList();
-    names.forEach(name -> byName.put(name, parse(name)));
+    this.names =
+        Stream.of(constants).map(each -> Part.nameOf(fieldOf(each), javaName(each))).toList();
+    Part.requireDistinct(type, names);
+    for (int i = 0; i < constants.length; i++) {
+      byName.put(names.get(i), constants[i]);
+    }
     this.fallback =
-        Stream.of(type.getDeclaredFields())
-            .filter(field -> field.isEnumConstant() && field.isAnnotationPresent(Default.class))
-            .map(field -> parse(field.getName()))
+        Stream.of(constants)
+            .filter(constant -> fieldOf(constant).isAnnotationPresent(Default.class))
             .findFirst()
             .orElse(null);
+  }
+
+  private static String javaName(Object constant) {
+    return ((Enum<?>) constant).name();
+  }
+
+  private static Field fieldOf(Object constant) {
+    try {
+      return ((Enum<?>) constant).getDeclaringClass().getDeclaredField(javaName(constant));
+    } catch (NoSuchFieldException e) {
+      throw new IllegalArgumentException("the constant " + constant + " has no field", e);
+    }
   }
 
   @Override
@@ -46,10 +62,11 @@ final class EnumShape extends Shape implements TypeModel.Enumeration {
 
   @Override
   Object parse(String text) {
-    if (!names.contains(text)) {
-      throw new IllegalArgumentException("the constants are " + names);
+    List<String> javaNames = Stream.of(constants).map(EnumShape::javaName).toList();
+    if (!javaNames.contains(text)) {
+      throw new IllegalArgumentException("the constants are " + javaNames);
     }
-    return constants[names.indexOf(text)];
+    return constants[javaNames.indexOf(text)];
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.codec.JsonReader.Renames;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -68,14 +69,30 @@ public final class JsonCodec implements Codec {
 
   @Override
   public Format<Object> format(Type type) {
-    return new JsonFormat(types.shape(type), null);
+    return new JsonFormat(types.shape(type), null, Renames.IGNORED);
+  }
+
+  /**
+   * Returns a format for values that are stored without a description, and that a reader may write
+   * back. Decoding fails if a record looks as if a field had been renamed: it has an unknown field,
+   * and lacks one that has no {@link Default}. Reading that field as empty would erase its value at
+   * the next update.
+   *
+   * @param type the class of the values
+   * @param <T> the type of the values
+   * @return a format with the same bytes as {@link #format(Class)}
+   * @throws IllegalArgumentException if values of this type cannot be encoded
+   */
+  @SuppressWarnings("unchecked") // The shape is that of T.
+  public <T> Format<T> storageFormat(Class<T> type) {
+    return (Format<T>) new JsonFormat(types.shape(type), null, Renames.REJECTED);
   }
 
   @Override
   @SuppressWarnings("unchecked") // The values of this shape are arrays.
   public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
     return (Format<@Nullable Object[]>)
-        (Format<?>) new JsonFormat(types.parametersShape(parameters), null);
+        (Format<?>) new JsonFormat(types.parametersShape(parameters), null, Renames.IGNORED);
   }
 
   @Override
@@ -106,7 +123,10 @@ public final class JsonCodec implements Codec {
     /** The writer's version of the type, or null if it is unknown. */
     private final @Nullable Description writer;
 
-    JsonFormat(Shape shape, @Nullable Description writer) {
+    private final Renames renames;
+
+    JsonFormat(Shape shape, @Nullable Description writer, Renames renames) {
+      this.renames = renames;
       this.shape = shape;
       this.writer = writer;
     }
@@ -120,7 +140,7 @@ public final class JsonCodec implements Codec {
     public @Nullable Object read(ByteInput in) {
       requireUtf8(in); // Jackson would replace invalid bytes without an error.
       try (JsonTokens tokens = parser.apply(JacksonCodec.withoutTrailingBytes(in))) {
-        Object value = JsonReader.read(tokens, shape, writer);
+        Object value = new JsonReader(tokens, renames).read(shape, writer);
         in.skip(in.remaining());
         return value;
       }
@@ -135,7 +155,7 @@ public final class JsonCodec implements Codec {
     public Decoder<Object> decoderOf(byte[] description) {
       return description.length == 0 || Arrays.equals(description, description())
           ? this
-          : new JsonFormat(shape, Description.decode(description));
+          : new JsonFormat(shape, Description.decode(description), renames);
     }
   }
 }

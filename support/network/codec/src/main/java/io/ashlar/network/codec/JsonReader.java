@@ -33,6 +33,7 @@ final class JsonReader {
   private static final String UNION_RULE = "be an object with one member, which names its variant";
 
   private final JsonTokens tokens;
+  private final Renames renames;
 
   /** The values around the current token, with the innermost first. */
   private final Deque<Container> open = new ArrayDeque<>();
@@ -70,19 +71,27 @@ final class JsonReader {
     }
   }
 
-  private JsonReader(JsonTokens tokens) {
+  /**
+   * What happens to a record that has an unknown field, and lacks one without a {@link Default}.
+   */
+  enum Renames {
+    IGNORED,
+    REJECTED
+  }
+
+  JsonReader(JsonTokens tokens, Renames renames) {
     this.tokens = tokens;
+    this.renames = renames;
   }
 
   /** Reads a document that consists of exactly one value. */
-  static @Nullable Object read(JsonTokens tokens, TypeModel model, @Nullable Description writer) {
-    JsonReader reader = new JsonReader(tokens);
-    reader.begin(tokens.next(), model, writer, new Place(null, "the value"));
-    reader.readOpenContainers();
+  @Nullable Object read(TypeModel model, @Nullable Description writer) {
+    begin(tokens.next(), model, writer, new Place(null, "the value"));
+    readOpenContainers();
     if (tokens.next() != Token.END_OF_INPUT) {
       throw new CodecException("JSON: the text continues after the end of the value");
     }
-    return reader.result;
+    return result;
   }
 
   private void readOpenContainers() {
@@ -214,8 +223,14 @@ final class JsonReader {
     Object build() {
       for (int i = 0; i < values.length; i++) {
         if (!isPresent[i]) {
-          TypeModel.Member member = members.get(i);
-          values[i] = member.defaultValue(new Place(struct, member.name()).toString());
+          Part member = (Part) members.get(i);
+          String place = new Place(struct, member.name()).toString();
+          if (renames == Renames.REJECTED && unknownNames != null && member.declared() == null) {
+            throw new CodecException(
+                "%s is missing, and the stored value has the unknown fields %s. If it was renamed, give it @StoredAs with its old name. If it is new, give it a @Default"
+                    .formatted(place, unknownNames));
+          }
+          values[i] = member.defaultValue(place);
         }
       }
       return struct.fromValues(values);
@@ -393,8 +408,7 @@ final class JsonReader {
       String name = tokens.string();
       int index = indexOf(name, union.variants(), 0);
       if (index < 0) {
-        throw new CodecException(
-            union.type().getSimpleName() + " has no variant " + name + " in the reader's version");
+        throw UnionShape.unknownVariant(union.type(), name);
       }
       TypeModel variant = union.variants().get(index).model();
       begin(tokens.next(), variant, partOf(writer, name), new Place(null, name));

@@ -47,6 +47,8 @@ final class JsonTreeWriter {
     } else if (model instanceof TypeModel.Union union) {
       TypeModel.Member variant = union.variants().get(union.indexOf(value));
       return Collections.singletonMap(variant.name(), write(variant.model(), value, depth));
+    } else if (model instanceof TypeModel.Enumeration enumeration) {
+      return enumeration.nameOf(value);
     }
     return scalar(value);
   }
@@ -89,9 +91,7 @@ final class JsonTreeWriter {
   }
 
   private static Object scalar(Object value) {
-    if (value instanceof Enum<?> constant) {
-      return constant.name();
-    } else if (value instanceof byte[] bytes) {
+    if (value instanceof byte[] bytes) {
       return Base64.getEncoder().encodeToString(bytes);
     } else if (value instanceof Double || value instanceof Float) {
       return QUOTED_NUMBERS.contains(value.toString()) ? value.toString() : value;

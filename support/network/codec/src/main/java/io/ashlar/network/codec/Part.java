@@ -8,7 +8,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,9 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A field or a parameter.
  *
+ * @param name the encoded name
  * @param missing supplies the value if the writer has no such part; null if it is required
+ * @param declared the annotation that names that value, or null if the type implies it
  */
-record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missing)
+record Part(
+    String name,
+    Shape shape,
+    @Nullable Supplier<@Nullable Object> missing,
+    @Nullable Default declared)
     implements TypeModel.Member {
   @Override
   public TypeModel model() {
@@ -36,29 +44,52 @@ record Part(String name, Shape shape, @Nullable Supplier<@Nullable Object> missi
     if (missing == null) {
       throw new CodecException(
           place
-              + " is missing in the writer's version; if it is new, give it a @Default. If it was renamed, restore its name or migrate the data, because a default would replace every old value");
+              + " is missing in the writer's version; if it is new, give it a @Default. If it was renamed, give it @StoredAs with its old name, because a default would replace every old value");
     }
     return missing.get();
   }
 
-  /** Creates a part, with the default that its declarations have. */
-  static Part of(String name, Shape shape, List<? extends AnnotatedElement> declarations) {
+  /** Creates a part, with the encoded name and the default that its declarations have. */
+  static Part of(String javaName, Shape shape, List<? extends AnnotatedElement> declarations) {
+    String name = declarations.isEmpty() ? javaName : nameOf(declarations.get(0), javaName);
     for (AnnotatedElement declaration : declarations) {
       Default declared = declaration.getAnnotation(Default.class);
       if (declared != null && declared.value().length > 0) {
         String text = String.join(",", declared.value());
         parse(shape, text); // Rejects an invalid default now.
-        return new Part(name, shape, () -> parse(shape, text)); // The value may be mutable.
+        // The value may be mutable, so each use gets its own.
+        return new Part(name, shape, () -> parse(shape, text), declared);
       }
       if (declared != null) {
-        return new Part(name, shape, shape::absent);
+        return new Part(name, shape, shape::absent, declared);
       }
     }
     if (shape instanceof OptionalShape || shape.equals(ScalarShape.of(Void.class))) {
-      return new Part(name, shape, shape::absent);
+      return new Part(name, shape, shape::absent, null);
     }
-    return new Part(
-        name, shape, declarations.stream().anyMatch(Part::isNullable) ? () -> null : null);
+    boolean isNullable = declarations.stream().anyMatch(Part::isNullable);
+    return new Part(name, shape, isNullable ? () -> null : null, null);
+  }
+
+  /** Returns the encoded name of a field, a constant or a variant. */
+  static String nameOf(AnnotatedElement declaration, String javaName) {
+    StoredAs stored = declaration.getAnnotation(StoredAs.class);
+    if (stored != null && stored.value().isBlank()) {
+      throw new IllegalArgumentException("the @StoredAs of " + javaName + " has no name");
+    }
+    return stored == null ? javaName : stored.value();
+  }
+
+  /** Rejects an encoded name that occurs twice in a type. */
+  static void requireDistinct(Class<?> type, List<String> names) {
+    Set<String> seen = new HashSet<>();
+    for (String name : names) {
+      if (!seen.add(name)) {
+        throw new IllegalArgumentException(
+            "%s has two members that are stored as %s; give one another @StoredAs"
+                .formatted(type.getSimpleName(), name));
+      }
+    }
   }
 
   private static Object parse(Shape shape, String text) {

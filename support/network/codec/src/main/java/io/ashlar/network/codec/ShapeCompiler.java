@@ -174,6 +174,7 @@ final class ShapeCompiler {
       parts.add(part(type, shape.declared.get(i), shape.declarationsOf(i)));
     }
     shape.link(parts);
+    shape.requireDefaultsMatchInitializers();
     return shape;
   }
 

@@ -33,6 +33,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   /** Completes the shape, once those of its fields are known. */
   final void link(List<Part> newFields) {
     fields = List.copyOf(newFields);
+    Part.requireDistinct(type, fields.stream().map(Part::name).toList());
     JsonIgnoreWarning.check(type, fields.stream().map(Part::name).toList());
     try {
       prepare();

@@ -37,8 +37,18 @@ public interface TypeModel {
     /** {@return the enum class} */
     Class<?> type();
 
-    /** {@return the names of the constants, in the order of their declaration} */
+    /** {@return the encoded names of the constants, in the order of their declaration} */
     List<String> names();
+
+    /**
+     * {@return the encoded name of a constant}
+     *
+     * @param constant a constant of the enum
+     */
+    @SuppressWarnings("EnumOrdinal") // The names are in that order.
+    default String nameOf(Object constant) {
+      return names().get(((Enum<?>) constant).ordinal());
+    }
 
     /**
      * {@return the constant with a name, or else the one with {@link Default}}
@@ -120,7 +130,7 @@ public interface TypeModel {
     /** {@return the sealed class or interface} */
     Class<?> type();
 
-    /** {@return the permitted classes, by their simple names} */
+    /** {@return the permitted classes, by their encoded names} */
     List<? extends Member> variants();
 
     /**

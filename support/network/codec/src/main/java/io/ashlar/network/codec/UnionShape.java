@@ -28,12 +28,18 @@ final class UnionShape extends Shape implements TypeModel.Union {
     if (classes.contains(variant)) {
       return;
     }
-    if (variants.stream().anyMatch(other -> other.name().equals(variant.getSimpleName()))) {
-      throw new IllegalArgumentException(
-          type.getName() + " has two variants named " + variant.getSimpleName());
+    String name = Part.nameOf(variant, variant.getSimpleName());
+    if (variants.stream().anyMatch(other -> other.name().equals(name))) {
+      throw new IllegalArgumentException(type.getName() + " has two variants named " + name);
     }
     classes.add(variant);
-    variants.add(new Part(variant.getSimpleName(), shape, null));
+    variants.add(new Part(name, shape, /* missing= */ null, /* declared= */ null));
+  }
+
+  static CodecException unknownVariant(Class<?> type, String name) {
+    return new CodecException(
+        "%s has no variant %s in the reader's version; if it was renamed, give it @StoredAs(\"%s\")"
+            .formatted(type.getSimpleName(), name, name));
   }
 
   @Override
@@ -80,11 +86,7 @@ final class UnionShape extends Shape implements TypeModel.Union {
       }
       Decoder<Object> variant = known.get(writer.names.get(tag));
       if (variant == null) {
-        throw new CodecException(
-            type.getSimpleName()
-                + " has no variant "
-                + writer.names.get(tag)
-                + " in the reader's version");
+        throw unknownVariant(type, writer.names.get(tag));
       }
       return variant.read(in);
     };

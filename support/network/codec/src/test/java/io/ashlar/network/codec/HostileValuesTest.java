@@ -129,7 +129,9 @@ class HostileValuesTest {
 
     try (JsonTokens tokens = new Jackson3Tokens(new ByteInput(json, 0, json.length))) {
       // Only the writer's type of y shows that it is not a double.
-      assertThatThrownBy(() -> JsonReader.read(tokens, CODEC.shape(Height.class), writer))
+      assertThatThrownBy(() ->
+              new JsonReader(tokens, JsonReader.Renames.IGNORED)
+                  .read(CODEC.shape(Height.class), writer))
           .hasMessageContaining("Height.y has another type");
     }
   }

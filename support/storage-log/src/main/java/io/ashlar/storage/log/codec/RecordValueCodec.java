@@ -19,7 +19,7 @@ public final class RecordValueCodec<T> implements StorageCodec<T> {
 
   public RecordValueCodec(Class<T> type) {
     this.type = type;
-    format = JsonCodec.ofDefaults().format(type);
+    format = JsonCodec.ofDefaults().storageFormat(type);
   }
 
   @Override

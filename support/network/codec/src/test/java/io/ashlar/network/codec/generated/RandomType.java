@@ -27,10 +27,31 @@ record RandomType(Kind kind, String name, List<Member> members) {
     OPTIONAL
   }
 
-  /** A part of a type. A constant has no type. */
-  record Member(String name, RandomType type, boolean hasDefault) {
+  /**
+   * A part of a type. A constant has no type.
+   *
+   * @param name the encoded name
+   * @param isRenamed whether Java knows it under another name
+   */
+  record Member(String name, RandomType type, boolean hasDefault, boolean isRenamed) {
+    Member(String name, RandomType type, boolean hasDefault) {
+      this(name, type, hasDefault, false);
+    }
+
     Member withType(RandomType other) {
-      return new Member(name, other, hasDefault);
+      return new Member(name, other, hasDefault, isRenamed);
+    }
+
+    Member renamed() {
+      return new Member(name, type, hasDefault, true);
+    }
+
+    String javaName() {
+      return isRenamed ? name + "Renamed" : name;
+    }
+
+    String storedAs() {
+      return isRenamed ? "@StoredAs(\"" + name + "\") " : "";
     }
 
     /** Returns the value that the field's annotation names, or null if it names none. */
@@ -50,6 +71,9 @@ record RandomType(Kind kind, String name, List<Member> members) {
 
     String annotation() {
       Object value = explicitDefault();
+      if (value != null && type.kind == Kind.ENUM) {
+        value = type.member((String) value).orElseThrow().javaName();
+      }
       return !hasDefault ? "" : value == null ? "@Default " : "@Default(\"" + value + "\") ";
     }
   }
@@ -119,16 +143,22 @@ record RandomType(Kind kind, String name, List<Member> members) {
         };
     return members.stream()
         .filter(member -> member.type != null)
-        .map(member -> member.type.declarations(kind == Kind.SEALED ? "implements " + name : ""))
+        .map(member -> kind == Kind.SEALED ? variant(member) : member.type.declarations(""))
         .collect(Collectors.joining("", own.isEmpty() ? "" : own + "\n", ""));
+  }
+
+  private String variant(Member member) {
+    RandomType declared = new RandomType(member.type.kind, member.javaName(), member.type.members);
+    return member.storedAs() + declared.declarations("implements " + name);
   }
 
   private String join(String separator) {
     return members.stream()
         .map(member ->
-            member.annotation()
+            member.storedAs()
+                + member.annotation()
                 + (member.type == null ? "" : member.type.reference() + " ")
-                + member.name)
+                + member.javaName())
         .collect(Collectors.joining(separator));
   }
 }

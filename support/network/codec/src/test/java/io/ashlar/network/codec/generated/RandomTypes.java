@@ -49,6 +49,7 @@ final class RandomTypes {
   enum Change {
     REORDER,
     REMOVE,
+    RENAME,
     ADD_WITH_DEFAULT,
     ADD_WITHOUT_DEFAULT,
     OTHER_NUMBER,
@@ -332,6 +333,8 @@ final class RandomTypes {
       Collections.shuffle(members, random);
     } else if (change == Change.REMOVE && isDeclared && !members.isEmpty()) {
       members.remove(random.nextInt(members.size()));
+    } else if (change == Change.RENAME && isDeclared) {
+      members.replaceAll(member -> random.nextBoolean() ? member.renamed() : member);
     } else if (change.name().startsWith("ADD") && isDeclared) {
       members.add(
           random.nextInt(members.size() + 1), member(kind, 1, change == Change.ADD_WITH_DEFAULT));

@@ -451,13 +451,15 @@ class RandomTypesTest {
     } else if (value == null || type.kind() == Kind.SCALAR) {
       return value;
     } else if (value instanceof String constant) {
-      return accessible((Class<?>) java, constant).get(null);
+      return accessible((Class<?>) java, type.member(constant).orElseThrow().javaName()).get(null);
     } else if (value instanceof Map.Entry<?, ?> variant) {
       Class<?> sealed = (Class<?>) java;
-      String name = (String) variant.getKey();
+      Member member = type.member((String) variant.getKey()).orElseThrow();
       return create(
-          type.member(name).orElseThrow().type(),
-          sealed.getClassLoader().loadClass(sealed.getEnclosingClass().getName() + "$" + name),
+          member.type(),
+          sealed
+              .getClassLoader()
+              .loadClass(sealed.getEnclosingClass().getName() + "$" + member.javaName()),
           variant.getValue());
     } else if (value instanceof Map<?, ?> fields) {
       return createStruct(type, (Class<?>) java, fields);
@@ -521,7 +523,7 @@ class RandomTypesTest {
       throws ReflectiveOperationException {
     Map<Field, Object> values = new LinkedHashMap<>();
     for (Member member : type.members()) {
-      Field field = accessible(java, member.name());
+      Field field = accessible(java, member.javaName());
       values.put(field, create(member.type(), field.getGenericType(), fields.get(member.name())));
     }
     Constructor<?> constructor = java.getDeclaredConstructors()[0];
