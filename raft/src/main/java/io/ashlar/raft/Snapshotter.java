@@ -32,9 +32,12 @@ public interface Snapshotter {
    * value must be smaller than 2 GiB, and briefly takes up to three times its size on the heap. A
    * later release can restore it after its type has gained a field with a default.
    *
-   * <p>Restored collections are mutable and keep their insertion order, so copy a sorted collection
-   * into a new one. An object that the value refers to twice is restored as two objects. Every
-   * string is restored unchanged, even if it has half of a surrogate pair.
+   * <p>A collection or map in natural order is restored sorted, and a set as a set. One with its
+   * own comparator is restored read-only, and throws if it is changed or searched for an absent
+   * key, so copy it in the setter. All others are mutable and have insertion order, so commands
+   * must not depend on the order of a hash table. An object that the value refers to twice is
+   * restored as two objects. Every string is restored unchanged, even if it has half of a surrogate
+   * pair.
    *
    * @param type the class of the value
    * @param getter returns the whole state
@@ -49,7 +52,8 @@ public interface Snapshotter {
 
   /**
    * {@return a snapshotter for one value in the format of any codec} See {@link #ofValue(Class,
-   * Supplier, Consumer)}.
+   * Supplier, Consumer)}. With a {@code JacksonCodec}, your mapper chooses the classes of restored
+   * collections.
    *
    * @param format the format of the value
    * @param getter returns the whole state

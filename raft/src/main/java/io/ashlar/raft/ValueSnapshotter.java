@@ -2,6 +2,7 @@ package io.ashlar.raft;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CollectionKinds;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.network.codec.Format;
 import java.io.DataInputStream;
@@ -16,6 +17,9 @@ import java.util.function.Supplier;
 final class ValueSnapshotter<S> implements Snapshotter {
   private static final String TYPE_FILE = "type";
   private static final String VALUE_FILE = "value";
+
+  /** Absent if no collection needs a note. Earlier releases transfer this file, and ignore it. */
+  private static final String KINDS_FILE = "kinds";
 
   /**
    * Files are read in chunks, because the JDK allocates and caches a native buffer as large as each
@@ -40,11 +44,15 @@ final class ValueSnapshotter<S> implements Snapshotter {
     // A command may have split a surrogate pair. Rejecting that string would fail every snapshot,
     // and eventually stop the group.
     ByteOutput out = new ByteOutput(CHUNK_BYTES).keepUnpairedSurrogates();
-    format.write(getter.get(), out);
+    CollectionKinds kinds = new CollectionKinds();
+    format.write(getter.get(), out.keepCollectionKinds(kinds));
     byte[] value = out.toByteArray();
     return () -> {
       Files.write(folder.resolve(TYPE_FILE), description);
       Files.write(folder.resolve(VALUE_FILE), value);
+      if (!kinds.isEmpty()) {
+        Files.write(folder.resolve(KINDS_FILE), kinds.encode());
+      }
     };
   }
 
@@ -53,7 +61,11 @@ final class ValueSnapshotter<S> implements Snapshotter {
   public void restore(Path folder) throws IOException {
     Decoder<S> decoder = format.decoderOf(read(folder.resolve(TYPE_FILE)));
     byte[] value = read(folder.resolve(VALUE_FILE));
-    setter.accept(decoder.read(new ByteInput(value, 0, value.length).keepUnpairedSurrogates()));
+    ByteInput in = new ByteInput(value, 0, value.length).keepUnpairedSurrogates();
+    if (Files.exists(folder.resolve(KINDS_FILE))) {
+      in.keepCollectionKinds(CollectionKinds.decode(read(folder.resolve(KINDS_FILE))));
+    }
+    setter.accept(decoder.read(in));
   }
 
   private static byte[] read(Path file) throws IOException {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class MachineCheck {
   /** The advice for members that differ although no state is missing. */
   static final String ORDER =
-      "A restored map has insertion order: does a command depend on the order of a HashMap or TreeMap?";
+      "A restored map has insertion order: does a command depend on the order of a HashMap?";
 
   private static final int COMMANDS = 30;
 

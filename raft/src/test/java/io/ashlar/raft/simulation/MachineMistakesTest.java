@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -182,25 +183,24 @@ class MachineMistakesTest {
             machine -> assertThatThrownBy(machine::appliedIndex).hasMessageContaining("closed"));
   }
 
-  /**
-   * Reports the first name of a sorted map, which a restore turns into one with insertion order.
-   */
-  private static final class FirstName extends TypedStateMachine<Integer, Integer> {
+  /** Reports the order of the names in a map. */
+  private static final class NameOrder extends TypedStateMachine<Integer, Integer> {
     static final CommandTypes<Integer, Integer> TYPES =
         CommandTypes.of(Integer.class, Integer.class);
 
     public record State(Map<Integer, Long> names) {}
 
-    private State state = new State(new TreeMap<>());
+    private State state;
 
-    FirstName() {
+    NameOrder(Map<Integer, Long> names) {
       super(TYPES);
+      state = new State(names);
     }
 
     @Override
     protected Integer execute(long index, Integer name) {
       state.names.put(name - (int) index, index);
-      return state.names.keySet().iterator().next();
+      return List.copyOf(state.names.keySet()).hashCode();
     }
 
     @Override
@@ -209,13 +209,21 @@ class MachineMistakesTest {
     }
   }
 
-  @Test
-  void dependenceOnTheOrderOfAMapIsSuggested() {
-    RaftSimulation simulation =
-        RaftSimulation.of(
-            FirstName::new, random -> FirstName.TYPES.encodeCommand(random.nextInt(5)));
+  private static RaftSimulation nameOrderIn(Supplier<Map<Integer, Long>> maps) {
+    return RaftSimulation.of(
+        () -> new NameOrder(maps.get()),
+        random -> NameOrder.TYPES.encodeCommand(random.nextInt(5)));
+  }
 
-    assertThat(MutantsTest.Trial.failureOf(simulation, 1))
-        .contains("order of a HashMap or TreeMap");
+  @Test
+  void dependenceOnTheOrderOfAHashTableIsSuggested() {
+    assertThat(MutantsTest.Trial.failureOf(nameOrderIn(HashMap::new), 1))
+        .contains("order of a HashMap");
+  }
+
+  @Test
+  @Tag("generated")
+  void membersWithASortedMapStayEqualThroughSnapshots() {
+    nameOrderIn(TreeMap::new).runner().sweep(Sweeps.seeds(Tier.select(2, 8, 2_000)));
   }
 }

@@ -2,6 +2,7 @@ package io.ashlar.network.bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class ByteInput {
   private int limit;
   private int depth;
   private boolean keepsUnpairedSurrogates;
+  private @Nullable CollectionKinds collectionKinds;
 
   /**
    * Creates an input.
@@ -44,6 +46,23 @@ public final class ByteInput {
   public ByteInput keepUnpairedSurrogates() {
     keepsUnpairedSurrogates = true;
     return this;
+  }
+
+  /**
+   * Makes the codecs restore the kinds of collections. The array must hold the bytes at the same
+   * positions as the output did.
+   *
+   * @param kinds the notes of the output
+   * @return this input
+   */
+  public ByteInput keepCollectionKinds(CollectionKinds kinds) {
+    collectionKinds = Objects.requireNonNull(kinds, "kinds");
+    return this;
+  }
+
+  /** {@return the argument of {@link #keepCollectionKinds}, or null} */
+  public @Nullable CollectionKinds collectionKinds() {
+    return collectionKinds;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ashlar.network.bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class ByteOutput {
   private int position;
   private int depth;
   private boolean keepsUnpairedSurrogates;
+  private @Nullable CollectionKinds collectionKinds;
 
   /**
    * Creates an empty output.
@@ -44,6 +46,22 @@ public final class ByteOutput {
   public ByteOutput keepUnpairedSurrogates() {
     keepsUnpairedSurrogates = true;
     return this;
+  }
+
+  /**
+   * Makes the codecs note the kinds of the collections that they write. The bytes stay the same.
+   *
+   * @param kinds receives the notes
+   * @return this output
+   */
+  public ByteOutput keepCollectionKinds(CollectionKinds kinds) {
+    collectionKinds = Objects.requireNonNull(kinds, "kinds");
+    return this;
+  }
+
+  /** {@return the argument of {@link #keepCollectionKinds}, or null} */
+  public @Nullable CollectionKinds collectionKinds() {
+    return collectionKinds;
   }
 
   /**
@@ -260,6 +278,9 @@ public final class ByteOutput {
     if (more != 0) {
       ensure(more);
       System.arraycopy(bytes, start, bytes, start + more, length);
+      if (collectionKinds != null) {
+        collectionKinds.move(start, more);
+      }
     }
     position = start - reserved;
     writeVarint(length + 1L);

@@ -151,9 +151,10 @@ final class ClassShape extends StructShape {
   }
 
   private static boolean means(Object initial, @Nullable Object absent) {
-    return initial instanceof Collection<?> elements && absent instanceof Collection
-        ? elements.isEmpty()
-        : Objects.deepEquals(initial, absent);
+    if (initial instanceof Collection<?> elements && absent instanceof Collection) {
+      return elements.isEmpty();
+    }
+    return Objects.deepEquals(initial, absent);
   }
 
   private IllegalArgumentException contradiction(Field field, Shape shape, Object initial) {

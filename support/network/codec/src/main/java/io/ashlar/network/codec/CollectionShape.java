@@ -19,19 +19,16 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   private static final int MAX_INITIAL_CAPACITY = 32;
 
   private final Shape element;
+
+  /** {@code Collection}, {@code List} or {@code Set}. */
+  private final Class<?> declared;
+
   private final boolean isSet;
 
-  private CollectionShape(Shape element, boolean isSet) {
+  CollectionShape(Class<?> declared, Shape element) {
     this.element = element;
-    this.isSet = isSet;
-  }
-
-  static Shape listOf(Shape element) {
-    return new CollectionShape(element, /* isSet= */ false);
-  }
-
-  static Shape setOf(Shape element) {
-    return new CollectionShape(element, /* isSet= */ true);
+    this.declared = declared;
+    this.isSet = declared == Set.class;
   }
 
   @Override
@@ -41,6 +38,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
       return;
     }
     @Nullable Object[] elements = snapshotOf((Collection<?>) value);
+    noteKind(value, out);
     out.writeVarint(elements.length + 1L);
     for (Object each : elements) {
       element.write(each, out);
@@ -68,6 +66,7 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
   }
 
   private @Nullable Object read(ByteInput in, Decoder<Object> decoder) {
+    CollectionKind kind = CollectionKind.at(in.collectionKinds(), in.position());
     int size = in.readLength();
     if (size < 0) {
       return null;
@@ -77,7 +76,19 @@ final class CollectionShape extends Shape implements TypeModel.Sequence {
     for (int i = 0; i < size; i++) {
       elements.add(decoder.read(in));
     }
-    return isSet ? toSet(elements) : elements;
+    return restoreKind(isSet ? toSet(elements) : elements, kind);
+  }
+
+  @Override
+  CollectionKind kindOf(Object value) {
+    CollectionKind kind = CollectionKind.of((Collection<?>) value);
+    return isSet && kind == CollectionKind.SET ? CollectionKind.PLAIN : kind;
+  }
+
+  @Override
+  Object withKind(Object decoded, CollectionKind kind) {
+    Collection<?> restored = kind.restore((Collection<?>) decoded);
+    return declared.isInstance(restored) ? restored : decoded;
   }
 
   /**

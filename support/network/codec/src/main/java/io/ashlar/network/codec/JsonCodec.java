@@ -133,14 +133,14 @@ public final class JsonCodec implements Codec {
 
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
-      trees.write(JsonTreeWriter.write(shape, value, 0), out);
+      trees.write(JsonTreeWriter.treeOf(shape, value, out), out);
     }
 
     @Override
     public @Nullable Object read(ByteInput in) {
       requireUtf8(in); // Jackson would replace invalid bytes without an error.
       try (JsonTokens tokens = parser.apply(JacksonCodec.withoutTrailingBytes(in))) {
-        Object value = new JsonReader(tokens, renames).read(shape, writer);
+        Object value = new JsonReader(tokens, in, renames).read(shape, writer);
         in.skip(in.remaining());
         return value;
       }

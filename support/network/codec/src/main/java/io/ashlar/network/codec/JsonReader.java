@@ -1,6 +1,8 @@
 package io.ashlar.network.codec;
 
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.bytes.CollectionKinds;
 import io.ashlar.network.codec.JsonTokens.Token;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
@@ -34,6 +36,10 @@ final class JsonReader {
 
   private final JsonTokens tokens;
   private final Renames renames;
+  private final @Nullable CollectionKinds kinds;
+
+  /** The place of the last array or object that has begun; see {@link JsonTreeWriter#treeOf}. */
+  private int kindPlace;
 
   /** The values around the current token, with the innermost first. */
   private final Deque<Container> open = new ArrayDeque<>();
@@ -79,19 +85,34 @@ final class JsonReader {
     REJECTED
   }
 
-  JsonReader(JsonTokens tokens, Renames renames) {
+  /**
+   * Creates a reader.
+   *
+   * @param in the input of the tokens, at the start of the document
+   */
+  JsonReader(JsonTokens tokens, ByteInput in, Renames renames) {
+    this.kinds = in.collectionKinds();
+    this.kindPlace = in.position() - 1;
     this.tokens = tokens;
     this.renames = renames;
   }
 
   /** Reads a document that consists of exactly one value. */
   @Nullable Object read(TypeModel model, @Nullable Description writer) {
-    begin(tokens.next(), model, writer, new Place(null, "the value"));
+    begin(next(), model, writer, new Place(null, "the value"));
     readOpenContainers();
-    if (tokens.next() != Token.END_OF_INPUT) {
+    if (next() != Token.END_OF_INPUT) {
       throw new CodecException("JSON: the text continues after the end of the value");
     }
     return result;
+  }
+
+  private Token next() {
+    Token token = tokens.next();
+    if (token == Token.START_ARRAY || token == Token.START_OBJECT) {
+      kindPlace++;
+    }
+    return token;
   }
 
   private void readOpenContainers() {
@@ -193,7 +214,7 @@ final class JsonReader {
 
     @Override
     boolean beginNextPart() {
-      if (tokens.next() == Token.END) {
+      if (next() == Token.END) {
         depth = outerDepth;
         return false;
       }
@@ -202,12 +223,12 @@ final class JsonReader {
       if (index < 0) {
         unknownNames = unknownNames == null ? new HashSet<>() : unknownNames;
         requireNew(unknownNames.add(name), name);
-        beginToSkip(tokens.next());
+        beginToSkip(next());
       } else {
         requireNew(!isPresent[index], name);
         isPresent[index] = true;
         TypeModel model = members.get(index).model();
-        begin(tokens.next(), model, partOf(writer, name), new Place(struct, name));
+        begin(next(), model, partOf(writer, name), new Place(struct, name));
       }
       return true;
     }
@@ -263,13 +284,13 @@ final class JsonReader {
 
     @Override
     boolean beginNextPart() {
-      Token token = tokens.next();
+      Token token = next();
       if (token == Token.END) {
         return false;
       }
       if (names != null) {
         requireNew(names.add(tokens.string()), tokens.string());
-        token = tokens.next();
+        token = next();
       }
       beginToSkip(token);
       return true;
@@ -289,6 +310,7 @@ final class JsonReader {
     private final TypeModel.Sequence sequence;
     private final @Nullable Description writer;
     private final Place place;
+    private final CollectionKind kind = CollectionKind.at(kinds, kindPlace);
     private final List<@Nullable Object> elements = new ArrayList<>();
 
     OpenSequence(TypeModel.Sequence sequence, @Nullable Description writer, Place place) {
@@ -299,7 +321,7 @@ final class JsonReader {
 
     @Override
     boolean beginNextPart() {
-      Token token = tokens.next();
+      Token token = next();
       if (token == Token.END) {
         return false;
       }
@@ -314,7 +336,7 @@ final class JsonReader {
 
     @Override
     Object build() {
-      return sequence.fromElements(elements);
+      return ((Shape) sequence).restoreKind(sequence.fromElements(elements), kind);
     }
   }
 
@@ -323,6 +345,7 @@ final class JsonReader {
     private final TypeModel.Mapping mapping;
     private final @Nullable Description writer;
     private final Place place;
+    private final CollectionKind kind = CollectionKind.at(kinds, kindPlace);
     private final List<@Nullable Object> keys = new ArrayList<>();
     private final List<@Nullable Object> values = new ArrayList<>();
 
@@ -347,9 +370,9 @@ final class JsonReader {
         return true;
       }
       if (names == null && !keys.isEmpty()) {
-        require(tokens.next() == Token.END, place, MAP_RULE); // The previous pair ends here.
+        require(next() == Token.END, place, MAP_RULE); // The previous pair ends here.
       }
-      Token token = tokens.next();
+      Token token = next();
       if (token == Token.END) {
         return false;
       }
@@ -368,7 +391,7 @@ final class JsonReader {
     }
 
     private Token nextInEntry() {
-      Token token = tokens.next();
+      Token token = next();
       require(token != Token.END, place, MAP_RULE);
       return token;
     }
@@ -380,7 +403,7 @@ final class JsonReader {
 
     @Override
     Object build() {
-      return mapping.fromEntries(keys, values);
+      return ((Shape) mapping).restoreKind(mapping.fromEntries(keys, values), kind);
     }
   }
 
@@ -401,17 +424,17 @@ final class JsonReader {
     @Override
     boolean beginNextPart() {
       if (hasValue) {
-        require(tokens.next() == Token.END, place, UNION_RULE);
+        require(next() == Token.END, place, UNION_RULE);
         return false;
       }
-      require(tokens.next() != Token.END, place, UNION_RULE);
+      require(next() != Token.END, place, UNION_RULE);
       String name = tokens.string();
       int index = indexOf(name, union.variants(), 0);
       if (index < 0) {
         throw UnionShape.unknownVariant(union.type(), name);
       }
       TypeModel variant = union.variants().get(index).model();
-      begin(tokens.next(), variant, partOf(writer, name), new Place(null, name));
+      begin(next(), variant, partOf(writer, name), new Place(null, name));
       return true;
     }
 

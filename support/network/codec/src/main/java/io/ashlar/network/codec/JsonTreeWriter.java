@@ -2,12 +2,15 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.bytes.CollectionKinds;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +25,54 @@ final class JsonTreeWriter {
   /** Keeps the exponent of a decimal within an {@code int}, beyond which parsers reject it. */
   private static final int MAX_SCALE = 999_999_999;
 
-  private JsonTreeWriter() {}
+  /** The kind of the collection behind each array or object; null unless kinds are kept. */
+  private final @Nullable IdentityHashMap<Object, CollectionKind> kinds;
+
+  private JsonTreeWriter(@Nullable IdentityHashMap<Object, CollectionKind> kinds) {
+    this.kinds = kinds;
+  }
+
+  /**
+   * Returns the tree of a value that is about to be written to an output. The place of a
+   * collection's kind is the start of the document plus the number of arrays and objects before it.
+   */
+  static @Nullable Object treeOf(Shape shape, @Nullable Object value, ByteOutput out) {
+    CollectionKinds notes = out.collectionKinds();
+    JsonTreeWriter writer = new JsonTreeWriter(notes == null ? null : new IdentityHashMap<>());
+    Object tree = writer.write(shape, value, 0);
+    if (notes != null) {
+      writer.noteKinds(tree, notes, out.size());
+    }
+    return tree;
+  }
+
+  /** Notes the kinds within a node, and returns the next place. */
+  private int noteKinds(@Nullable Object node, CollectionKinds notes, int place) {
+    Object parts = node instanceof Map<?, ?> members ? members.values() : node;
+    if (kinds == null || !(parts instanceof Collection<?> children)) {
+      return place;
+    }
+    kinds.getOrDefault(node, CollectionKind.PLAIN).noteIn(notes, place);
+    int next = place + 1;
+    for (Object child : children) {
+      next = noteKinds(child, notes, next);
+    }
+    return next;
+  }
+
+  private Object withKindOf(Object value, TypeModel model, Object node) {
+    if (kinds != null) {
+      kinds.put(node, ((Shape) model).kindOf(value));
+    }
+    return node;
+  }
 
   /**
    * Returns the tree of a value.
    *
    * @param depth the number of records around the value
    */
-  static @Nullable Object write(TypeModel model, @Nullable Object value, int depth) {
+  private @Nullable Object write(TypeModel model, @Nullable Object value, int depth) {
     if (model instanceof TypeModel.Adapter adapter) {
       return write(adapter.substitute(), adapter.toSubstitute(value), depth);
     } else if (value == null) {
@@ -41,9 +84,9 @@ final class JsonTreeWriter {
       sequence
           .elementsOf(value)
           .forEach(each -> elements.add(write(sequence.element(), each, depth)));
-      return elements;
+      return withKindOf(value, model, elements);
     } else if (model instanceof TypeModel.Mapping mapping) {
-      return map(mapping, mapping.entriesOf(value), depth);
+      return withKindOf(value, model, map(mapping, mapping.entriesOf(value), depth));
     } else if (model instanceof TypeModel.Union union) {
       TypeModel.Member variant = union.variants().get(union.indexOf(value));
       return Collections.singletonMap(variant.name(), write(variant.model(), value, depth));
@@ -61,7 +104,7 @@ final class JsonTreeWriter {
     return struct instanceof ParametersShape ? depth : depth + 1;
   }
 
-  private static Object struct(TypeModel.Struct struct, Object value, int depth) {
+  private Object struct(TypeModel.Struct struct, Object value, int depth) {
     @Nullable Object[] values = struct.valuesOf(value);
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
     for (int i = 0; i < values.length; i++) {
@@ -71,7 +114,7 @@ final class JsonTreeWriter {
     return members;
   }
 
-  private static Object map(TypeModel.Mapping mapping, List<Map.Entry<?, ?>> entries, int depth) {
+  private Object map(TypeModel.Mapping mapping, List<Map.Entry<?, ?>> entries, int depth) {
     List<List<@Nullable Object>> pairs = new ArrayList<>();
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
     for (Map.Entry<?, ?> entry : entries) {

@@ -27,6 +27,7 @@ final class MapShape extends Shape implements TypeModel.Mapping {
       return;
     }
     List<Map.Entry<?, ?>> entries = entriesOf(map);
+    noteKind(map, out);
     out.writeVarint(entries.size() + 1L);
     for (Map.Entry<?, ?> entry : entries) {
       key.write(entry.getKey(), out);
@@ -40,6 +41,7 @@ final class MapShape extends Shape implements TypeModel.Mapping {
   }
 
   private @Nullable Object read(ByteInput in, Decoder<Object> keys, Decoder<Object> values) {
+    CollectionKind kind = CollectionKind.at(in.collectionKinds(), in.position());
     int size = in.readLength();
     if (size < 0) {
       return null;
@@ -49,7 +51,17 @@ final class MapShape extends Shape implements TypeModel.Mapping {
     for (int i = 0; i < size; i++) {
       put(entries, collisions, keys.read(in), values.read(in));
     }
-    return entries;
+    return restoreKind(entries, kind);
+  }
+
+  @Override
+  CollectionKind kindOf(Object map) {
+    return CollectionKind.of((Map<?, ?>) map);
+  }
+
+  @Override
+  Object withKind(Object decoded, CollectionKind kind) {
+    return kind.restore((Map<?, ?>) decoded);
   }
 
   @Override

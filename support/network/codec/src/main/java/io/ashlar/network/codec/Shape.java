@@ -1,9 +1,12 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
+import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import io.ashlar.network.bytes.CollectionKinds;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,33 @@ abstract class Shape implements Format<Object>, TypeModel {
   /** Returns whether the values of this type are sets or maps. */
   boolean isHashTable() {
     return false;
+  }
+
+  /** Returns what the declared type does not say about a collection or a map. */
+  CollectionKind kindOf(Object value) {
+    return CollectionKind.PLAIN;
+  }
+
+  /** Gives a decoded collection or map its kind back, as far as the declared type allows. */
+  Object withKind(Object decoded, CollectionKind kind) {
+    return decoded;
+  }
+
+  /** Notes the kind of the value that is written next, if the output keeps kinds. */
+  final void noteKind(Object value, ByteOutput out) {
+    CollectionKinds notes = out.collectionKinds();
+    if (notes != null) {
+      kindOf(value).noteIn(notes, out.size());
+    }
+  }
+
+  /** Applies {@link #withKind}, which runs the application's {@code compareTo}. */
+  final Object restoreKind(Object decoded, CollectionKind kind) {
+    try {
+      return kind == CollectionKind.PLAIN ? decoded : withKind(decoded, kind);
+    } catch (RuntimeException e) {
+      throw failure("restore the order of", Collection.class, e);
+    }
   }
 
   /** Returns whether the type can contain itself. */

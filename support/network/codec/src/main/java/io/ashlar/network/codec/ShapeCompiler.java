@@ -112,9 +112,9 @@ final class ShapeCompiler {
     if (arguments.isEmpty()) {
       throw CONTAINERS.contains(raw) ? missingTypeArguments(raw) : unsupported(raw);
     } else if (raw == List.class || raw == Collection.class) {
-      return CollectionShape.listOf(shape(arguments.get(0)));
+      return new CollectionShape(raw, shape(arguments.get(0)));
     } else if (raw == Set.class) {
-      return CollectionShape.setOf(key(arguments.get(0)));
+      return new CollectionShape(raw, key(arguments.get(0)));
     } else if (raw == Map.class) {
       return new MapShape(key(arguments.get(0)), shape(arguments.get(1)));
     } else if (raw != Optional.class) {

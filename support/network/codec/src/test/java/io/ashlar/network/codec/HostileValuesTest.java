@@ -130,7 +130,7 @@ class HostileValuesTest {
     try (JsonTokens tokens = new Jackson3Tokens(new ByteInput(json, 0, json.length))) {
       // Only the writer's type of y shows that it is not a double.
       assertThatThrownBy(() ->
-              new JsonReader(tokens, JsonReader.Renames.IGNORED)
+              new JsonReader(tokens, new ByteInput(new byte[0], 0, 0), JsonReader.Renames.IGNORED)
                   .read(CODEC.shape(Height.class), writer))
           .hasMessageContaining("Height.y has another type");
     }
