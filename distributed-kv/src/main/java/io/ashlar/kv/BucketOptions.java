@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * The options of a bucket. Immutable: each method returns a modified copy.
  *
  * <pre>{@code
- * BucketOptions.ofDefaults().withReplicas(5).withStorage(BucketStorage.SYNC)
+ * BucketOptions.ofDefaults().withReplicas(5).withStorage(BucketStorage.MEMORY)
  * }</pre>
  *
  * <p>The consistency model, replication factor and storage are fixed when the bucket is created,
  * and opening it with different values fails. If you do not set the replication factor or storage,
- * the existing bucket's values apply. The quorums and the time to live affect only calls through
- * one {@link Bucket} object, so you can change them whenever you open the bucket.
+ * the existing bucket's values apply. The quorums and the length of the time to live affect only
+ * calls through one {@link Bucket} object, so you can change them whenever you open the bucket.
  */
 public final class BucketOptions {
   private static final BucketOptions DEFAULTS = new BucketOptions(null, 0, 0, 0, null, null);
@@ -49,8 +49,8 @@ public final class BucketOptions {
 
   /**
    * {@return the default options} A bucket is linearizable, has three replicas, and uses majority
-   * quorums. It is on disk if the nodes have directories, otherwise in memory. Its values do not
-   * expire.
+   * quorums. Its storage is {@link BucketStorage#SYNC} if the nodes have directories, otherwise
+   * memory. Its values do not expire.
    */
   public static BucketOptions ofDefaults() {
     return DEFAULTS;
@@ -130,6 +130,10 @@ public final class BucketOptions {
   /**
    * Sets the time to live of values that are put without one. Default: unlimited. Sibling buckets
    * do not support this option.
+   *
+   * <p>Once a bucket has been opened with a time to live, it rejects a value that states no expiry,
+   * from any process, with a {@link KvException}. An {@code update} of a key that expires is still
+   * accepted. To keep a value, state {@code ChronoUnit.FOREVER.getDuration()}, here or in the call.
    *
    * @param timeToLive at least a millisecond
    * @return changed options

@@ -14,6 +14,9 @@ public enum BucketStorage {
    */
   OS_BUFFERED,
 
-  /** On disk, acknowledged after an fsync. Survives a power loss on all nodes. */
+  /**
+   * On disk, acknowledged after an fsync. Survives a power loss on all nodes. The default if the
+   * nodes have directories.
+   */
   SYNC
 }

@@ -257,6 +257,7 @@ public abstract sealed class KvStore implements AutoCloseable permits KvNode, Kv
         model,
         options.storage,
         options.replicas,
+        options.timeToLive,
         keys.encoding(),
         values.encoding());
   }

@@ -231,7 +231,7 @@ class BucketTest {
             "consistency LINEARIZABLE, not LAST_WRITE_WINS",
                 () -> ada.bucket("fixed", String.class, String.class, TIMESTAMPED),
             "not SIBLINGS", () -> ada.siblingBucket("fixed", String.class, String.class),
-            "storage OS_BUFFERED, not MEMORY",
+            "storage SYNC, not MEMORY",
                 () ->
                     ada.bucket(
                         "fixed",

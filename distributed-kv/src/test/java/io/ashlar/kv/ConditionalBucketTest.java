@@ -7,18 +7,24 @@ import io.ashlar.kv.generated.Scripts;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.codec.Default;
 import io.ashlar.testkit.process.FreePorts;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The rules of single calls. {@code ConditionalEpisodes} has those under contention and faults. */
 class ConditionalBucketTest {
+  private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
   record Tags(Set<String> names) {}
 
   @SuppressWarnings("ArrayRecordComponent") // so that it has no equals by content
@@ -180,7 +186,7 @@ class ConditionalBucketTest {
                     .forEach(key -> codes.putIfAbsent(key, "0", brief));
                 codes.update("updated", old -> "1");
                 expiring.update("updated", old -> "2");
-                codes.compareAndSet("replaced", "0", "1");
+                codes.compareAndSet("replaced", "0", "1", FOREVER);
                 codes.compareAndSet("renewed", "0", "1", longer);
                 codes.update(
                     "raced",
@@ -189,7 +195,7 @@ class ConditionalBucketTest {
                           "raced", old, longer); // The value stays, so the update has no conflict.
                       return "1";
                     });
-                codes.put("was permanent", "0");
+                codes.put("was permanent", "0", FOREVER);
                 expiring.update("was permanent", old -> "1");
                 return expiring.update("new", old -> "1");
               });
@@ -201,5 +207,45 @@ class ConditionalBucketTest {
           script.runFor(3_000);
           assertThat(keys.get()).containsOnly("replaced");
         });
+  }
+
+  @Test
+  void bucketWithATimeToLiveRejectsValuesThatStateNoExpiryAlsoAfterARestore(@TempDir Path folder) {
+    try (LocalCluster cluster = new LocalCluster(builder -> builder, "ada")) {
+      KvNode node = cluster.start("ada");
+      BucketOptions hour = BucketOptions.ofDefaults().withTimeToLive(Duration.ofHours(1));
+      node.bucket("plain", String.class, String.class, hour).put("kept", "0", FOREVER);
+      node.conditionalBucket("codes", String.class, String.class).put("kept", "0");
+      node.conditionalBucket("codes", String.class, String.class, hour).put("expiring", "0");
+      node.backup(folder.resolve("backup"));
+      List.of("plain", "codes").forEach(node::dropBucket);
+      assertThat(node.restore(folder.resolve("backup"))).isEqualTo(3);
+      Bucket<String, String> plain = node.bucket("plain", String.class, String.class);
+      ConditionalBucket<String, String> codes =
+          node.conditionalBucket("codes", String.class, String.class);
+
+      List<ThrowingCallable> unstated =
+          List.of(
+              () -> plain.put("new", "1"),
+              () -> plain.putAll(Map.of("new", "1")),
+              () -> codes.put("expiring", "1"),
+              () -> codes.putIfAbsent("new", "1"),
+              () -> codes.compareAndSet("expiring", "0", "1"),
+              () -> codes.update("new", old -> "1"),
+              () -> codes.update("kept", old -> "1"));
+      for (ThrowingCallable write : unstated) {
+        assertThatThrownBy(write)
+            .isInstanceOf(KvException.class)
+            .hasMessageContaining("withTimeToLive");
+      }
+
+      assertThat(codes.update("expiring", old -> old + "1")).isEqualTo("01");
+      assertThat(codes.update("kept", old -> null)).isNull();
+      assertThat(codes.compareAndDelete("expiring", "01")).isTrue();
+      plain.delete("kept");
+      node.bucket("plain", String.class, String.class, hour.withTimeToLive(FOREVER))
+          .put("new", "1");
+      assertThat(plain.size() + codes.size()).isOne();
+    }
   }
 }

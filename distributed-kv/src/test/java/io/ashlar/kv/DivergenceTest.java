@@ -11,13 +11,16 @@ import io.ashlar.kv.replica.Replica;
 import io.ashlar.kv.storage.Shard;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.testkit.simulation.CrashKind;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas whose cells were changed behind the protocol's back, as a bug or bad memory would. */
 @Tag("long")
@@ -115,6 +118,57 @@ class DivergenceTest {
                 .containsExactly("nuts");
           });
       log.awaitMessage("n2 has diverged");
+    }
+  }
+
+  private static void writeToAll(Scripts script, String key) {
+    script.call(
+        "n0", at -> at.all().withQuorums(3, 3).putAsync(key, "tea", at.all().emptyContext(key)));
+  }
+
+  @Test
+  void scanAndBackupFailAtACellThatNoReplicaCanReadButClearRemovesIt(@TempDir Path folder) {
+    Scripts.run(
+        BucketStorage.MEMORY,
+        script -> {
+          writeToAll(script, "eve");
+          script.nodes.founders.forEach(
+              name -> tamper(script, name, "all", DivergenceTest::truncated));
+          writeToAll(script, "ann");
+          SiblingBucket<String, String> all = script.nodes.incarnation("n0").all();
+          List<Function<KvStore, Object>> scans =
+              List.of(store -> all.scan(""), store -> store.backup(folder.resolve("backup")));
+
+          for (Function<KvStore, Object> scan : scans) {
+            assertThatThrownBy(() -> script.nodes.callBlocking("n0", scan))
+                .hasMessageContainingAll("unreadable cell for the key eve", "empty context");
+          }
+          assertThat(script.nodes.<Long>callBlocking("n0", store -> all.size())).isEqualTo(2);
+          script.nodes.callBlocking(
+              "n0",
+              store -> {
+                all.clear();
+                assertThat(all.scan("").entries()).isEmpty();
+                return assertThat(all.size()).isZero();
+              });
+        });
+  }
+
+  @Test
+  void scanReadsAnUnreadableCellFromTheOtherReplicas() {
+    for (String damaged : List.of("n0", "n1", "n2")) {
+      Scripts.run(
+          BucketStorage.MEMORY,
+          script -> {
+            writeToAll(script, "eve");
+            tamper(script, damaged, "all", DivergenceTest::truncated);
+            SiblingBucket<String, String> all = script.nodes.incarnation("n0").all();
+
+            Page<String, Versions<String>> page =
+                script.nodes.callBlocking("n0", store -> all.withQuorums(1, 1).scan(""));
+
+            assertThat(page.entries().get(0).getValue().values()).containsExactly("tea");
+          });
     }
   }
 }

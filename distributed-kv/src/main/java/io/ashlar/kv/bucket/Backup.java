@@ -9,6 +9,7 @@ import io.ashlar.kv.coordinator.ConditionalWrite;
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.SiblingWrite;
+import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Fields;
@@ -24,6 +25,7 @@ import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.storage.log.file.RetryingFiles;
 import io.ashlar.storage.log.file.StoreDirectory;
 import java.io.BufferedInputStream;
@@ -39,11 +41,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +143,7 @@ public final class Backup {
     BucketDefinition written = null;
     long values = 0;
     for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-      Scanner.Cells page = scanner.next(cursor.get(), MAJORITY);
+      Scanner.Cells page = scanner.next(cursor.get(), MAJORITY, key -> textOf(key, bucket.key()));
       BucketDefinition current = scanner.bound().bucket();
       if (!current.equals(written)) { // also if a release has added a version of the type meanwhile
         writeRecord(out, Kind.BUCKET, current::write);
@@ -162,6 +167,17 @@ public final class Backup {
       cursor = page.next();
     }
     return values;
+  }
+
+  /** Names a key without the application's classes. */
+  private static String textOf(byte[] storedKey, StoredType type) {
+    byte[] key = KeyLayout.encoded(storedKey);
+    return Stream.of(String.class, Long.class, Integer.class, UUID.class)
+        .map(common -> new Encoding<Object>(common, CompactCodec.ofDefaults()))
+        .filter(encoding -> encoding.stored().equals(type))
+        .map(encoding -> encoding.decode(key, type).toString())
+        .findAny()
+        .orElse("0x" + HexFormat.of().formatHex(key) + ", which a scan in the application decodes");
   }
 
   private static Collection<byte[]> payloadsOf(Cell cell) {
@@ -273,14 +289,11 @@ public final class Backup {
       return new SiblingWrite(runtime.coordinator(), binding, key, empty, value, MAJORITY);
     } else if (binding.request.model() == Model.CONDITIONAL) {
       return new ConditionalWrite(
-          runtime.coordinator(),
-          binding,
-          key,
-          Cell.value(value, expiresAt),
-          /* timeToLiveMillis= */ 0);
+          runtime.coordinator(), binding, key, Cell.value(value, expiresAt), TimeToLive.AS_IN_CELL);
     }
     return new WriteOperation(
-        runtime.coordinator(), binding, key, Cell.value(value, expiresAt), MAJORITY);
+            runtime.coordinator(), binding, key, Cell.value(value, expiresAt), MAJORITY)
+        .expiringAfter(TimeToLive.AS_IN_CELL);
   }
 
   private static void read(

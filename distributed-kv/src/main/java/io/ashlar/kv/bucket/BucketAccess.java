@@ -11,6 +11,7 @@ import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.InspectOperation;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
+import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -20,8 +21,10 @@ import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.StoredType;
 import io.ashlar.kv.topology.Topology;
 import io.ashlar.kv.version.Cell;
+import io.ashlar.kv.version.SiblingSet;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.CodecException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -62,6 +65,7 @@ public final class BucketAccess<K, V> {
       Model model,
       @Nullable BucketStorage storage,
       int replicas,
+      @Nullable Duration timeToLive,
       Encoding<K> keys,
       Encoding<V> values) {
     runtime.requireOpen();
@@ -72,7 +76,8 @@ public final class BucketAccess<K, V> {
     this.values = values;
     this.binding =
         new Binding(
-            new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()));
+            new Request.Define(name, model, storage, replicas, keys.stored(), values.stored()),
+            /* hasTimeToLive= */ TimeToLive.millisOf(timeToLive) > 0);
     this.scanner = new Scanner(runtime, binding);
     Topology topology = runtime.topology();
     if (binding.resolve(topology) == null
@@ -80,7 +85,7 @@ public final class BucketAccess<K, V> {
         && runtime.mayBlock()
         && runtime.hasLeader()) {
       try {
-        runtime.request(binding.request);
+        binding.missingIn(topology).forEach(runtime::request);
         binding.resolve(runtime.topology());
       } catch (NotEnoughReplicasException | UnknownOutcomeException e) {
         // The first call tries again, and reports the cause.
@@ -169,15 +174,17 @@ public final class BucketAccess<K, V> {
   }
 
   Explanation explain(K key, int quorum) {
-    String text =
-        key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key);
     return runtime.call(
-        new InspectOperation(runtime.coordinator(), binding, key(key), text, quorum));
+        new InspectOperation(runtime.coordinator(), binding, key(key), textOf(key), quorum));
+  }
+
+  private static String textOf(Object key) {
+    return key instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : String.valueOf(key);
   }
 
   /** Returns a page, with each live cell converted. */
   <T> Page<K, T> scan(String cursor, int quorum, BiFunction<byte[], Cell, T> converter) {
-    Scanner.Cells cells = scanner.next(cursor, quorum);
+    Scanner.Cells cells = scanner.next(cursor, quorum, key -> textOf(decodeKey(key)));
     List<Map.Entry<K, T>> entries = new ArrayList<>();
     cells
         .cells()
@@ -195,6 +202,10 @@ public final class BucketAccess<K, V> {
     try (CompoundCall call = runtime.beginCompound()) {
       for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
         Scanner.Cells page = scanner.next(call, cursor.get(), quorum);
+        // A deletion that has seen no sibling replaces an unreadable cell.
+        page.unreadable()
+            .forEach(
+                key -> page.cells().put(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));
         try (CallWindow window = new CallWindow(runtime, call)) {
           page.cells()
               .forEach((key, cell) ->

@@ -6,6 +6,7 @@ import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.OverloadedException;
 import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.ConditionalWrite;
+import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.coordinator.Update;
 import io.ashlar.kv.coordinator.Updater;
 import io.ashlar.kv.version.Cell;
@@ -34,7 +35,8 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
 
   public PaxosBucket(BucketAccess<K, V> access, @Nullable Duration timeToLive) {
     super(access, MAJORITY, MAJORITY, timeToLive);
-    updater = new Updater(access.runtime.coordinator(), access.binding, millisOf(timeToLive));
+    updater =
+        new Updater(access.runtime.coordinator(), access.binding, TimeToLive.millisOf(timeToLive));
   }
 
   @Override
@@ -156,7 +158,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
     @Override
     public Cell apply(Cell found) {
       V next = function.apply(valueOf(found));
-      Cell cell = next == null ? Cell.tombstone() : cellOf(next, millisOf(timeToLive));
+      Cell cell = next == null ? Cell.tombstone() : cellOf(next, TimeToLive.millisOf(timeToLive));
       result = next;
       return cell;
     }
@@ -182,7 +184,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
   }
 
   private Change replacing(K key, V expected, @Nullable V value, @Nullable Duration duration) {
-    Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), NO_TIME_TO_LIVE);
+    Cell guess = cellOf(Objects.requireNonNull(expected, "expected"), TimeToLive.UNSTATED);
     // The proposer compares bytes, but equal values can have different bytes. After a conflict, we
     // therefore decode the stored value and compare it here. We also encode it again, so that a
     // value written with an older version of the type matches even if its class does not override
@@ -216,7 +218,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
         K key, Predicate<@Nullable V> condition, @Nullable V value, @Nullable Duration duration) {
       this.key = access.key(key);
       this.condition = condition;
-      this.timeToLiveMillis = millisOf(duration);
+      this.timeToLiveMillis = TimeToLive.millisOf(duration);
       this.cell = value == null ? Cell.tombstone() : cellOf(value, timeToLiveMillis);
     }
 

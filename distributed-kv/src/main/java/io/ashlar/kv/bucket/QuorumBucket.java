@@ -8,6 +8,7 @@ import io.ashlar.kv.Page;
 import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.Operation;
 import io.ashlar.kv.coordinator.ReadOperation;
+import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.version.Cell;
 import java.time.Duration;
@@ -24,14 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the values
  */
 public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBucket {
-  static final long NO_TIME_TO_LIVE = 0;
-
-  /**
-   * From this length on, a time to live counts as unlimited, so that its expiry in milliseconds
-   * cannot overflow.
-   */
-  private static final long UNLIMITED_SECONDS = Long.MAX_VALUE / 2_000;
-
   final BucketAccess<K, V> access;
   private final int readQuorum;
   private final int writeQuorum;
@@ -135,15 +128,8 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   }
 
   private Operation<@Nullable Void> putting(K key, V value, @Nullable Duration duration) {
-    long millis = millisOf(duration);
+    long millis = TimeToLive.millisOf(duration);
     return writing(access.key(key), cellOf(value, millis), millis);
-  }
-
-  /** Returns a time to live in milliseconds, or {@link #NO_TIME_TO_LIVE} if it is unlimited. */
-  static long millisOf(@Nullable Duration duration) {
-    return duration == null || duration.toSeconds() >= UNLIMITED_SECONDS
-        ? NO_TIME_TO_LIVE
-        : duration.toMillis();
   }
 
   /**
@@ -151,7 +137,7 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
    * replaces.
    */
   final Cell cellOf(V value, long timeToLiveMillis) {
-    return Cell.value(access.value(value), timeToLiveMillis == NO_TIME_TO_LIVE ? Cell.NEVER : 0);
+    return Cell.value(access.value(value), timeToLiveMillis > 0 ? 0 : Cell.NEVER);
   }
 
   Operation<@Nullable Void> writing(byte[] key, Cell cell, long timeToLiveMillis) {
@@ -161,18 +147,18 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public void delete(K key) {
-    access.runtime.call(writing(access.key(key), Cell.tombstone(), NO_TIME_TO_LIVE));
+    access.runtime.call(writing(access.key(key), Cell.tombstone(), TimeToLive.UNSTATED));
   }
 
   @Override
   public CompletableFuture<@Nullable Void> deleteAsync(K key) {
     return access.<@Nullable Void>begin(
-        () -> writing(access.key(key), Cell.tombstone(), NO_TIME_TO_LIVE));
+        () -> writing(access.key(key), Cell.tombstone(), TimeToLive.UNSTATED));
   }
 
   @Override
   public void clear() {
-    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), NO_TIME_TO_LIVE));
+    access.clear(readQuorum, (key, cell) -> writing(key, Cell.tombstone(), TimeToLive.UNSTATED));
   }
 
   @Override

@@ -8,16 +8,21 @@ import io.ashlar.kv.coordinator.CompoundCall;
 import io.ashlar.kv.coordinator.CountOperation;
 import io.ashlar.kv.coordinator.ReadOperation;
 import io.ashlar.kv.coordinator.ScanOperation;
+import io.ashlar.kv.coordinator.UnreadableCellException;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.version.Cell;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads all live cells of a bucket, page by page. Thread-safe; its methods block. */
@@ -28,9 +33,10 @@ final class Scanner {
   /**
    * A page.
    *
+   * @param unreadable the stored keys whose reads fail, because their cells cannot be decoded
    * @param next the cursor of the next page, or an empty result on the last page
    */
-  record Cells(SortedMap<byte[], Cell> cells, Optional<String> next) {}
+  record Cells(SortedMap<byte[], Cell> cells, List<byte[]> unreadable, Optional<String> next) {}
 
   private final KvRuntime runtime;
   private final Binding binding;
@@ -53,14 +59,24 @@ final class Scanner {
   /**
    * Returns the page at a cursor. A cursor is empty at the start. Later it is a partition number,
    * optionally followed by a dot and the last key read, in Base64.
+   *
+   * @param names converts a stored key to a text for an error message
+   * @throws KvException if the page would lack a key, because its cell cannot be decoded
    */
-  Cells next(String cursor, int quorum) {
+  Cells next(String cursor, int quorum, Function<byte[], String> names) {
+    Cells page;
     try (CompoundCall call = runtime.beginCompound()) {
-      return next(call, cursor, quorum);
+      page = next(call, cursor, quorum);
     }
+    if (!page.unreadable.isEmpty()) {
+      throw new KvException(
+          "a scan of %s has failed, because the replicas have an unreadable cell for the key %s: overwrite or delete it, using an empty context"
+              .formatted(binding.request.name(), names.apply(page.unreadable.get(0))));
+    }
+    return page;
   }
 
-  /** Returns the page at a cursor, as a part of a larger call. */
+  /** Returns the page at a cursor, including its unreadable keys, as a part of a larger call. */
   Cells next(CompoundCall call, String cursor, int quorum) {
     if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
@@ -79,20 +95,22 @@ final class Scanner {
           "cursor=" + cursor + ", must be empty or come from Page.next()", e);
     }
     SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+    List<byte[]> unreadable = new ArrayList<>();
     long bytes = 0;
-    while (cells.size() < MIN_ENTRIES && bytes < Entries.PAGE_BYTES) {
+    while (cells.size() + unreadable.size() < MIN_ENTRIES && bytes < Entries.PAGE_BYTES) {
       ScanOperation.Result page = read(call, partition, after, quorum);
       cells.putAll(page.cells());
+      unreadable.addAll(page.unreadable());
       bytes += page.cells().values().stream().mapToLong(cell -> cell.length).sum();
       after = page.isLast() ? null : KeyLayout.encoded(page.last());
       partition += page.isLast() ? 1 : 0;
       if (partition == page.partitions()) {
-        return new Cells(cells, Optional.empty());
+        return new Cells(cells, unreadable, Optional.empty());
       }
     }
     String key =
         after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
-    return new Cells(cells, Optional.of(partition + key));
+    return new Cells(cells, unreadable, Optional.of(partition + key));
   }
 
   private ScanOperation.Result read(
@@ -109,7 +127,21 @@ final class Scanner {
                 page.cells().compute(key, (unused, old) -> read.isLive() ? read.whole() : null));
       }
     }
+    page.unreadable().removeIf(key -> tryRead(call, key, quorum, page.cells()));
     return page;
+  }
+
+  /** Adds a key's cell from the replicas that can decode it. Returns false if they are too few. */
+  private boolean tryRead(CompoundCall call, byte[] key, int quorum, Map<byte[], Cell> cells) {
+    ReadOperation read =
+        new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), quorum);
+    try {
+      ReadOperation.Result result = runtime.call(call.step(read));
+      cells.compute(key, (unused, old) -> result.isLive() ? result.whole() : null);
+      return true;
+    } catch (UnreadableCellException e) {
+      return false;
+    }
   }
 
   /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */
@@ -138,10 +170,10 @@ final class Scanner {
       return counted.getAsLong();
     }
     ScanOperation.Result page = read(call, partition, /* after= */ null, MAJORITY);
-    long size = page.cells().size();
+    long size = (long) page.cells().size() + page.unreadable().size();
     while (!page.isLast()) {
       page = read(call, partition, KeyLayout.encoded(page.last()), MAJORITY);
-      size += page.cells().size();
+      size += page.cells().size() + page.unreadable().size();
     }
     return size;
   }

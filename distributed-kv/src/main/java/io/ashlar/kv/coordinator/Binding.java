@@ -6,6 +6,7 @@ import io.ashlar.kv.topology.ReplicaSet;
 import io.ashlar.kv.topology.Request;
 import io.ashlar.kv.topology.Topology;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +45,32 @@ public final class Binding {
   /** The size of the last cell that was read or written. Confined to the event loop. */
   int cellBytes;
 
+  /** Whether the bucket was opened with a time to live, which its definition must then record. */
+  private final boolean hasTimeToLive;
+
   public Binding(Request.Define request) {
+    this(request, /* hasTimeToLive= */ false);
+  }
+
+  public Binding(Request.Define request, boolean hasTimeToLive) {
     this.request = request;
+    this.hasTimeToLive = hasTimeToLive;
+  }
+
+  /** Returns the requests to send, in order, if {@link #resolve} has returned null. */
+  public List<Request.Define> missingIn(Topology topology) {
+    BucketDefinition bucket = topology.bucket(request.name());
+    if (!hasTimeToLive) {
+      return List.of(request);
+    }
+    return bucket != null && bucket.values().contains(request.value())
+        ? List.of(request.markingTimeToLive())
+        : List.of(request, request.markingTimeToLive());
+  }
+
+  /** Returns the latest definition that {@link #resolve} has returned. */
+  BucketDefinition bucket() {
+    return Objects.requireNonNull(bound).bucket();
   }
 
   /**
@@ -68,7 +93,7 @@ public final class Binding {
     }
     request.requireCompatible(bucket);
     int typeVersion = bucket.values().indexOf(request.value());
-    if (typeVersion < 0) {
+    if (typeVersion < 0 || (hasTimeToLive && !bucket.hasTimeToLive())) {
       return null;
     }
     Bound next = new Bound(topology, bucket, topology.tableOf(bucket), typeVersion);

@@ -3,6 +3,7 @@ package io.ashlar.kv.coordinator;
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.Swap;
+import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.version.Cell;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,7 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
    *
    * @param cell the value or tombstone to write. It has no tag yet, because the proposer assigns
    *     one
-   * @param timeToLiveMillis the time to live of the value, or 0 to leave the cell's expiry
-   *     unchanged
+   * @param timeToLiveMillis the {@link TimeToLive} of the value
    */
   public ConditionalWrite(
       Coordinator coordinator,
@@ -87,6 +87,13 @@ public final class ConditionalWrite extends KeyOperation<@Nullable Void> {
    */
   public @Nullable Cell conflict() {
     return conflict;
+  }
+
+  @Override
+  void requireAccepted(BucketDefinition bucket) {
+    if (sharedBy == null) { // An evaluation has checked each update of a shared write.
+      TimeToLive.requireStated(timeToLiveMillis, cell, bucket);
+    }
   }
 
   @Override

@@ -249,7 +249,7 @@ public final class Coordinator {
     if (binding.defineRequest == null || binding.defineRequest.isDone()) {
       binding.defineRequest =
           environment
-              .define(binding.request)
+              .define(binding.missingIn(topology).get(0))
               .whenComplete((done, failure) -> {
                 if (failure != null && !(failure instanceof NotEnoughReplicasException)) {
                   forEach(operation -> {

@@ -109,6 +109,9 @@ final class Evaluation implements Runnable {
     Cell next;
     try {
       next = update.function.apply(result == null ? found : result);
+      if (!keepsExpiry || found.expiresAt() == Cell.NEVER) {
+        update.requireStatedExpiry(next);
+      }
     } catch (Throwable thrown) { // It belongs to this update's caller, whatever it is.
       return new Outcome(update, /* valueBytes= */ 0, thrown);
     }

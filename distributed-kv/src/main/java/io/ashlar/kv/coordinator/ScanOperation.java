@@ -17,12 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads one page of a partition from a quorum, and merges the responses. It repairs nothing. */
 public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
@@ -31,6 +31,8 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    *
    * @param cells the live values by stored key
    * @param undecided the stored keys that a read must settle, because their cells are in doubt
+   * @param unreadable the stored keys whose cells a replica cannot decode. They are not in {@code
+   *     cells}, because only a read finds out whether other replicas make up for that
    * @param isLast whether the partition has no further keys
    * @param last the stored key up to which the page is complete, unless it is the last one
    */
@@ -38,11 +40,10 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   public record Result(
       SortedMap<byte[], Cell> cells,
       List<byte[]> undecided,
+      NavigableSet<byte[]> unreadable,
       boolean isLast,
       byte[] last,
       int partitions) {}
-
-  private static final Logger LOG = LoggerFactory.getLogger(ScanOperation.class);
 
   /** The page that one replica has returned. */
   private record Part(List<Entries.Entry> entries, boolean isLast) {}
@@ -121,21 +122,30 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             .map(part -> part.entries.get(part.entries.size() - 1).key())
             .min(Arrays::compareUnsigned);
     SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+    NavigableSet<byte[]> unreadable = new TreeSet<>(Arrays::compareUnsigned);
     for (Part part : parts) {
       for (Entries.Entry entry : part.entries) {
-        if (end.isEmpty() || Arrays.compareUnsigned(entry.key(), end.get()) <= 0) {
-          cells.compute(
-              entry.key(), (unused, known) -> Merge.of(known, NO_FLOOR, entry.cell(), NO_FLOOR));
+        Cell cell = entry.cell();
+        if (end.isPresent() && Arrays.compareUnsigned(entry.key(), end.get()) > 0) {
+          continue;
+        } else if (cell != null && !cell.isReadable()) {
+          unreadable.add(entry.key());
         }
+        cells.compute(entry.key(), (unused, known) -> Merge.of(known, NO_FLOOR, cell, NO_FLOOR));
       }
     }
-    warnOfUnreadableCells();
+    unreadable.forEach(cells::remove);
     List<byte[]> undecided =
         bound.bucket().model() == Model.CONDITIONAL ? undecidedAmong(cells) : List.of();
     cells.values().removeIf(cell -> !coordinator.isLive(cell));
     succeed(
         new Result(
-            cells, undecided, end.isEmpty(), end.orElse(key), bound.topology().partitions()));
+            cells,
+            undecided,
+            unreadable,
+            end.isEmpty(),
+            end.orElse(key),
+            bound.topology().partitions()));
   }
 
   /**
@@ -158,22 +168,5 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     return cells.keySet().stream()
         .filter(stored -> replicas.isMoving() || holders.getOrDefault(stored, 0) < parts.size())
         .toList();
-  }
-
-  private void warnOfUnreadableCells() {
-    long count =
-        parts.stream()
-            .flatMap(part -> part.entries.stream())
-            .map(Entries.Entry::cell)
-            .filter(cell -> cell != null && !cell.isReadable())
-            .count();
-    if (count > 0) {
-      LOG.warn(
-          "{}: a scan of {} has skipped {} unreadable cells in partition {}",
-          coordinator.name,
-          binding.request.name(),
-          count,
-          partition);
-    }
   }
 }

@@ -106,6 +106,11 @@ public final class Update extends Operation<@Nullable Throwable> {
     return renewals.get();
   }
 
+  /** Rejects a result that inherits no expiry, if the bucket demands one. */
+  void requireStatedExpiry(Cell result) {
+    TimeToLive.requireStated(updater.timeToLiveMillis, result, binding.bucket());
+  }
+
   /** Returns whether the caller no longer waits, so that the function need not run. */
   boolean isAbandoned(long nanos) {
     return isCancelled || future.isDone() || nanos - callerDeadlineNanos >= 0;

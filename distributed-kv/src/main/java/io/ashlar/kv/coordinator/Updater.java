@@ -18,7 +18,7 @@ public final class Updater {
   /**
    * Creates an updater without updates.
    *
-   * @param timeToLiveMillis applies to a value that has no expiry yet; 0 for none
+   * @param timeToLiveMillis the {@link TimeToLive} of a value that has no expiry yet
    */
   public Updater(Coordinator coordinator, Binding binding, long timeToLiveMillis) {
     this.coordinator = coordinator;

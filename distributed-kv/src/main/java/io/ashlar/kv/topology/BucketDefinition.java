@@ -22,6 +22,16 @@ public record BucketDefinition(
     int replicas,
     StoredType key,
     List<StoredType> values) {
+  /** Returns whether any process has opened this bucket with a time to live. */
+  public boolean hasTimeToLive() {
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i).isTimeToLiveMark()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public void write(ByteOutput out) {
     out.writeVarint(id);
     out.writeText(name);

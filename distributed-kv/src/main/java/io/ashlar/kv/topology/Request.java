@@ -64,6 +64,11 @@ public sealed interface Request {
       StoredType key,
       StoredType value)
       implements Request {
+    /** Returns the request that records that the bucket has been opened with a time to live. */
+    public Define markingTimeToLive() {
+      return new Define(name, model, storage, replicas, key, value.timeToLiveMark());
+    }
+
     /** Throws a {@link KvException} if the existing bucket cannot be opened like this. */
     public void requireCompatible(BucketDefinition bucket) {
       StoredType stored = bucket.values().get(0);

@@ -13,6 +13,22 @@ import io.ashlar.network.bytes.ByteOutput;
  * @param description the codec's description of the type, in Base64
  */
 public record StoredType(String family, int codec, String description) {
+  /** No real description equals this, because Base64 has no exclamation mark. */
+  private static final String TIME_TO_LIVE_MARK = "!expires";
+
+  /**
+   * Returns the pseudo-version that marks a bucket as one with a time to live. No value refers to
+   * it. Earlier releases encode the topology again and would drop a new field, but they keep this
+   * like any other version.
+   */
+  StoredType timeToLiveMark() {
+    return new StoredType(family, codec, TIME_TO_LIVE_MARK);
+  }
+
+  boolean isTimeToLiveMark() {
+    return description.equals(TIME_TO_LIVE_MARK);
+  }
+
   /** Returns whether a decoder of one type may be able to resolve values of the other. */
   boolean isVersionOf(StoredType other) {
     return family.equals(other.family) && codec == other.codec;

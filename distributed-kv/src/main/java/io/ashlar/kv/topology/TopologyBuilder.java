@@ -231,7 +231,7 @@ public final class TopologyBuilder {
 
   private BucketDefinition create(Request.Define request) {
     BucketStorage defaultStorage =
-        base.hasDirectories() ? BucketStorage.OS_BUFFERED : BucketStorage.MEMORY;
+        base.hasDirectories() ? BucketStorage.SYNC : BucketStorage.MEMORY;
     BucketStorage storage = Objects.requireNonNullElse(request.storage(), defaultStorage);
     if (buckets.size() >= MAX_BUCKETS) {
       throw new KvException(

@@ -307,7 +307,9 @@ public final class SimulatedNodes implements NodeProgram {
     if (store instanceof KvNode) {
       servers.put(node.name(), Internals.runtimeOf(store).server());
     }
-    BucketOptions usual = bucketOptions.withStorage(storage);
+    // The default must survive whatever SYNC does, including a power loss of all nodes.
+    BucketOptions usual =
+        storage == BucketStorage.SYNC ? bucketOptions : bucketOptions.withStorage(storage);
     incarnations.put(
         node.name(),
         new Incarnation(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.ClusterStatus;
+import io.ashlar.kv.ConditionalBucket;
 import io.ashlar.kv.KvClient;
 import io.ashlar.kv.KvException;
 import io.ashlar.kv.KvNode;
@@ -12,6 +13,8 @@ import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -145,24 +148,55 @@ public final class KvTool {
           boolean ifAbsent,
       @Option(names = "--if-value", paramLabel = "OLD", description = IF_VALUE_HELP)
           Optional<String> expected,
+      @Option(
+              names = "--time-to-live",
+              paramLabel = "TIME",
+              description = "When the value expires, such as 90s, 30m, 12h, 7d or forever.")
+          Optional<String> timeToLive,
       @Parameters(paramLabel = "KEY") String key,
       @Parameters(paramLabel = "VALUE") String value) {
     if (ifAbsent && expected.isPresent()) {
       throw new IllegalArgumentException("--if-absent and --if-value cannot be used together");
     }
     bucket.isConditional |= ifAbsent || expected.isPresent();
+    // It is passed with the write, so that one value does not give the whole bucket a time to live.
+    Duration time = timeToLive.map(KvTool::parseTimeToLive).orElse(null);
     try (KvClient client = cluster.connect()) {
       if (ifAbsent) {
-        return bucket.openConditional(client).putIfAbsent(key, value) ? 0 : 1;
-      } else if (expected.isPresent()) {
-        return exists(client, bucket.name())
-                && bucket.openConditional(client).compareAndSet(key, expected.get(), value)
+        ConditionalBucket<String, String> values = bucket.openConditional(client);
+        return (time == null
+                ? values.putIfAbsent(key, value)
+                : values.putIfAbsent(key, value, time))
             ? 0
             : 1;
+      } else if (expected.isPresent()) {
+        if (!exists(client, bucket.name())) {
+          return 1;
+        }
+        ConditionalBucket<String, String> values = bucket.openConditional(client);
+        String old = expected.get();
+        return (time == null
+                ? values.compareAndSet(key, old, value)
+                : values.compareAndSet(key, old, value, time))
+            ? 0
+            : 1;
+      } else if (time == null) {
+        bucket.open(client).put(key, value);
+      } else {
+        bucket.open(client).put(key, value, time);
       }
-      bucket.open(client).put(key, value);
       return 0;
     }
+  }
+
+  private static Duration parseTimeToLive(String text) {
+    if (text.equals("forever")) {
+      return ChronoUnit.FOREVER.getDuration();
+    } else if (!text.matches("[1-9]\\d{0,8}[smhd]")) {
+      throw new IllegalArgumentException(
+          "--time-to-live=" + text + ", must be a time such as 90s, 30m, 12h or 7d, or forever");
+    }
+    return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
   }
 
   @Command(description = "Deletes a key. Exits with 1 if a condition does not hold.")

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ashlar.kv.BucketOptions;
+import io.ashlar.kv.KvClient;
+import io.ashlar.network.Cluster;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,6 +73,26 @@ class KvToolTest {
       server.interrupt();
       server.join();
     }
+  }
+
+  @Test
+  void putStatesTheExpiryThatABucketWithATimeToLiveDemands() throws IOException {
+    serve("self=a", "members=" + a, "directory=none");
+    try (KvClient application = KvClient.connect(Cluster.ofClient(a))) {
+      BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(Duration.ofDays(1));
+      application.bucket("default", String.class, String.class, options).put("ann", "1");
+      application
+          .conditionalBucket("conditional", String.class, String.class, options)
+          .put("ann", "1");
+    }
+
+    assertThat(client("put", "bob", "2")).isOne();
+    assertThat(output).contains("--time-to-live");
+    assertThat(client("put", "--time-to-live", "30", "bob", "2")).isEqualTo(2);
+    assertThat(client("put", "--time-to-live", "forever", "--if-absent", "bob", "2")).isZero();
+    assertThat(client("put", "--time-to-live", "7d", "--if-value", "1", "ann", "2")).isZero();
+    assertThat(client("put", "--time-to-live", "1s", "bob", "2")).isZero();
+    await().atMost(Duration.ofMinutes(1)).until(() -> client("get", "bob") == 1);
   }
 
   private static HttpResponse<String> http(int port, String path) throws Exception {
