@@ -1,5 +1,8 @@
 package io.ashlar.messaging;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /**
  * A message broker with topics and consumer groups. Thread-safe.
  *
@@ -42,6 +45,16 @@ public interface Bus extends Sender, AutoCloseable {
    * @return the subscription, which the caller closes
    */
   Subscription subscribe(String topic, String group, PositionStore store);
+
+  /**
+   * Reads the messages that a partition retains at the time of the call, without joining a group.
+   *
+   * @param topic the topic
+   * @param partition the partition, from 0
+   * @param reader receives the messages in order, in batches
+   * @throws MessagingException if the broker does not respond
+   */
+  void read(String topic, int partition, Consumer<List<Delivery>> reader);
 
   /**
    * Returns the number of retained messages that a group has not committed. On Kafka this is an

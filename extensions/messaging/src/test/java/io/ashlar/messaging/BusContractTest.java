@@ -15,6 +15,7 @@ import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.DeadlineExceededException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -292,5 +293,37 @@ public abstract class BusContractTest {
     assertThat(inbox.resume(0)).isFalse();
     assertThat(inbox.resume(1)).isTrue();
     eventually(() -> assertThat(test.effects()).hasSize(20).doesNotHaveDuplicates());
+  }
+
+  @Test
+  void resumeRefusesToHandleMessagesAgainWhoseIdsHaveBeenPurged() {
+    bus().createTopic(topic, 1);
+    Inbox inbox =
+        test.own(
+            Inbox.builder(test.database(), bus(), topic, group)
+                .pollInterval(Duration.ofMillis(30))
+                .build(String.class, Fixture::record));
+    String lastMonth = Instant.now().minus(Duration.ofDays(30)).toString();
+    Map<String, String> old = Map.of(Envelope.ID, "1", Envelope.PRODUCED_AT, lastMonth);
+    bus().send(topic, List.of(new Envelope("key", old, "old".getBytes(UTF_8))));
+    Runnable truncate =
+        () -> {
+          test.run("UPDATE ashlar_inbox_position SET next_offset = 99, scanned_offset = 99");
+          awaitStop(inbox, "truncat");
+        };
+    eventually(() -> assertThat(test.effects()).containsExactly("old"));
+    truncate.run();
+    assertThat(inbox.resume(0)).as("while the id is known").isTrue();
+    eventually(() -> assertThat(inbox.stats().duplicates()).isOne());
+
+    truncate.run();
+    test.run("DELETE FROM ashlar_inbox_seen");
+
+    assertThatThrownBy(() -> inbox.resume(0))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("1 of its messages", lastMonth, "resumeAllowingDuplicates");
+    assertThat(inbox.stoppedPartitions()).hasSize(1);
+    assertThat(inbox.resumeAllowingDuplicates(0)).isTrue();
+    eventually(() -> assertThat(test.effects()).containsExactly("old", "old"));
   }
 }

@@ -6,8 +6,10 @@ import io.ashlar.messaging.format.MessageIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * A consumer group of one topic, with the operations on its database rows.
@@ -63,6 +65,16 @@ record ConsumerGroup(Database database, UUID id, String topic, String name) {
   boolean isPaused() {
     String sql = "SELECT is_paused FROM ashlar_inbox WHERE inbox = ?";
     return database.query("read " + this, sql, row -> row.getBoolean(1), id).contains(true);
+  }
+
+  /** Restarts the retention time of those ids that the group knows, and returns them. */
+  Set<UUID> renewIds(List<UUID> hashes) {
+    String sql =
+        "UPDATE ashlar_inbox_seen SET received_at = now()"
+            + " WHERE inbox = ? AND id_hash = ANY (?::uuid[]) RETURNING id_hash";
+    String array = hashes.stream().map(UUID::toString).collect(Collectors.joining(",", "{", "}"));
+    return Set.copyOf(
+        database.query("renew ids of " + this, sql, row -> Sql.uuid(row, "id_hash"), id, array));
   }
 
   /** Deletes some expired message ids, and returns the nanoseconds until the next call is due. */

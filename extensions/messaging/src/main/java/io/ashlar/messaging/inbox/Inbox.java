@@ -50,8 +50,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
 
   private final CloseActions closeActions = new CloseActions();
   private final ConsumerGroup group;
-  private final Bus bus;
-  private final Duration shutdownTimeout;
+  private final InboxSettings settings;
   private final HandlerInvoker invoker;
   private final ParkedKeys parkedKeys;
   private final PositionTable positions;
@@ -62,8 +61,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
 
   Inbox(ConsumerGroup group, InboxSettings settings) {
     this.group = group;
-    bus = settings.bus();
-    shutdownTimeout = settings.shutdownTimeout();
+    this.settings = settings;
     invoker = new HandlerInvoker(group, settings, this::wakeRetriers);
     parkedKeys = new ParkedKeys(group);
     positions = new PositionTable(group);
@@ -154,15 +152,36 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
   }
 
   /**
-   * Continues a stopped partition with the oldest message that it retains. Messages that the group
-   * has received within its {@linkplain InboxBuilder#retention retention time} are dropped as
-   * duplicates; older ones are handled again. Lost messages that {@code Outbox.replay} sends again
+   * Continues a stopped partition with the oldest message that it retains, and drops the messages
+   * that the group has already received. Lost messages that {@code Outbox.replay} sends again
    * arrive after the surviving ones, so they can be out of order.
+   *
+   * <p>This method first reads the whole partition, to check that the group can still recognize all
+   * duplicates in it. Wait until a replay has been sent, so that the check includes it.
+   *
+   * @param partition as in {@link #stoppedPartitions}
+   * @return false if that partition is not stopped
+   * @throws IllegalStateException if the partition has messages that the group may have handled
+   *     before its {@linkplain InboxBuilder#retention retention time}. It then stays stopped
+   */
+  public boolean resume(int partition) {
+    for (StoppedPartition stopped : stoppedPartitions()) {
+      if (stopped.partition() == partition) {
+        new ResumeCheck(group, settings, stopped).run();
+        return resumeAllowingDuplicates(partition);
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Continues a stopped partition as {@link #resume(int)} does, but without its check. Messages
+   * that the group has received before its retention time are handled again.
    *
    * @param partition as in {@link #stoppedPartitions}
    * @return false if that partition is not stopped
    */
-  public boolean resume(int partition) {
+  public boolean resumeAllowingDuplicates(int partition) {
     return wakeAllAndReturn(positions.resume(partition));
   }
 
@@ -185,7 +204,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
    * {@return the number of messages on the bus that the group has not received; queries the bus}
    */
   public long lag() {
-    return bus.lag(group.topic(), group.name());
+    return settings.bus().lag(group.topic(), group.name());
   }
 
   /** {@return what the group has received but not handled; queries the database} */
@@ -223,7 +242,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
   public String describe() {
     StringJoiner lines = new StringJoiner("\n");
     lines.add(this + (isClosed ? " is closed" : "") + ": " + stats());
-    lines.add(Failures.orUnknown("unread on " + bus, () -> lag() + " messages"));
+    lines.add(Failures.orUnknown("unread on " + settings.bus(), () -> lag() + " messages"));
     members.forEach(member -> lines.add(member.describe()));
     invoker.watchdog().describe().forEach(lines::add);
     lines.add(retriers.get(0).failureLog() + "; " + purger.failureLog());
@@ -249,7 +268,7 @@ public final class Inbox implements DeadLetterQueue, AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    Loop.stop(loops(), shutdownTimeout, invoker.watchdog()::abortAll);
+    Loop.stop(loops(), settings.shutdownTimeout(), invoker.watchdog()::abortAll);
     closeActions.run();
   }
 

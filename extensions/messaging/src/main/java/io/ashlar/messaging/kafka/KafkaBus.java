@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.ashlar.messaging.Bus;
+import io.ashlar.messaging.Delivery;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.InvalidMessageException;
 import io.ashlar.messaging.MessagingException;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -254,6 +257,22 @@ public final class KafkaBus implements Bus {
     } catch (KafkaException e) {
       throw new MessagingException(
           "cannot subscribe to " + topic + " on " + this + ": " + Failures.describe(e), e);
+    }
+  }
+
+  @Override
+  public void read(String topic, int partition, Consumer<List<Delivery>> reader) {
+    check(topic);
+    Map<String, Object> properties = new HashMap<>(settings.consumer());
+    properties.remove("group.id");
+    properties.put("auto.offset.reset", "earliest"); // Retention may overtake the reader.
+    try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(properties)) {
+      new PartitionReader(consumer, topics, new TopicPartition(topic, partition)).readInto(reader);
+    } catch (InterruptException e) {
+      throw Waits.interrupted("read " + topic, e);
+    } catch (KafkaException e) {
+      throw new MessagingException(
+          "cannot read " + topic + " on " + this + ": " + Failures.describe(e), e);
     }
   }
 

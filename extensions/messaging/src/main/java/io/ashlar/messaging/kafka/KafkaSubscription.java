@@ -309,7 +309,7 @@ final class KafkaSubscription implements Subscription {
     }
   }
 
-  private static Delivery delivery(ConsumerRecord<byte[], byte[]> record, Position next) {
+  static Delivery delivery(ConsumerRecord<byte[], byte[]> record, Position next) {
     Map<String, String> headers = new HashMap<>();
     for (Header header : record.headers()) {
       headers.put(header.key(), string(orEmpty(header.value())));

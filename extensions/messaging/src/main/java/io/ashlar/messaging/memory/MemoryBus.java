@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,16 @@ public final class MemoryBus implements Bus {
     Member member = new Member(topic(topic), topic(topic).group(group), store);
     member.group.members().add(member);
     return member;
+  }
+
+  @Override
+  public void read(String topic, int partition, Consumer<List<Delivery>> reader) {
+    List<Delivery> log;
+    synchronized (this) {
+      List<List<Delivery>> partitions = topic(topic).partitions();
+      log = partition < partitions.size() ? List.copyOf(partitions.get(partition)) : List.of();
+    }
+    reader.accept(log);
   }
 
   @Override
