@@ -1,10 +1,15 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.kv.Bucket;
+import io.ashlar.kv.BucketOptions;
+import io.ashlar.kv.KvException;
 import io.ashlar.kv.KvNode;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.peer.Peers;
+import io.ashlar.raft.CommandTypes;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.Snapshotter;
+import io.ashlar.raft.TypedStateMachine;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.rpc.RpcClient;
@@ -14,13 +19,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Scanner;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * One process of the rolling upgrade. It receives orders through rpc, and stores them in both a
  * Raft group and a key-value store. It responds to each command with "ok", and ends at the first
  * failure.
  */
-public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
+public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode ranks, Ranking ranking) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   public record Order(int number, String item) {
@@ -33,15 +40,49 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
     Order place(Order order);
   }
 
+  /** Keeps the numbers of the orders in a sorted set, and saves it with a typed snapshot. */
+  public static final class Ranking extends TypedStateMachine<Integer, Integer> {
+    static final CommandTypes<Integer, Integer> TYPES = CommandTypes.of(Integer.class, Integer.class);
+
+    public record State(Set<Integer> numbers) {}
+
+    private Set<Integer> numbers = new TreeSet<>();
+    private volatile boolean isRestored;
+
+    Ranking() {
+      super(TYPES);
+    }
+
+    @Override
+    protected Integer execute(long index, Integer number) {
+      numbers.add(number);
+      return numbers.size();
+    }
+
+    @Override
+    protected Snapshotter snapshotter() {
+      return Snapshotter.ofValue(
+          State.class,
+          () -> new State(numbers),
+          saved -> {
+            numbers = new TreeSet<>(saved.numbers());
+            isRestored = true;
+          });
+    }
+  }
+
   /** The arguments are the node's name, all members, a directory and the port for rpc. */
   public static void main(String[] arguments) throws InterruptedException {
     Cluster cluster = Cluster.of(arguments[0], arguments[1]).withDirectory(Path.of(arguments[2]));
     MapStateMachine state = new MapStateMachine();
+    Ranking ranking = new Ranking();
     try (Peers peers = Peers.open(cluster);
         RaftNode raft = RaftNode.builder(peers).stateMachine(state).timeout(TIMEOUT).build();
+        RaftNode ranks =
+            RaftNode.builder(peers).group("ranking").stateMachine(ranking).timeout(TIMEOUT).build();
         ReplicatedMap map = ReplicatedMap.of(raft.client());
         KvNode kv = KvNode.builder(peers).timeout(TIMEOUT).build()) {
-      new UpgradeNode(raft, map, kv).serve(Integer.parseInt(arguments[3]));
+      new UpgradeNode(raft, map, kv, ranks, ranking).serve(Integer.parseInt(arguments[3]));
     }
   }
 
@@ -54,7 +95,9 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
           case "await" -> awaitReadable();
           case "write" -> place(Order.of(commands.nextInt()), commands.nextInt());
           case "verify" -> verify(commands.nextInt());
-          default -> throw new IllegalArgumentException("Expected await, write or verify");
+          case "restored" -> check(ranking.isRestored, "No snapshot has arrived");
+          case "demands-expiry" -> verifyThatSessionsNeedAnExpiry();
+          default -> throw new IllegalArgumentException("The command is unknown");
         }
         System.out.println("ok");
       }
@@ -64,7 +107,7 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
   private void awaitReadable() throws InterruptedException {
     raft.awaitLeader();
     Instant deadline = Instant.now().plus(TIMEOUT);
-    while (!kv.isReadable()) {
+    while (!kv.isReadable() || !ranks.isReady()) {
       check(Instant.now().isBefore(deadline), "The node does not become readable");
       Thread.sleep(20);
     }
@@ -79,7 +122,9 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
 
   private Order store(Order order) {
     map.put("order-" + order.number(), order.item().getBytes(UTF_8));
+    ranks.client().call(Ranking.TYPES, order.number());
     orders().put(order.number(), order);
+    sessions().put(order.number(), order.item());
     return order;
   }
 
@@ -90,9 +135,26 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv) {
           Arrays.equals(map.get("order-" + number), order.item().getBytes(UTF_8)),
           "raft has lost " + order);
       check(order.equals(orders().get(number)), "kv has lost " + order);
+      check(order.item().equals(sessions().get(number)), "kv has lost the session of " + order);
     }
+    check(ranks.read(() -> ranking.numbers.size()) == count, "The ranking has lost an order");
     // The next snapshot transfer or restart then reads a snapshot that this build has written.
     raft.snapshotAsync().join();
+    ranks.snapshotAsync().join();
+  }
+
+  private void verifyThatSessionsNeedAnExpiry() {
+    try {
+      kv.bucket("sessions", Integer.class, String.class).put(0, "never expires");
+      check(false, "The bucket has lost its time to live");
+    } catch (KvException rejected) {
+      check(rejected.getMessage().contains("time to live"), rejected.toString());
+    }
+  }
+
+  private Bucket<Integer, String> sessions() {
+    BucketOptions options = BucketOptions.ofDefaults().withTimeToLive(Duration.ofDays(1));
+    return kv.bucket("sessions", Integer.class, String.class, options);
   }
 
   private Bucket<Integer, Order> orders() {
