@@ -33,9 +33,9 @@ import java.util.function.Supplier;
  * a {@link CallRejectedException}. Commands, queries and results are limited to 8 MiB for a
  * member's own client, and to 1,000,000 bytes for a client outside the group.
  *
- * <p>If the group is overloaded, so that queueing makes this client's commands take more than half
- * of a command's timeout, that command fails early with a {@link NoLeaderException}, and has no
- * effect. This keeps the backlog short enough for the other commands to succeed.
+ * <p>If the group is overloaded, this client's backlog waits in the client, so that it does not
+ * delay the others. Once a success has taken longer than the whole timeout of a waiting command,
+ * that command fails early with a {@link NoLeaderException}, and has no effect.
  *
  * <p>Thread-safe. Futures complete on one of the client's threads, where dependent stages may
  * block. Blocking methods throw a {@link CallAbandonedException} if their thread is interrupted,

@@ -122,8 +122,8 @@ public final class RaftNode implements AutoCloseable {
    *
    * <p>A member is ready if it {@linkplain NodeStatus#isVoter votes}, knows a leader, and has
    * replayed its log. The replay is complete once the state machine has come within an election
-   * timeout of the leader's commit index. That has to happen only once after the start, so a member
-   * stays ready if it later falls behind under load.
+   * timeout of the leader's commit index. That has to happen only once after it has started or got
+   * its vote, so a voter stays ready if it later falls behind under load.
    *
    * @return false while this member replays its log, joins or knows no leader, and if it has failed
    *     or is closed

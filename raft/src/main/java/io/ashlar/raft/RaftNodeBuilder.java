@@ -185,7 +185,7 @@ public final class RaftNodeBuilder {
   /**
    * Keeps the log in memory only. After each restart, the member rejoins as a new incarnation and
    * copies the state from the others, so the state is lost if a majority is down at the same time.
-   * In a rolling restart, wait for {@link NodeStatus#isVoter} before stopping the next member.
+   * In a rolling restart, wait for {@link RaftNode#isReady} before stopping the next member.
    * Snapshots are still written to the cluster's directory, or to a temporary directory if it has
    * none.
    *

@@ -98,7 +98,7 @@ public final class Caller {
     this.settings = settings;
     this.route = route;
     this.timeouts = new Timeouts(settings.loop, settings.ticker, Runnable::run, situation);
-    this.session = new Session(route, settings.maxBytes, this::pause);
+    this.session = new Session(route, settings.ticker, settings.maxBytes, this::pause);
   }
 
   /** Gives the replicated map access to the caller of a client, without a public method. */
@@ -178,13 +178,26 @@ public final class Caller {
   }
 
   /**
-   * Sends a command that renews or releases what an earlier one has acquired, such as a lease. A
-   * closing caller still accepts it, or the lease would remain until it expires. It never fails
-   * early in an overload, but it waits in the same queue as other commands.
+   * Sends a command that releases what an earlier one has acquired, such as a lease. A closing
+   * caller still accepts it, or the lease would remain until it expires. It never fails early in an
+   * overload.
    */
-  public CompletableFuture<byte[]> maintain(byte[] command, long timeoutNanos) {
+  public CompletableFuture<byte[]> release(byte[] command, long timeoutNanos) {
+    return submit(ClientCall.Priority.RELEASE, command, timeoutNanos);
+  }
+
+  /**
+   * Sends a command that renews a lease. It is treated like a {@linkplain #release release}, but
+   * overtakes the commands that wait in this caller, so its effect must not depend on their order.
+   */
+  public CompletableFuture<byte[]> renew(byte[] command, long timeoutNanos) {
+    return submit(ClientCall.Priority.RENEWAL, command, timeoutNanos);
+  }
+
+  private CompletableFuture<byte[]> submit(
+      ClientCall.Priority priority, byte[] command, long timeoutNanos) {
     ClientCall call = new ClientCall(Request.Kind.SESSION, command, timeoutNanos, settings.ticker);
-    call.isSheddable = false;
+    call.priority = priority;
     return submit(call).thenApply(Objects::requireNonNull);
   }
 

@@ -18,15 +18,24 @@ final class ClientCall implements Timeouts.Call {
   /** The estimated heap size of a call, excluding its request bytes. */
   private static final int OVERHEAD_BYTES = 128;
 
+  /** How a command is treated in an overload. */
+  enum Priority {
+    /** It waits for its turn, and may be shed. */
+    NORMAL,
+    /** It is never shed, but must follow the commands that it ends. */
+    RELEASE,
+    /** It is never shed, and overtakes the client's backlog. */
+    RENEWAL
+  }
+
   final Request.Kind kind;
   final byte[] bytes;
   final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
+  final long startNanos;
   private final long timeoutNanos;
   private final LongSupplier ticker;
-  private final long startNanos;
 
-  /** Whether the call may fail early in an overload. False for renewals and releases. */
-  boolean isSheddable = true;
+  Priority priority = Priority.NORMAL;
 
   /** The command's sequence number in its session, or 0 before the first attempt. */
   long sequence;
@@ -62,10 +71,6 @@ final class ClientCall implements Timeouts.Call {
 
   long size() {
     return (long) bytes.length + OVERHEAD_BYTES;
-  }
-
-  long elapsedNanos() {
-    return ticker.getAsLong() - startNanos;
   }
 
   /** Returns the kind of the next attempt. */
@@ -153,7 +158,7 @@ final class ClientCall implements Timeouts.Call {
         maybeExecuted() ? new UnknownOutcomeException(reason) : new NoLeaderException(reason));
   }
 
-  /** Fails a command that has had no effect, because others have recently taken this long. */
+  /** Fails a command that has had no effect, because the latest success took this long. */
   void shed(long latencyNanos) {
     fail(
         "the group is overloaded: commands take "

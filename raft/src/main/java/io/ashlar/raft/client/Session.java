@@ -2,12 +2,14 @@ package io.ashlar.raft.client;
 
 import io.ashlar.raft.NoLeaderException;
 import io.ashlar.raft.SessionExpiredException;
+import io.ashlar.raft.client.ClientCall.Priority;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SessionCommand;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -21,13 +23,18 @@ import java.util.stream.Stream;
  * it. If the session has expired, the commands that certainly had no effect move to a new session,
  * and the other commands fail with an unknown outcome.
  *
- * <p>While the {@link OverloadDetector} expects a command to time out, it fails instead of being
- * sent, provided that it has certainly had no effect.
+ * <p>A backlog waits here, behind the {@link CongestionWindow}, and the oldest command is sent
+ * first. Under a lasting overload, that is the one whose caller is about to give up, so the group
+ * would work at its full rate and nearly every call would time out (congestion collapse). Once a
+ * success has taken longer than the whole timeout of a waiting command, that command is therefore
+ * shed, provided that it has certainly had no effect. Only successes count as evidence, because a
+ * group that does not respond may be holding an election.
  *
  * <p>Confined to the event loop.
  */
 final class Session {
   private final Route route;
+  private final LongSupplier ticker;
 
   /** The maximum total size of the {@link #open} commands. A single command may exceed it. */
   private final long windowBytes;
@@ -59,9 +66,13 @@ final class Session {
   /** The number of attempts whose replies are outstanding, even if their callers have given up. */
   private int attemptsInFlight;
 
-  private final OverloadDetector overload = new OverloadDetector();
+  private final CongestionWindow window = new CongestionWindow();
 
-  Session(Route route, long windowBytes, Runnable pause) {
+  /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
+  private long latestLatencyNanos;
+
+  Session(Route route, LongSupplier ticker, long windowBytes, Runnable pause) {
+    this.ticker = ticker;
     this.route = route;
     this.windowBytes = windowBytes;
     this.pause = pause;
@@ -69,9 +80,13 @@ final class Session {
 
   void add(ClientCall call) {
     if (attemptsInFlight == 0 && unsent.isEmpty() && !mustResend) {
-      overload.reset();
+      latestLatencyNanos = 0;
     }
-    unsent.add(call);
+    if (call.priority == Priority.RENEWAL) {
+      unsent.addFirst(call);
+    } else {
+      unsent.addLast(call);
+    }
   }
 
   /**
@@ -110,15 +125,18 @@ final class Session {
   }
 
   private void shedIfTooLate(ClientCall call) {
-    if (overload.isTooSlowFor(call.timeoutNanos())
-        && call.isSheddable
+    if (latestLatencyNanos > call.timeoutNanos()
+        && call.priority == Priority.NORMAL
         && call.inDoubtAttempts == 0
         && !call.isDone()) {
-      call.shed(overload.latestNanos());
+      call.shed(latestLatencyNanos);
     }
   }
 
   private boolean hasCapacity(ClientCall call) {
+    if (attemptsInFlight >= window.size() && call.priority != Priority.RENEWAL) {
+      return false;
+    }
     return open.isEmpty()
         || (open.size() < SessionCommand.WINDOW && openBytes + call.size() <= windowBytes);
   }
@@ -132,13 +150,16 @@ final class Session {
   private void openSession() {
     if (!isOpening) {
       isOpening = true;
-      route.send(Request.Kind.SESSION, SessionCommand.OPEN.encode(), this::opened);
+      long sentAt = ticker.getAsLong();
+      route.send(
+          Request.Kind.SESSION, SessionCommand.OPEN.encode(), reply -> opened(reply, sentAt));
     }
   }
 
-  private void opened(Reply reply) {
+  private void opened(Reply reply, long sentAt) {
     isOpening = false;
     if (reply.status() == Reply.Status.OK) {
+      window.onSuccess(ticker.getAsLong() - sentAt, /* inFlight= */ 1);
       id = reply.index();
       lastSequence = 0;
       lastSucceeded = 0;
@@ -155,24 +176,27 @@ final class Session {
         new SessionCommand(
             id, call.sequence, open.element().sequence, /* isVoid= */ false, call.bytes);
     call.inDoubtAttempts++;
-    attemptsInFlight++;
+    int inFlight = ++attemptsInFlight;
+    long sentAt = ticker.getAsLong();
     route.send(
         Request.Kind.SESSION,
         (call.isDone() ? command.voided("its caller has given up") : command).encode(),
         reply -> {
           attemptsInFlight--;
           if (sentInSession == id) {
+            // A former leader's late reply says nothing about the current backlog.
+            if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
+              lastSucceeded = call.sequence;
+              long now = ticker.getAsLong();
+              latestLatencyNanos = now - call.startNanos;
+              window.onSuccess(now - sentAt, inFlight);
+            }
             received(call, sentInRound, reply);
           }
         });
   }
 
   private void received(ClientCall call, int sentInRound, Reply reply) {
-    // A former leader's late reply for an earlier command says nothing about the current backlog.
-    if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
-      lastSucceeded = call.sequence;
-      overload.onSuccess(call.elapsedNanos());
-    }
     if (call.isConsumed || call.tryFinish(reply)) {
       call.isConsumed = true;
     } else if (reply.status() == Reply.Status.EXPIRED) {
@@ -181,7 +205,7 @@ final class Session {
       resendRound++;
       mustResend = true;
       if (reply.status() != Reply.Status.BUSY) {
-        overload.reset(); // The wait for another leader is not a sign of overload.
+        latestLatencyNanos = 0; // The wait for another leader is not a sign of overload.
       }
       pause.run();
     }

@@ -24,14 +24,22 @@ import java.util.function.Supplier;
  * <p>The core obtains the index up to which a read must see the log (thesis, section 6.4). All
  * queries of an iteration share one request. They run once that entry is applied here.
  *
+ * <p>A member does not know the deadline of a client's query, and must not work for a caller that
+ * has left. It therefore rejects such an <i>attempt</i> after a second without a read index, or
+ * behind a second of other queries, and a client that still waits sends it again. The wait for
+ * earlier commands does not count, because a new attempt would wait for the same commands and for
+ * newer ones. Only this member's own timeout limits that wait.
+ *
  * <p>Confined to the event loop, except for {@link #add} and {@link #rejectNew}.
  */
 final class Queries {
   private static final int MAX_WAITING = 100_000;
+  private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final RaftCore core;
   private final Applier applier;
   private final Timeouts timeouts;
+  private final RaftSettings settings;
 
   /** The queries that the event loop has not seen yet. Any thread adds to this queue. */
   private final Queue<Query<?>> added = new ConcurrentLinkedQueue<>();
@@ -53,10 +61,33 @@ final class Queries {
 
   private long lastTicket;
 
-  private record Confirmed(long index, List<Query<?>> queries) implements Applier.Task {
+  /** The total time for which queries have run. Written by the state machine thread. */
+  private volatile long queryNanos;
+
+  private final class Confirmed implements Applier.Task {
+    final long index;
+    final List<Query<?>> queries;
+    private final long queryNanosAtConfirmation = queryNanos;
+
+    Confirmed(long index, List<Query<?>> queries) {
+      this.index = index;
+      this.queries = queries;
+    }
+
     @Override
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
     public void run() {
-      queries.forEach(Query::run);
+      long start = settings.ticker().getAsLong();
+      for (Query<?> query : queries) {
+        if (query.isAttempt && queryNanos - queryNanosAtConfirmation > ATTEMPT_NANOS) {
+          query.reject("too many queries are waiting for the state machine");
+        } else {
+          query.run();
+        }
+        long end = settings.ticker().getAsLong();
+        queryNanos += end - start;
+        start = end;
+      }
     }
 
     @Override
@@ -65,18 +96,46 @@ final class Queries {
     }
   }
 
-  private record Query<T>(Supplier<T> query, long timeoutNanos, CompletableFuture<T> result)
-      implements Timeouts.Call {
+  private final class Query<T> implements Timeouts.Call {
+    final CompletableFuture<T> result = new CompletableFuture<>();
+    final boolean isAttempt;
+    private final Supplier<T> query;
+    private long timeoutNanos;
+
+    /** Whether this is an attempt that has its read index, and is still on its first timeout. */
+    private boolean keepsItsPlace;
+
+    Query(Supplier<T> query, long timeoutNanos, boolean isAttempt) {
+      this.query = query;
+      this.timeoutNanos = timeoutNanos;
+      this.isAttempt = isAttempt;
+    }
+
+    @Override
+    public long timeoutNanos() {
+      return timeoutNanos;
+    }
+
     @Override
     public boolean isDone() {
       return result.isDone();
     }
 
+    void onConfirmed() {
+      keepsItsPlace = isAttempt;
+    }
+
     /** Fails the read in the event loop, because its caller may be blocking the callback thread. */
     @Override
     public Runnable expire(String situation) {
-      long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
-      reject("the read has not completed within " + millis + " ms: " + situation);
+      if (keepsItsPlace) {
+        keepsItsPlace = false;
+        timeoutNanos = settings.timeout().toNanos();
+        timeouts.add(this);
+      } else {
+        long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
+        reject("the read has not completed within " + millis + " ms: " + situation);
+      }
       return () -> {};
     }
 
@@ -95,17 +154,26 @@ final class Queries {
     }
   }
 
-  Queries(RaftCore core, Applier applier, Timeouts timeouts) {
+  Queries(RaftCore core, Applier applier, Timeouts timeouts, RaftSettings settings) {
     this.core = core;
     this.timeouts = timeouts;
     this.applier = applier;
+    this.settings = settings;
   }
 
-  /** Adds a query. Called by any thread. */
+  /** Adds a local caller's query. Called by any thread. */
   <T> CompletableFuture<T> add(Supplier<T> query, long timeoutNanos) {
-    Query<T> next = new Query<>(query, timeoutNanos, new CompletableFuture<>());
-    added.add(next);
-    return next.result();
+    return enqueue(new Query<>(query, timeoutNanos, /* isAttempt= */ false));
+  }
+
+  /** Adds an attempt of a client, which sends it again if it fails. */
+  <T> CompletableFuture<T> addAttempt(Supplier<T> query) {
+    return enqueue(new Query<>(query, ATTEMPT_NANOS, /* isAttempt= */ true));
+  }
+
+  private <T> CompletableFuture<T> enqueue(Query<T> query) {
+    added.add(query);
+    return query.result;
   }
 
   /** Rejects all new queries. Called by any thread, once this member has stopped. */
@@ -155,6 +223,7 @@ final class Queries {
     if (queries == null) {
       return;
     } else if (response.isConfirmed()) {
+      queries.forEach(Query::onConfirmed);
       confirmed.add(new Confirmed(response.index(), queries));
     } else if (waiting.size() < MAX_WAITING) {
       queries.stream().filter(query -> !query.isDone()).forEach(waiting::add);

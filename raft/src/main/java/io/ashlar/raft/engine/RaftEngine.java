@@ -215,7 +215,10 @@ final class RaftEngine implements Network.Inputs {
     reconfiguration = new Reconfiguration(settings, core, network);
     description = new Description(name, core, network, bootstrap);
     roles = new RoleReporter(settings.label(), network::nameOf, leadership);
-    replay = new Replay(new CatchUpRounds(settings.ticker(), settings.electionTimeout()));
+    replay =
+        new Replay(
+            new CatchUpRounds(settings.ticker(), settings.electionTimeout()),
+            () -> core.membership().isVoter(network.id()));
     timeouts = new Timeouts(loop, settings.ticker(), callbacks, description::text);
     forwarding = new Forwarding(settings, core, network);
     admission =
@@ -230,7 +233,7 @@ final class RaftEngine implements Network.Inputs {
             timeouts,
             admission,
             network::knowsStateMachine);
-    queries = new Queries(core, applier, timeouts);
+    queries = new Queries(core, applier, timeouts, settings);
     clock = new ReplicatedClock(core, settings.ticker());
     snapshots =
         new Snapshots(
@@ -473,6 +476,7 @@ final class RaftEngine implements Network.Inputs {
   private void publishMembershipChanges() {
     if (membership != core.membership()) {
       membership = core.membership();
+      replay.onMembershipChange();
       if (settings.servesClients()) {
         clients.advertise(membership, core.membershipIndex());
       }

@@ -11,7 +11,6 @@ import io.ashlar.raft.wire.SnapshotFetch;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -22,12 +21,6 @@ import java.util.function.Supplier;
  * event loop, except for the queue of replies.
  */
 final class Requests {
-  /**
-   * How long a query waits for its read index to be confirmed and applied. The client retries it
-   * afterwards.
-   */
-  private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /**
    * Many small requests can each have a large result, so queued results have a limit of their own.
    */
@@ -144,7 +137,7 @@ final class Requests {
     Object unused =
         parts
             .queries
-            .add(query, READ_TIMEOUT_NANOS)
+            .addAttempt(query)
             .whenComplete((done, failure) -> {
               if (!isDecided.getAndSet(true)) {
                 onReply.accept(Forwarding.NO_LEADER);

@@ -1,5 +1,6 @@
 package io.ashlar.raft.client;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,7 @@ class SessionTest implements Route {
   private record Sent(SessionCommand command, Consumer<Reply> onReply) {}
 
   private final Deque<Sent> sent = new ArrayDeque<>();
-  private final Session session = new Session(this, 1 << 20, () -> {});
+  private final Session session = new Session(this, () -> this.now, 1 << 20, () -> {});
 
   private long now;
 
@@ -110,9 +111,9 @@ class SessionTest implements Route {
   @Test
   void overloadShedsNewCommandsButNoRenewal() {
     start(6);
-    succeedAt(1, 20, 40, 60, 80);
+    succeedAt(1, 20, 40, 60, 101);
     ClientCall renewal = newCall();
-    renewal.isSheddable = false;
+    renewal.priority = ClientCall.Priority.RENEWAL;
 
     ClientCall command = submit(newCall());
     submit(renewal);
@@ -127,12 +128,20 @@ class SessionTest implements Route {
   @Test
   void overloadShedsARejectedCommandButNoneInDoubt() {
     List<ClientCall> calls = start(7);
-    succeedAt(1, 20, 40, 60, 80);
+    succeedAt(1, 20, 40, 60, 101);
 
     respond(Reply.Status.BUSY, Reply.Status.UNKNOWN);
 
     assertThatThrownBy(calls.get(5).result::join).hasCauseInstanceOf(NoLeaderException.class);
     assertThat(calls.get(6).result).isNotDone();
+  }
+
+  @Test
+  void commandIsNotShedWhileSuccessesFitItsTimeout() {
+    start(6);
+    succeedAt(1, 20, 60, 99, 100);
+
+    assertThat(submit(newCall()).result).isNotDone();
   }
 
   @Test
@@ -152,13 +161,30 @@ class SessionTest implements Route {
   }
 
   @Test
+  void onlyARenewalOvertakesTheBacklog() {
+    start(10);
+    succeedAt(1, SECONDS.toNanos(1), SECONDS.toNanos(5));
+    ClientCall release = newCall();
+    release.priority = ClientCall.Priority.RELEASE;
+    ClientCall renewal = newCall();
+    renewal.priority = ClientCall.Priority.RENEWAL;
+
+    submit(release);
+    submit(renewal);
+
+    assertThat(renewal.sequence).isEqualTo(11);
+    assertThat(release.sequence).as("the number of a command that was not sent").isZero();
+    assertThat(release.result).isNotDone();
+  }
+
+  @Test
   void lateReplyOfAFormerLeaderIsNoOverload() {
     start(4);
     succeedAt(1);
     Sent late = sent.remove();
     succeedAt(40);
     sent.addFirst(late);
-    succeedAt(75);
+    succeedAt(101);
 
     assertThat(submit(newCall()).result).isNotDone();
   }
@@ -166,7 +192,7 @@ class SessionTest implements Route {
   @Test
   void backlogOfAFormerLeaderIsNoOverload() {
     start(6);
-    succeedAt(1, 20, 40, 60, 80);
+    succeedAt(1, 20, 40, 60, 101);
     respond(Reply.Status.UNKNOWN);
 
     assertThat(submit(newCall()).result).isNotDone();

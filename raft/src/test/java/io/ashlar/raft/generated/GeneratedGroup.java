@@ -59,6 +59,8 @@ final class GeneratedGroup {
   static final String[] ADDRESSES =
       NAMES.stream().map(GeneratedGroup::address).toArray(String[]::new);
 
+  static final int COSTLY_BYTES = 200;
+
   private static final int ADMITTED_WINDOWS = 16;
   private static final int TICKS_PER_ELECTION = 15;
 
@@ -77,6 +79,9 @@ final class GeneratedGroup {
 
   /** How long a state machine takes for one command. */
   long commandMillis;
+
+  /** How much longer it takes for a command with at least {@link #COSTLY_BYTES}. */
+  long extraMillis;
 
   /** Tokens must exceed this one, which belongs to a group before a recovery. */
   long tokenFloor;
@@ -426,7 +431,7 @@ final class GeneratedGroup {
     public void drained(RaftCore core, Output output) {
       if (commandMillis > 0) {
         thread("state").nextTaskMillis +=
-            commandMillis * output.committed().stream().filter(this::isNewCommand).count();
+            output.committed().stream().filter(this::isNewCommand).mapToLong(this::costOf).sum();
       }
       if (core.role() != Role.LEADER || !output.roleChanges().isEmpty()) {
         waiting.clear();
@@ -440,6 +445,10 @@ final class GeneratedGroup {
           waiting.add(new long[] {entry.index(), now()});
         }
       }
+    }
+
+    private long costOf(Entry entry) {
+      return commandMillis + (entry.command().length >= COSTLY_BYTES ? extraMillis : 0);
     }
 
     /** Returns false for a repetition, and for a command that a durable state machine has. */

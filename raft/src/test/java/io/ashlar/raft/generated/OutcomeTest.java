@@ -89,9 +89,28 @@ class OutcomeTest {
   void overloadedGroupStillServesItsClients() {
     SweepPlan plan = Sweeps.seeds(Tier.select(2, 12, 500));
 
-    Map<String, Integer> reached = sweep(SlowCommands::overload, plan);
+    Map<String, Integer> reached = sweep(load -> new Overloads(load).overload(), plan);
 
     System.out.println(plan.seeds() + " overloads: " + reached);
+  }
+
+  @Test
+  void noCallFailsIfTheGroupCanFinishItInTime() {
+    SweepPlan plan = Sweeps.seeds(Tier.select(2, 12, 500));
+
+    Map<String, Integer> reached = sweep(load -> new Overloads(load).burst(), plan);
+
+    System.out.println(plan.seeds() + " bursts: " + reached);
+  }
+
+  @Test
+  void throughputRecoversAfterCommitsHaveBecomeSlow() {
+    sweep(load -> new Overloads(load).slowDownDisks(), Sweeps.seeds(Tier.select(1, 2, 100)));
+  }
+
+  @Test
+  void memberThatIsAddedAgainIsReadyAfterItHasCaughtUp() {
+    sweep(SlowCommands::addAgain, Sweeps.seeds(Tier.select(1, 6, 200)));
   }
 
   private static Map<String, Integer> sweep(Consumer<SlowCommands> script, SweepPlan plan) {

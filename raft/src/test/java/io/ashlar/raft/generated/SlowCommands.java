@@ -3,6 +3,7 @@ package io.ashlar.raft.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.raft.MembershipChange;
+import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.engine.Tuning;
 import io.ashlar.raft.generated.Callers.Caller;
 import io.ashlar.raft.generated.GeneratedGroup.Host;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  * group has the default sizes and timeouts, and its capacity is the rate of one state machine.
  */
 final class SlowCommands {
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final List<GroupOptions> OPTIONS =
       GroupOptions.ALL_PAIRS.stream()
@@ -44,13 +46,19 @@ final class SlowCommands {
   }
 
   /** A client whose calls all have the same time, from a deadline unless it is the default. */
-  private record Client(Caller caller, Duration time) {}
+  record Client(Caller caller, Duration time) {
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+      return time.equals(DEFAULT_TIMEOUT)
+          ? call.get()
+          : Deadline.after(time, caller.node().clock().ticker()).call(call::get);
+    }
+  }
 
-  private final GeneratedGroup group;
-  private final Troubles troubles;
-  private final SeededRandom random;
-  private final List<Client> clients = new ArrayList<>();
-  private final List<CompletableFuture<String>> calls = new ArrayList<>();
+  final GeneratedGroup group;
+  final Troubles troubles;
+  final SeededRandom random;
+  final List<Client> clients = new ArrayList<>();
+  final List<CompletableFuture<?>> calls = new ArrayList<>();
 
   private SlowCommands(GeneratedGroup group) {
     this.group = group;
@@ -72,40 +80,43 @@ final class SlowCommands {
     }
   }
 
-  private CompletableFuture<String> call(Client client) {
-    Caller caller = client.caller;
+  CompletableFuture<String> call(Client client) {
+    return call(client, /* padding= */ 0);
+  }
+
+  CompletableFuture<String> call(Client client, int padding) {
     CompletableFuture<String> result =
-        client.time.equals(DEFAULT_TIMEOUT)
-            ? troubles.callers.call(caller, 1, 0)
-            : Deadline.after(client.time, caller.node().clock().ticker())
-                .call(() -> troubles.callers.call(caller, 1, 0));
+        client.call(() -> troubles.callers.call(client.caller, 1, padding));
     calls.add(result);
     return result;
   }
 
   /** Starts calls of random clients, at a multiple of the capacity. */
-  private Future<?> startLoad(double load) {
+  Future<?> startLoad(double load) {
     return startCallsEvery((long) (TimeUnit.MILLISECONDS.toNanos(group.commandMillis) / load));
   }
 
-  private Future<?> startCallsEvery(long nanos) {
-    return group
-        .simulation
-        .executor()
-        .scheduleAtFixedRate(() -> call(troubles.any(clients)), 0, nanos, TimeUnit.NANOSECONDS);
+  Future<?> startCallsEvery(long nanos) {
+    return repeat(() -> call(troubles.any(clients)), nanos);
   }
 
-  private void awaitCalls() {
+  Future<?> repeat(Runnable action, long nanos) {
+    return group.simulation.executor().scheduleAtFixedRate(action, 0, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  long countSuccesses() {
+    return calls.stream().filter(call -> call.isDone() && !call.isCompletedExceptionally()).count();
+  }
+
+  void awaitCalls() {
     group.await("the end of all calls", 60, troubles.callers::areDone);
   }
 
-  private void requireSuccesses() {
+  void requireSuccesses() {
     awaitCalls();
     calls.forEach(CompletableFuture::join);
     calls.clear();
   }
-
-  // Rolling restarts
 
   /** Restarts each member as the operations guide says, with a log that takes long to replay. */
   void restartInTurn() {
@@ -163,103 +174,39 @@ final class SlowCommands {
       case WITH_A_NEW_DISK -> host.wipe();
     }
     host.node().restart();
+    requireSmallLagWhenReady(host);
+    group.simulation.reached("a restart: " + downtime);
+  }
+
+  /** Removes a member, which keeps running and misses many commands, and adds it again. */
+  void addAgain() {
+    Client client = new Client(troubles.callers.addOutside(DEFAULT_TIMEOUT), DEFAULT_TIMEOUT);
+    clients.add(client);
+    Host host = troubles.anyMember().host;
+    group.await("the readiness of " + host.name, 60, host.process.raft::isReady);
+    RaftClient admin =
+        troubles
+            .any(group.running().stream().filter(member -> member.host != host).toList())
+            .raft
+            .client();
+    troubles.succeeded(() -> admin.changeAsync(MembershipChange.remove(host.name)));
+    group.commandMillis = 20 + random.nextInt(80);
+    Future<?> load = startLoad(0.5);
+    group.run(15_000);
+    load.cancel(false);
+    requireSuccesses();
+
+    admin.changeAsync(MembershipChange.add(GeneratedGroup.address(host.name)));
+
+    requireSmallLagWhenReady(host);
+  }
+
+  private void requireSmallLagWhenReady(Host host) {
     group.await(
         "the readiness of " + host.name, 600, () -> host.runs() && host.process.raft.isReady());
     long lag = group.ledger.size() - host.process.machine.state.lines();
     // The commands of two seconds at half of the capacity, and the steps of the replicated time.
     assertThat(lag).as("the lag of %s", host.name).isLessThan(1_000 / group.commandMillis + 30);
-    group.simulation.reached("a restart: " + downtime);
-  }
-
-  // Overload
-
-  /** Overloads the group through up to three clients whose calls all have the same time. */
-  void overload() {
-    Duration time = troubles.any(List.of(DEFAULT_TIMEOUT, Duration.ofSeconds(2)));
-    boolean isHeavy = random.nextBoolean();
-    // With the quickest commands, a session's window is full before half of the time has passed.
-    group.commandMillis = time.toMillis() / troubles.any(List.of(100, 100, 500, 2_000));
-    for (int left = 1 + random.nextInt(3); left > 0; left--) {
-      clients.add(anyClient(time));
-    }
-
-    double goodput = measureGoodput(isHeavy ? 3 : 1.3, time);
-
-    assertThat(goodput)
-        .as("the share of the capacity that ends in successes, for %s", clients)
-        .isGreaterThanOrEqualTo(isHeavy ? 1 / 3.0 : 1 / 2.0);
-    group.simulation.reached(isHeavy ? "a heavy overload" : "a light overload");
-    requireWholeBurst(time);
-    if (time.equals(DEFAULT_TIMEOUT)) {
-      requireSuccessesThroughAnElection();
-    }
-    requireSuccessesThroughAStall(time);
-  }
-
-  /** The leader stalls once, for more than half of a call's time. Meanwhile the window fills up. */
-  private void requireSuccessesThroughAStall(Duration time) {
-    group.commandMillis = 0;
-    clients.subList(1, clients.size()).clear();
-    // With slower disks, some command is always in flight, so the session never becomes idle.
-    group.running().forEach(member -> member.thread("disk").delayMillis = 10);
-    Future<?> arrivals = startCallsEvery(time.toNanos() / 3_000);
-    group.run(200);
-    troubles.leader().thread("state").nextTaskMillis =
-        time.toMillis() * random.nextInt(52, 70) / 100;
-    group.run(time.toMillis());
-    arrivals.cancel(false);
-    requireSuccesses();
-  }
-
-  private Client anyClient(Duration time) {
-    if (random.nextBoolean()) {
-      return new Client(Caller.of(troubles.anyMember()), time);
-    }
-    return new Client(troubles.callers.addOutside(DEFAULT_TIMEOUT), time);
-  }
-
-  /** Returns the share of the capacity that ends in successes once an overload has settled. */
-  private double measureGoodput(double load, Duration time) {
-    Future<?> arrivals = startLoad(load);
-    group.run(3 * time.toMillis());
-    long before = countSuccesses();
-    long millis = 8 * time.toMillis();
-    group.run(millis);
-    long successes = countSuccesses() - before;
-    arrivals.cancel(false);
-    awaitCalls();
-    return (double) successes * group.commandMillis / millis;
-  }
-
-  private long countSuccesses() {
-    return calls.stream().filter(call -> call.isDone() && !call.isCompletedExceptionally()).count();
-  }
-
-  /** An overload that has ended must not count against a burst that takes half of its time. */
-  private void requireWholeBurst(Duration time) {
-    calls.clear();
-    troubles.succeeded(() -> troubles.callers.read(troubles.leader()));
-    group.run(100);
-    for (long left = (time.toMillis() / 2 - 100) / group.commandMillis; left > 0; left--) {
-      call(troubles.any(clients));
-    }
-    requireSuccesses();
-  }
-
-  /** The leader falls silent, and the others need more than half of a call's time to replace it. */
-  private void requireSuccessesThroughAnElection() {
-    Future<?> arrivals = startLoad(0.3);
-    group.run(1_000);
-    List<Process> others = troubles.followers();
-    troubles.isolate(false, troubles.leader());
-    others.forEach(member -> member.host.node().pause());
-    group.run(5_000);
-    others.forEach(member -> member.host.node().resume());
-    troubles.heal();
-    group.run(DEFAULT_TIMEOUT.toMillis());
-    arrivals.cancel(false);
-    requireSuccesses();
-    group.simulation.reached("an election under load");
   }
 
   static List<String> restarts() {

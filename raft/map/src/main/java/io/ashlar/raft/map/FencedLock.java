@@ -241,7 +241,7 @@ public final class FencedLock {
       }
       byte[] command = MapFormat.encode(MapFormat.Command.UNLOCK, name, lease.id(), requestNumber);
       return caller
-          .maintain(command, caller.settings().timeoutNanos())
+          .release(command, caller.settings().timeoutNanos())
           .whenComplete((done, failure) -> {
             if (failure != null) {
               caller.schedule(() -> release(lease, requestNumber), RETRY_NANOS);

@@ -85,7 +85,7 @@ public final class Lease implements AutoCloseable {
     }
     Object unused =
         caller
-            .maintain(MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
+            .renew(MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
             .whenComplete((result, failure) -> {
               if (failure != null) {
                 caller.schedule(this::renew, TimeUnit.MILLISECONDS.toNanos(10));
@@ -101,7 +101,7 @@ public final class Lease implements AutoCloseable {
   void finish(boolean isLost) {
     if (end.complete(isLost) && generation == caller.generation()) {
       Object unused =
-          caller.maintain(
+          caller.release(
               MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0),
               caller.settings().timeoutNanos());
     }

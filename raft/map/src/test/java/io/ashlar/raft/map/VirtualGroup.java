@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.simulation.SimulatedTransport;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.RaftNodeBuilder;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.simulation.CrashKind;
 import io.ashlar.testkit.simulation.SimulatedNode;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -34,24 +36,28 @@ public final class VirtualGroup {
     this(Simulation.builder(1).disk(node -> CrashFileSystem.create()).build(), machines);
   }
 
-  /** Starts the members, and waits until all vote. */
   public VirtualGroup(Simulation simulation, Function<String, MapStateMachine> machines) {
+    this(simulation, (node, builder) -> builder.stateMachine(machines.apply(node.name())));
+  }
+
+  /** Starts the members, and waits until all vote. The options must set the state machine. */
+  VirtualGroup(Simulation simulation, BiConsumer<SimulatedNode, RaftNodeBuilder> options) {
     this.simulation = simulation;
-    NAMES.forEach(name -> simulation.addNode(name, node -> start(node, machines.apply(name))));
+    NAMES.forEach(name -> simulation.addNode(name, node -> start(node, options)));
     await(() ->
         !nodes.isEmpty() && nodes.values().stream().allMatch(node -> node.status().isVoter()));
   }
 
-  private void start(SimulatedNode node, MapStateMachine machine) {
+  private void start(SimulatedNode node, BiConsumer<SimulatedNode, RaftNodeBuilder> options) {
     Cluster cluster = Cluster.of(node.name(), "alpha=alpha:7100,beta=beta:7100,gamma=gamma:7100");
-    RaftNode member =
+    RaftNodeBuilder builder =
         RaftNode.builder(cluster.withDirectory(node.fileSystem().getPath("/")))
-            .stateMachine(machine)
             .transport(SimulatedTransport.of(node))
             .executors(node::executor)
             .ticker(node.clock().ticker())
-            .random(node.random())
-            .build();
+            .random(node.random());
+    options.accept(node, builder);
+    RaftNode member = builder.build();
     nodes.put(node.name(), member);
     maps.put(node.name(), ReplicatedMap.of(member.client()));
   }
