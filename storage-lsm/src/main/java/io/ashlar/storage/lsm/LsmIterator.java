@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  * first. Moving forward, the first version that the snapshot can see determines the value, and the
  * other versions of the key are skipped. Moving backward, the oldest version comes first, so the
  * iterator reads all versions of a key, and the last one that the snapshot can see determines the
- * value. The cursor is then positioned before the current key. A change of direction therefore
- * seeks from the current key. Single steps would not be correct (LevelDB's issue 200).
+ * value. If there are many, it seeks the newest one instead. The cursor is then positioned before
+ * the current key. A change of direction therefore seeks from the current key. Single steps would
+ * not be correct (LevelDB's issue 200).
  *
  * <p><b>Deleted keys</b> are skipped one by one only the first time: see {@link
  * io.ashlar.storage.lsm.version.DeadRanges}.
@@ -142,6 +143,7 @@ public final class LsmIterator implements AutoCloseable {
     this.upper = upper;
     this.prefix = prefix;
     order = state.tables.version.order();
+    cursor.limitSkipping(lower, upper);
     hidesNotes =
         order.equals(KeyComparator.bytewise()) && (lower == null || !NoteKeys.contains(lower));
     deadRun = new DeadRun(tree, state, snapshot, clock, prefix);
@@ -313,7 +315,7 @@ public final class LsmIterator implements AutoCloseable {
     if (!closed) {
       closed = true;
       buffers.close();
-      state.active.recordSkipped(cursor.steppedOver());
+      state.active.recordWastedSteps(cursor.steppedOver());
       state.leave();
     }
   }
@@ -338,10 +340,17 @@ public final class LsmIterator implements AutoCloseable {
   private void findForward(boolean skipRememberedKey) {
     boolean isSkipping = skipRememberedKey;
     int skippedVersions = 0;
+    int newerEntries = 0;
     deadRun.begin();
     while (cursor.isValid()) {
       if (Trailer.sequence(cursor.trailer()) > snapshot) {
-        cursor.next();
+        if (hasReachedUpper()) {
+          break;
+        } else if (++newerEntries % STEPS_BEFORE_SEEK == 0) {
+          skipNewerVersions();
+        } else {
+          cursor.next();
+        }
       } else if (isSkipping && isAtRememberedKey()) {
         if (++skippedVersions % STEPS_BEFORE_SEEK == 0) {
           cursor.seek(rememberedKey, 0, rememberedLength, OLDEST);
@@ -370,6 +379,20 @@ public final class LsmIterator implements AutoCloseable {
       }
     }
     deadRun.end(/* forwards= */ true);
+  }
+
+  /**
+   * Moves past an entry that is too new for the snapshot, and past all such versions of its key.
+   */
+  private void skipNewerVersions() {
+    int from = cursor.keyOffset();
+    byte[] passed = Arrays.copyOfRange(cursor.key(), from, from + cursor.keyLength());
+    cursor.next();
+    if (cursor.isValid()
+        && Trailer.sequence(cursor.trailer()) > snapshot
+        && compareCursor(passed) == 0) {
+      cursor.seek(passed, 0, passed.length, Trailer.seek(snapshot));
+    }
   }
 
   /**
@@ -406,8 +429,16 @@ public final class LsmIterator implements AutoCloseable {
   /** Folds the key's operands, starting at the cursor, into the value below them. */
   private void mergeForward() {
     rememberKey(cursor);
+    byte[] folded = foldOperands();
+    useOwnEntry(folded, folded.length);
+    place = Place.AFTER;
+  }
+
+  /** Returns the value of the remembered key, whose newest operand is at the cursor. */
+  private byte[] foldOperands() {
     List<byte[]> operands = new ArrayList<>();
     byte[] oldest = null;
+    int inMemTable = 0;
     do {
       int kind = Trailer.kind(cursor.trailer());
       if (kind != Trailer.MERGE) {
@@ -415,12 +446,12 @@ public final class LsmIterator implements AutoCloseable {
         break;
       }
       operands.add(copyOfValue(/* headerBytes= */ 0));
+      inMemTable += Trailer.sequence(cursor.trailer()) > state.active.since ? 1 : 0;
       cursor.next();
     } while (cursor.isValid() && isAtRememberedKey());
-    byte[] folded =
-        OperandMerger.fold(merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, operands);
-    useOwnEntry(folded, folded.length);
-    place = Place.AFTER;
+    state.active.recordFolded(inMemTable);
+    return OperandMerger.fold(
+        merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, operands);
   }
 
   // Moving backward
@@ -439,19 +470,7 @@ public final class LsmIterator implements AutoCloseable {
         continue;
       }
       rememberKey(cursor);
-      boolean live = false;
-      newerOperands.clear();
-      do {
-        if (Trailer.sequence(cursor.trailer()) <= snapshot) {
-          live = applyNewerVersion(live);
-        }
-        cursor.previous();
-      } while (cursor.isValid() && isAtRememberedKey());
-      if (!newerOperands.isEmpty()) {
-        foldNewerOperands(live);
-        live = true;
-      }
-      if (live) {
+      if (tryEvaluateBackward()) {
         useOwnEntry(ownValue, ownValueLength);
         place = Place.BEFORE;
         break;
@@ -462,6 +481,44 @@ public final class LsmIterator implements AutoCloseable {
       }
     }
     deadRun.end(/* forwards= */ false);
+  }
+
+  /**
+   * Keeps the value of the remembered key, whose oldest version is at the cursor, and moves the
+   * cursor before that key. Returns false if the key has no value.
+   */
+  private boolean tryEvaluateBackward() {
+    boolean live = false;
+    int versions = 0;
+    newerOperands.clear();
+    do {
+      if (++versions > STEPS_BEFORE_SEEK) {
+        return tryEvaluateFromNewest();
+      }
+      if (Trailer.sequence(cursor.trailer()) <= snapshot) {
+        live = applyNewerVersion(live);
+      }
+      cursor.previous();
+    } while (cursor.isValid() && isAtRememberedKey());
+    if (newerOperands.isEmpty()) {
+      return live;
+    }
+    foldNewerOperands(live);
+    return true;
+  }
+
+  /** Does the same for a key with many versions, without visiting the overwritten ones. */
+  private boolean tryEvaluateFromNewest() {
+    cursor.seek(rememberedKey, 0, rememberedLength, Trailer.seek(snapshot));
+    boolean live = cursor.isValid() && isAtRememberedKey();
+    if (live && Trailer.kind(cursor.trailer()) == Trailer.MERGE) {
+      byte[] folded = foldOperands();
+      keepValue(folded, 0, folded.length);
+    } else if (live) {
+      live = applyNewerVersion(/* live= */ false);
+    }
+    seekBefore(rememberedKey, rememberedLength, NEWEST);
+    return live;
   }
 
   /**

@@ -55,6 +55,8 @@ public final class LsmStore implements LsmView, AutoCloseable {
   /** The maximum size of a batch that is kept for reuse. */
   private static final int SPARE_BATCH_BYTES = 4096;
 
+  private static final byte[] NOTHING = {};
+
   private final Engine engine;
   private final KeyCodecCheck keyCodecs = new KeyCodecCheck();
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -360,11 +362,17 @@ public final class LsmStore implements LsmView, AutoCloseable {
   }
 
   boolean writeIfAbsent(WriteBatch batch, byte[] key) {
-    if (get(key) == null && engine.writeSide().write(batch, writeOptions, () -> get(key) == null)) {
+    if (!contains(this, key)
+        && engine.writeSide().write(batch, writeOptions, () -> !contains(this, key))) {
       return true;
     }
     engine.syncVisibleWrites(); // The caller relies on the value that another thread has written.
     return false;
+  }
+
+  /** Returns whether a key has a value, without copying it. */
+  static boolean contains(LsmView view, byte[] key) {
+    return view.get(key, NOTHING) >= 0;
   }
 
   /** Atomically writes a batch if a key has exactly the expected bytes. */

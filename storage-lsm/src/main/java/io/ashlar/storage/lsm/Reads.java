@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
+import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.NoteKeys;
 import io.ashlar.storage.lsm.entry.PrefixRule;
 import io.ashlar.storage.lsm.entry.Trailer;
@@ -271,16 +272,22 @@ final class Reads {
    */
   boolean hasChanged(byte[] key, long since) {
     long head = order.head(key, 0, key.length);
+    long hash = KeyHash.of(key, 0, key.length);
     long newest = Trailer.seek(Trailer.MAX_SEQUENCE);
     FoundEntry found = new FoundEntry();
     ReadState state = tree.enter();
     try {
-      for (MemorySource source : state.memTables().toList()) {
+      for (int age = 0; age <= state.frozen.size(); age++) {
+        MemorySource source = age == 0 ? state.active : state.frozen.get(age - 1).source();
         if (isDeleted(source.rangeTombstones(), key, since)) {
           return true;
         }
-        if (source.entries.get(key, 0, key.length, head, newest, found)) {
+        if (source.entries.mayContain(hash)
+            && source.entries.get(key, 0, key.length, head, newest, found)) {
           return Trailer.sequence(found.trailer()) > since;
+        }
+        if (source.since <= since) {
+          return false; // All other sources have only older writes.
         }
       }
       for (OpenTable table : state.tables.all()) {

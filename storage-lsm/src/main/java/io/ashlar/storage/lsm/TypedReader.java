@@ -60,7 +60,7 @@ public final class TypedReader<K, V> {
    * @param key the key
    */
   public boolean containsKey(K key) {
-    return snapshot.get(space.rawKey(key)) != null;
+    return LsmStore.contains(snapshot, space.rawKey(key));
   }
 
   /** {@return whether the view has no entries} This costs as much as a seek to its first key. */

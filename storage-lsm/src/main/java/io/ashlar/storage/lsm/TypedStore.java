@@ -93,7 +93,7 @@ public final class TypedStore<K, V> {
    * @param key the key
    */
   public boolean containsKey(K key) {
-    return store.get(checkedSpace().rawKey(key)) != null;
+    return LsmStore.contains(store, checkedSpace().rawKey(key));
   }
 
   /** {@return whether the view has no entries} This costs as much as a seek to its first key. */

@@ -1,6 +1,7 @@
 package io.ashlar.storage.lsm.state;
 
 import io.ashlar.storage.lsm.entry.BatchFormat;
+import io.ashlar.storage.lsm.entry.Cursor;
 import io.ashlar.storage.lsm.entry.FoundEntry;
 import io.ashlar.storage.lsm.entry.KeyHash;
 import io.ashlar.storage.lsm.entry.Trailer;
@@ -247,14 +248,28 @@ public final class Lookup {
     if (!source.entries.mayContain(hash)) {
       return false;
     }
-    long seek = Trailer.seek(snapshot);
-    while (source.entries.get(key, 0, key.length, head, seek, found)) {
-      if (tryResolve()) {
-        return true;
-      }
-      seek = found.trailer() - 1; // Continues with the next older entry of the key.
+    return source.entries.get(key, 0, key.length, head, Trailer.seek(snapshot), found)
+        && (tryResolve() || searchBelowOperand(source));
+  }
+
+  /** Steps through the entries of the key that are older than the operand just found. */
+  private boolean searchBelowOperand(MemorySource source) {
+    Cursor older = source.entries.cursor();
+    boolean isResolved = false;
+    int steps = 0;
+    older.seek(key, 0, key.length, found.trailer() - 1);
+    for (; !isResolved && isAtKey(older); older.next(), steps++) {
+      found.set(older.trailer(), older.value(), older.valueOffset(), older.valueLength());
+      isResolved = tryResolve();
     }
-    return false;
+    source.recordFolded(steps);
+    return isResolved;
+  }
+
+  private boolean isAtKey(Cursor cursor) {
+    return cursor.isValid()
+        && order.compare(cursor.key(), cursor.keyOffset(), cursor.keyLength(), key, 0, key.length)
+            == 0;
   }
 
   private boolean searchOldestRun(OpenTable table) {
@@ -289,7 +304,7 @@ public final class Lookup {
 
   private void updateDeletedAt(RangeTombstones tombstones) {
     if (!tombstones.isEmpty()) {
-      deletedAt = Math.max(deletedAt, tombstones.newestCovering(key, 0, key.length, snapshot));
+      deletedAt = Math.max(deletedAt, tombstones.newestCoveringForReader(key, snapshot));
     }
   }
 

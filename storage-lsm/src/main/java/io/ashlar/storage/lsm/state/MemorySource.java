@@ -15,13 +15,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * tombstones updates the index. This is rare, because most stores have none, and the check is
  * cheap.
  *
- * <p>Entries that a range tombstone deletes stay in the memtable, and iterators have to skip them
- * repeatedly. Once the skipping has cost more time than a flush, the memtable is flushed early.
- * After a flush there is nothing left to skip.
+ * <p>A memtable only grows, so its readers repeat some work that a flush would end: they skip the
+ * entries that a range tombstone deletes, fold merge operands, and copy the index for each new
+ * range tombstone. Once these steps have cost more time than a flush, the memtable is flushed
+ * early.
  */
 public final class MemorySource {
-  /** Skipping this many entries takes about as long as a small flush. */
-  private static final long MAX_SKIPPED_ENTRIES = 500_000;
+  /** This many steps take about as long as a small flush. */
+  private static final long MAX_WASTED_STEPS = 500_000;
+
+  /**
+   * A read may fold or copy this many operands or tombstones for free, because a flush has its
+   * price too.
+   */
+  private static final int FREE_STEPS = 64;
 
   /** The result of {@link #newestKindOf} for a key that the memtable does not change. */
   public static final int NO_WRITE = -1;
@@ -40,8 +47,8 @@ public final class MemorySource {
    */
   private volatile RangeTombstones tombstoneIndex;
 
-  /** The number of entries that iterators have skipped because a range tombstone deletes them. */
-  private final AtomicLong skippedEntries = new AtomicLong();
+  /** The steps of readers that a flush would have saved. */
+  private final AtomicLong wastedSteps = new AtomicLong();
 
   /**
    * Creates a source for a memtable.
@@ -54,16 +61,21 @@ public final class MemorySource {
     tombstoneIndex = RangeTombstones.of(order, entries.rangeTombstones());
   }
 
-  /** Adds the number of entries that an iterator has skipped. */
-  public void recordSkipped(long count) {
+  /** Records that a read has folded some of this memtable's operands. */
+  public void recordFolded(int operands) {
+    recordWastedSteps(operands - FREE_STEPS);
+  }
+
+  /** Records steps that a flush would have saved. */
+  public void recordWastedSteps(long count) {
     if (count > 0) {
-      skippedEntries.addAndGet(count);
+      wastedSteps.addAndGet(count);
     }
   }
 
-  /** Returns whether skipping deleted entries has cost more time than a flush would. */
+  /** Returns whether wasted steps have cost more time than a flush would. */
   public boolean needsEarlyFlush() {
-    return skippedEntries.get() > MAX_SKIPPED_ENTRIES;
+    return wastedSteps.get() > MAX_WASTED_STEPS;
   }
 
   /** Returns the range tombstones written so far. */
@@ -73,6 +85,7 @@ public final class MemorySource {
     if (written.size() > index.all().size()) {
       index = index.grownTo(written);
       tombstoneIndex = index;
+      recordWastedSteps(written.size() - FREE_STEPS);
     }
     return index;
   }

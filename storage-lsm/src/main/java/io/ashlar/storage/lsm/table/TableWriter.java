@@ -19,6 +19,12 @@ import java.util.List;
  * thread-safe.
  */
 public final class TableWriter implements AutoCloseable {
+  /**
+   * A value larger than this many blocks gets a block of its own. Otherwise each read of a small
+   * neighbor would read it too.
+   */
+  private static final int LARGE_VALUE_BLOCKS = 4;
+
   private final KeyComparator order;
   private final boolean isBytewise;
   private final TableOptions options;
@@ -95,6 +101,9 @@ public final class TableWriter implements AutoCloseable {
       sameKey = mismatch < 0;
       sharedBytes = sameKey ? keyLength : mismatch;
       checkOrder(sharedBytes, sameKey, key, keyOffset, keyLength, trailer);
+    }
+    if (!block.isEmpty() && valueLength / LARGE_VALUE_BLOCKS > options.blockBytes()) {
+      writeBlock();
     }
     if (block.isEmpty()) {
       beginBlock(sharedBytes, sameKey, key, keyOffset, keyLength);

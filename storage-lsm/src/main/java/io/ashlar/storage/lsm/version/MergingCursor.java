@@ -6,6 +6,7 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over several sorted sources as if they were one: memtables, files of level 0, and
@@ -52,6 +53,8 @@ public final class MergingCursor extends Cursor {
 
   private boolean forward = true;
   private long steppedOver;
+  private byte @Nullable [] lower;
+  private byte @Nullable [] upper;
 
   /**
    * Merges sources without hiding any entries.
@@ -92,6 +95,17 @@ public final class MergingCursor extends Cursor {
     }
     hasTombstones = hasAny;
     tree = new int[Math.max(1, this.sources.length)];
+  }
+
+  /**
+   * Lets the cursor stop at a deleted entry once it has left a range, for a reader that ends there.
+   *
+   * @param lower the inclusive lower bound, or null
+   * @param upper the exclusive upper bound, or null
+   */
+  public void limitSkipping(byte @Nullable [] lower, byte @Nullable [] upper) {
+    this.lower = lower;
+    this.upper = upper;
   }
 
   @Override
@@ -284,7 +298,7 @@ public final class MergingCursor extends Cursor {
     long deletion =
         tombstones[winner].newestCovering(
             source.key(), source.keyOffset(), source.keyLength(), Trailer.MAX_SEQUENCE);
-    if (deletion <= Trailer.sequence(source.trailer())) {
+    if (deletion <= Trailer.sequence(source.trailer()) || hasLeftRange(source)) {
       return false;
     }
     steppedOver += winner == 0 ? 1 : 0;
@@ -294,6 +308,16 @@ public final class MergingCursor extends Cursor {
       source.previous();
     }
     return true;
+  }
+
+  private boolean hasLeftRange(Cursor source) {
+    byte[] bound = forward ? upper : lower;
+    if (bound == null) {
+      return false;
+    }
+    int byKey =
+        order.compare(source.key(), source.keyOffset(), source.keyLength(), bound, 0, bound.length);
+    return forward ? byKey >= 0 : byKey < 0;
   }
 
   /**

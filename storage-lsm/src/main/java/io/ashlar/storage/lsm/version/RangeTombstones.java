@@ -8,10 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Range tombstones, prepared for lookups by key. Immutable.
+ * Range tombstones, prepared for lookups by key. Thread-safe.
  *
  * <p>Range tombstones may overlap in any way. For almost all readers only the newest one that
  * covers a key matters. The keys are therefore divided wherever another tombstone becomes the
@@ -35,6 +36,9 @@ public final class RangeTombstones {
    */
   private static final int MAX_INCREMENTAL_ADDITIONS = 16;
 
+  /** Bounds the memory for the snapshots that {@link #asOf} remembers. */
+  private static final int MAX_PASTS = 4;
+
   private final KeyComparator order;
   private final List<RangeTombstone> all;
   private final long newestSequence;
@@ -47,6 +51,12 @@ public final class RangeTombstones {
    * last cut.
    */
   private final long[] newest;
+
+  /** The tombstones that readers see from one sequence number up to, but not including, another. */
+  private record Past(long from, long to, RangeTombstones tombstones) {}
+
+  /** The latest results of {@link #asOf}, newest first. A lost update only repeats the work. */
+  private volatile List<Past> pasts = List.of();
 
   private RangeTombstones(
       KeyComparator order, List<RangeTombstone> all, long newestSequence, Cuts cuts) {
@@ -117,9 +127,13 @@ public final class RangeTombstones {
    * @return the prepared tombstones
    */
   public RangeTombstones grownTo(List<RangeTombstone> grown) {
-    if (grown.size() - all.size() > MAX_INCREMENTAL_ADDITIONS) {
-      return of(order, grown);
-    }
+    RangeTombstones result =
+        grown.size() - all.size() > MAX_INCREMENTAL_ADDITIONS ? of(order, grown) : withEach(grown);
+    result.pasts = pasts; // The new tombstones are newer than what any of those readers saw.
+    return result;
+  }
+
+  private RangeTombstones withEach(List<RangeTombstone> grown) {
     RangeTombstones result = this;
     for (int i = all.size(); i < grown.size(); i++) {
       result = result.with(grown.get(i), grown);
@@ -182,9 +196,27 @@ public final class RangeTombstones {
    * @return the tombstones up to that number
    */
   public RangeTombstones asOf(long snapshotSequence) {
-    return newestSequence <= snapshotSequence
-        ? this
-        : of(order, all.stream().filter(t -> t.sequence() <= snapshotSequence).toList());
+    if (newestSequence <= snapshotSequence) {
+      return this;
+    }
+    Past known = past(snapshotSequence);
+    if (known != null) {
+      return known.tombstones;
+    }
+    RangeTombstones older =
+        of(order, all.stream().filter(t -> t.sequence() <= snapshotSequence).toList());
+    Past added = new Past(older.newestSequence, snapshotSequence + 1, older);
+    pasts = Stream.concat(Stream.of(added), pasts.stream()).limit(MAX_PASTS).toList();
+    return older;
+  }
+
+  private @Nullable Past past(long snapshotSequence) {
+    for (Past past : pasts) {
+      if (past.from <= snapshotSequence && snapshotSequence < past.to) {
+        return past;
+      }
+    }
+    return null;
   }
 
   /** Returns the original range tombstones. */
@@ -212,6 +244,17 @@ public final class RangeTombstones {
     return sequence <= snapshotSequence
         ? sequence
         : newestOfAll(key, offset, length, snapshotSequence);
+  }
+
+  /**
+   * Returns the same as {@link #newestCovering}, for a reader that is likely to look up more keys
+   * as of the same sequence number.
+   */
+  public long newestCoveringForReader(byte[] key, long snapshotSequence) {
+    long sequence = newestAfter(lastCut(key, 0, key.length));
+    return sequence <= snapshotSequence
+        ? sequence
+        : asOf(snapshotSequence).newestCovering(key, 0, key.length, snapshotSequence);
   }
 
   private long newestOfAll(byte[] key, int offset, int length, long snapshotSequence) {
