@@ -62,7 +62,7 @@ public sealed class TreeReader<K, V> permits TreeWriter {
    * @param key the key
    */
   public final boolean containsKey(K key) {
-    return state.get(space.storedKey(key)) != null;
+    return state.contains(space.storedKey(key));
   }
 
   /** {@return whether the tree has no entries} */
@@ -77,8 +77,8 @@ public sealed class TreeReader<K, V> permits TreeWriter {
   }
 
   /**
-   * Counts the entries in a range. This takes O(log n) time, plus O(log n) for each uncommitted
-   * write that this transaction has made in the range.
+   * Counts the entries in a range, in O(log n) time. In a transaction, each write adds O(log n) to
+   * the first count that includes it.
    *
    * @param from the inclusive lower bound, or null for no lower bound
    * @param to the exclusive upper bound, or null for no upper bound

@@ -47,7 +47,7 @@ public final class TreeWriter<K, V> extends TreeReader<K, V> {
    */
   public boolean putIfAbsent(K key, V value) {
     requireNonNull(value, "value");
-    if (transaction.getForUpdate(space.storedKey(key)) != null) {
+    if (transaction.containsForUpdate(space.storedKey(key))) {
       return false;
     }
     put(key, value);

@@ -32,11 +32,10 @@ public interface EntryCursor {
   }
 
   /** Copies the value if it fits, and returns its length. */
-  default int copyValue(byte[] target) {
-    return copy(value(), target);
-  }
+  int copyValue(byte[] target);
 
-  private static int copy(byte[] source, byte[] target) {
+  /** Copies an array if it fits into the target, and returns its length. */
+  static int copy(byte[] source, byte[] target) {
     if (source.length <= target.length) {
       System.arraycopy(source, 0, target, 0, source.length);
     }

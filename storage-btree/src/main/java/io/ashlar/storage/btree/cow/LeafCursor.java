@@ -95,6 +95,16 @@ public final class LeafCursor implements EntryCursor {
     }
   }
 
+  /** Returns how often {@link #next} stays in the leaf and the range, and below a key. */
+  public int stepsBelow(byte[] key) {
+    return Math.min(end, PageTree.ceiling(leaf, key)) - index - 1;
+  }
+
+  /** Returns how often {@link #previous} stays in the leaf and the range, and at or above a key. */
+  public int stepsDownTo(byte[] key) {
+    return index - Math.max(start, PageTree.ceiling(leaf, key));
+  }
+
   private void forward() {
     if (index >= end && end == PageLayout.count(leaf) && tryMoveToSibling(/* direction= */ 1)) {
       index = 0;
@@ -148,7 +158,7 @@ public final class LeafCursor implements EntryCursor {
   @Override
   public int copyValue(byte[] target) {
     return PageLayout.isOverflow(leaf, index)
-        ? EntryCursor.super.copyValue(target)
+        ? Overflow.copy(tree, cell(), target)
         : PageLayout.copyValue(leaf, index, target);
   }
 

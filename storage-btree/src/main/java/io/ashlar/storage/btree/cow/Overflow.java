@@ -1,8 +1,12 @@
 package io.ashlar.storage.btree.cow;
 
+import io.ashlar.storage.btree.page.Branch;
 import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.btree.page.Page;
 import io.ashlar.storage.btree.page.PageLayout;
+import io.ashlar.storage.btree.page.Pager;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -79,16 +83,44 @@ final class Overflow {
 
   /** Reads the value to which an entry points. */
   static byte[] read(PageTree tree, Cell entry) {
-    int length = ByteBuffer.wrap(entry.source()).getInt(entry.offset() + ID_BYTES);
-    ByteBuffer value = ByteBuffer.allocate(length);
-    LeafCursor chunks = new LeafCursor(tree, chunksOf(entry));
-    for (chunks.seekToFirst(); chunks.isValid(); chunks.next()) {
-      Cell chunk = chunks.cell();
-      value.put(chunk.source(), chunk.offset(), chunk.length());
+    byte[] value = new byte[lengthOf(entry)];
+    copy(tree, entry, value);
+    return value;
+  }
+
+  /** Copies the value to which an entry points if it fits, and returns its length. */
+  static int copy(PageTree tree, Cell entry, byte[] target) {
+    int length = lengthOf(entry);
+    if (length <= target.length) {
+      ByteBuffer value = ByteBuffer.wrap(target, 0, length);
+      copyChunks(tree.pager(), tree.pager().content(tree.root()), chunksOf(entry), value);
+      if (value.hasRemaining()) {
+        throw tree.pager().file().corruption("a value lacks " + value.remaining() + " bytes");
+      }
     }
-    if (value.hasRemaining()) {
-      throw tree.pager().file().corruption("a value lacks " + value.remaining() + " bytes");
+    return length;
+  }
+
+  private static int lengthOf(Cell entry) {
+    return ByteBuffer.wrap(entry.source()).getInt(entry.offset() + ID_BYTES);
+  }
+
+  private static void copyChunks(Pager pager, Object content, KeyRange chunks, ByteBuffer value) {
+    if (!(content instanceof Branch branch)) {
+      byte[] leaf = (byte[]) content;
+      int end = PageTree.ceiling(leaf, chunks.to());
+      for (int i = PageTree.ceiling(leaf, chunks.from()); i < end; i++) {
+        PageLayout.putValue(leaf, i, value);
+      }
+      return;
     }
-    return value.array();
+    List<Page> children =
+        Arrays.asList(branch.children())
+            .subList(branch.indexOf(chunks.from()), branch.indexOf(chunks.to()) + 1);
+    if (PageLayout.level(branch.separators()) == 1) {
+      pager.readLeaves(children, leaf -> copyChunks(pager, leaf, chunks, value));
+    } else {
+      children.forEach(child -> copyChunks(pager, pager.content(child), chunks, value));
+    }
   }
 }

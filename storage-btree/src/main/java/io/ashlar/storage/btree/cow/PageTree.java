@@ -12,13 +12,22 @@ import org.jspecify.annotations.Nullable;
 public record PageTree(Pager pager, Page root) {
   /** Returns a copy of the value of a key, or null. */
   public byte @Nullable [] get(byte[] key) {
+    byte[] leaf = leafOf(key);
+    int index = PageLayout.search(leaf, key);
+    return index < 0 ? null : value(leaf, index);
+  }
+
+  /** Returns whether a key exists, without reading its value. */
+  public boolean contains(byte[] key) {
+    return PageLayout.search(leafOf(key), key) >= 0;
+  }
+
+  private byte[] leafOf(byte[] key) {
     Object content = pager.content(root);
     while (content instanceof Branch branch) {
       content = pager.content(branch.children()[branch.indexOf(key)]);
     }
-    byte[] leaf = (byte[]) content;
-    int index = PageLayout.search(leaf, key);
-    return index < 0 ? null : value(leaf, index);
+    return (byte[]) content;
   }
 
   byte[] value(byte[] leaf, int index) {

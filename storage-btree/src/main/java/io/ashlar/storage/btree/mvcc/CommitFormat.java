@@ -16,7 +16,7 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
       putKey(record, range.from());
       putKey(record, range.to());
     }
-    for (Cell entry : writes.entries.values()) {
+    for (Cell entry : writes.inOrder()) {
       putKey(record, entry.key());
       // A deletion has a negative length and no value.
       record.putInt(entry.length()).put(entry.source(), 0, Math.max(0, entry.length()));
@@ -29,7 +29,7 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
     for (KeyRange range : writes.deleted.ranges()) {
       length += 2 * Character.BYTES + range.from().length + range.to().length;
     }
-    for (Cell entry : writes.entries.values()) {
+    for (Cell entry : writes.inOrder()) {
       length += Character.BYTES + entry.key().length + Integer.BYTES + Math.max(0, entry.length());
     }
     return length;

@@ -8,37 +8,54 @@ import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.log.scan.ScanOrder;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a snapshot, overlaid with a transaction's writes. Each step looks the writes up by
- * key, so the transaction can write while the cursor is open. Not thread-safe.
+ * The entries of a snapshot, overlaid with a transaction's writes. The transaction can write while
+ * the cursor is open. Not thread-safe.
+ *
+ * <p>A full move looks the writes up by key, and records the keys that it has passed as read. Most
+ * steps of a long scan need neither: as long as the transaction writes nothing, the cursor <i>runs
+ * ahead</i> through the current leaf, up to the next own write, and catches up afterwards.
  */
 final class MergingCursor implements EntryCursor {
+  private static final int UNKNOWN = -1;
+
   private final LeafCursor base;
   private final KeyRange range;
   private final WriteSet writes;
-  private final Consumer<KeyRange> scanned;
+  private final @Nullable ReadSet reads;
   private byte @Nullable [] baseKey;
+
+  /** The key of the last full move, or of the last {@link #catchUp}. */
   private byte @Nullable [] key;
 
   /** The current entry if the transaction wrote it, or null if it comes from the snapshot. */
   private @Nullable Cell ownWrite;
 
+  /** The number of the transaction's writes at the last full move. */
+  private long changes;
+
+  /** How many more steps can run ahead, or {@link #UNKNOWN}. */
+  private int plainSteps;
+
+  /** The direction in which {@link #base} has moved beyond {@link #key}, or null. */
+  private @Nullable ScanOrder ahead;
+
   /**
    * Creates a cursor without a position.
    *
-   * @param scanned receives the key range that each move has passed, including the gaps between
-   *     entries
+   * @param reads receives the key ranges that the cursor has passed, including the gaps between
+   *     entries. Null if they are not validated
    */
-  MergingCursor(PageTree tree, KeyRange range, WriteSet writes, Consumer<KeyRange> scanned) {
+  MergingCursor(PageTree tree, KeyRange range, WriteSet writes, @Nullable ReadSet reads) {
     this.base = new LeafCursor(tree, range);
     this.range = range;
     this.writes = writes;
-    this.scanned = scanned;
+    this.reads = reads;
   }
 
   @Override
@@ -48,6 +65,7 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public void seek(byte[] target) {
+    beginFullMove();
     base.seek(target);
     readBaseKey();
     moveUp(target);
@@ -55,14 +73,85 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public void next() {
-    moveUp(Keys.successor(requireNonNull(key)));
+    if (tryRunAhead(ScanOrder.ASCENDING)) {
+      base.next();
+    } else {
+      beginFullMove();
+      moveUp(Keys.successor(requireNonNull(key)));
+    }
+  }
+
+  /** Returns whether the next entry is the snapshot's next one, and lies in the same leaf. */
+  private boolean tryRunAhead(ScanOrder order) {
+    if (ownWrite != null || changes != writes.changes()) {
+      return false;
+    }
+    if (plainSteps == UNKNOWN) {
+      plainSteps = order == ScanOrder.ASCENDING ? plainStepsUp() : plainStepsDown();
+    }
+    if (plainSteps == 0) {
+      return false;
+    }
+    if (ahead == null) {
+      if (reads != null) {
+        reads.letRunAhead(this);
+      }
+      ahead = order;
+    }
+    plainSteps--;
+    return true;
+  }
+
+  private int plainStepsUp() {
+    byte[] current = requireNonNull(key);
+    byte[] written = writes.entries().higherKey(current);
+    KeyRange deleted = writes.deleted.firstFrom(current);
+    return Math.min(
+        base.stepsBelow(written == null ? Keys.MAX : written),
+        base.stepsBelow(deleted == null ? Keys.MAX : deleted.from()));
+  }
+
+  private int plainStepsDown() {
+    byte[] current = requireNonNull(key);
+    byte[] written = writes.entries().lowerKey(current);
+    KeyRange deleted = writes.deleted.lastBelow(current);
+    return Math.min(
+        base.stepsDownTo(written == null ? Keys.MIN : Keys.successor(written)),
+        base.stepsDownTo(deleted == null ? Keys.MIN : deleted.to()));
+  }
+
+  /** Records the keys that the cursor has passed while it ran ahead. */
+  void catchUp() {
+    if (ahead != null) {
+      byte[] origin = requireNonNull(key);
+      byte[] reached = base.key(/* skipped= */ 0);
+      recordRead(
+          ahead == ScanOrder.ASCENDING
+              ? new KeyRange(origin, Keys.successor(reached))
+              : new KeyRange(reached, origin));
+      key = reached;
+      baseKey = reached;
+      ahead = null;
+    }
+  }
+
+  private void beginFullMove() {
+    catchUp();
+    changes = writes.changes();
+    plainSteps = UNKNOWN;
+  }
+
+  private void recordRead(KeyRange passed) {
+    if (reads != null) {
+      reads.add(passed);
+    }
   }
 
   private void moveUp(byte[] origin) {
     byte[] from = origin;
     while (true) {
       skipBaseBelow(from);
-      Cell written = inRange(writes.entries.ceilingEntry(from));
+      Cell written = inRange(writes.entries().ceilingEntry(from));
       ownWrite =
           written == null || (baseKey != null && Keys.isBelow(baseKey, written.key()))
               ? null
@@ -76,7 +165,7 @@ final class MergingCursor implements EntryCursor {
       readBaseKey();
     }
     key = ownWrite != null ? ownWrite.key() : baseKey;
-    scanned.accept(new KeyRange(origin, key == null ? range.to() : Keys.successor(key)));
+    recordRead(new KeyRange(origin, key == null ? range.to() : Keys.successor(key)));
   }
 
   private void skipBaseBelow(byte[] from) {
@@ -95,6 +184,7 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public void seekBelow(byte[] target) {
+    beginFullMove();
     base.seekBelow(target);
     readBaseKey();
     moveDown(target);
@@ -102,14 +192,19 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public void previous() {
-    moveDown(requireNonNull(key));
+    if (tryRunAhead(ScanOrder.DESCENDING)) {
+      base.previous();
+    } else {
+      beginFullMove();
+      moveDown(requireNonNull(key));
+    }
   }
 
   private void moveDown(byte[] origin) {
     byte[] below = origin;
     while (true) {
       skipBaseFrom(below);
-      Cell written = inRange(writes.entries.lowerEntry(below));
+      Cell written = inRange(writes.entries().lowerEntry(below));
       ownWrite =
           written == null || (baseKey != null && Keys.isBelow(written.key(), baseKey))
               ? null
@@ -123,7 +218,7 @@ final class MergingCursor implements EntryCursor {
       readBaseKey();
     }
     key = ownWrite != null ? ownWrite.key() : baseKey;
-    scanned.accept(new KeyRange(key == null ? range.from() : key, origin));
+    recordRead(new KeyRange(key == null ? range.from() : key, origin));
   }
 
   private void skipBaseFrom(byte[] below) {
@@ -150,8 +245,21 @@ final class MergingCursor implements EntryCursor {
 
   @Override
   public byte[] key(int skipped) {
-    byte[] current = requireNonNull(key);
-    return Arrays.copyOfRange(current, skipped, current.length);
+    return ownWrite != null
+        ? Arrays.copyOfRange(ownWrite.key(), skipped, ownWrite.key().length)
+        : base.key(skipped);
+  }
+
+  @Override
+  public int copyKey(int skipped, byte[] target) {
+    return ownWrite != null
+        ? EntryCursor.super.copyKey(skipped, target)
+        : base.copyKey(skipped, target);
+  }
+
+  @Override
+  public int copyValue(byte[] target) {
+    return ownWrite != null ? EntryCursor.copy(ownWrite.source(), target) : base.copyValue(target);
   }
 
   @Override

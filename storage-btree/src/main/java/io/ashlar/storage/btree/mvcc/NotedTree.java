@@ -50,7 +50,7 @@ record NotedTree(PageTree tree, WriteSet writes) implements NotedEntries {
       KeyRange deleted = writes.deleted.find(key);
       if (deleted != null) {
         cursor.seek(deleted.to());
-      } else if (writes.entries.containsKey(key)) {
+      } else if (writes.entries().containsKey(key)) {
         cursor.next();
       } else {
         return true;

@@ -45,6 +45,18 @@ final class RangeSet {
     return floor != null && floor.getValue().contains(key) ? floor.getValue() : null;
   }
 
+  /** Returns the first range that begins at or above a key, or null. */
+  @Nullable KeyRange firstFrom(byte[] key) {
+    Map.Entry<byte[], KeyRange> ceiling = ranges.ceilingEntry(key);
+    return ceiling == null ? null : ceiling.getValue();
+  }
+
+  /** Returns the last range that begins below a key, or null. */
+  @Nullable KeyRange lastBelow(byte[] key) {
+    Map.Entry<byte[], KeyRange> lower = ranges.lowerEntry(key);
+    return lower == null ? null : lower.getValue();
+  }
+
   /** Removes one key, which splits its range. */
   void remove(byte[] key) {
     KeyRange range = find(key);

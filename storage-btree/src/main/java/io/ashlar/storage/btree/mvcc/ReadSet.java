@@ -4,7 +4,9 @@ import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeComparison;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,16 @@ final class ReadSet {
   private final Map<KeyRange, Long> counts = new TreeMap<>(RANGE_ORDER);
   private long countBytes;
 
+  /**
+   * Reads are sorted into {@link #ranges} only if they take too much memory or must be validated.
+   */
+  private final List<KeyRange> recent = new ArrayList<>(2);
+
+  private long recentBytes;
+
+  /** The one cursor that may have passed keys without adding them, or null. */
+  private @Nullable MergingCursor cursorAhead;
+
   ReadSet(long maxBytes) {
     this.maxBytes = maxBytes;
   }
@@ -38,7 +50,35 @@ final class ReadSet {
    * may cause false conflicts but never hides a real one.
    */
   void add(KeyRange range) {
-    ranges.add(range);
+    recent.add(range);
+    recentBytes += RangeSet.bytes(range);
+    if (ranges.bytes() + recentBytes > maxBytes) {
+      sortRecent();
+    }
+  }
+
+  /** Lets a cursor pass keys without adding each. It must add them when it is asked to catch up. */
+  void letRunAhead(MergingCursor cursor) {
+    if (cursorAhead != cursor) {
+      if (cursorAhead != null) {
+        cursorAhead.catchUp();
+      }
+      cursorAhead = cursor;
+    }
+  }
+
+  /** Prepares the validation, which otherwise does this work under the commit lock. */
+  void sort() {
+    if (cursorAhead != null) {
+      cursorAhead.catchUp();
+    }
+    sortRecent();
+  }
+
+  private void sortRecent() {
+    recent.forEach(ranges::add);
+    recent.clear();
+    recentBytes = 0;
     if (ranges.bytes() > maxBytes) {
       ranges.coarsen();
     }
@@ -66,6 +106,7 @@ final class ReadSet {
         return read.getKey().from();
       }
     }
+    sort();
     for (KeyRange range : ranges.ranges()) {
       byte[] key = TreeComparison.firstDifference(snapshot, latest, range);
       if (key != null) {

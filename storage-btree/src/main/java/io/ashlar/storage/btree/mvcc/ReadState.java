@@ -14,6 +14,9 @@ public sealed interface ReadState permits SnapshotState, TransactionState {
   /** Returns a copy of the value of a key, or null. */
   byte @Nullable [] get(byte[] key);
 
+  /** Returns whether a key exists, without reading its value. */
+  boolean contains(byte[] key);
+
   /** Counts the entries of a range. */
   long count(KeyRange range);
 

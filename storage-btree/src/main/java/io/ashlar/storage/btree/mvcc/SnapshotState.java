@@ -26,6 +26,11 @@ public final class SnapshotState implements ReadState {
   }
 
   @Override
+  public boolean contains(byte[] key) {
+    return committed().contains(key);
+  }
+
+  @Override
   public long count(KeyRange range) {
     return committed().count(range);
   }

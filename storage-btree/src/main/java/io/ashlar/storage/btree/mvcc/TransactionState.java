@@ -12,9 +12,8 @@ import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.codec.CodecUse;
+import java.util.Collection;
 import java.util.HexFormat;
-import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction's snapshot, reads and writes. Not thread-safe. */
@@ -27,6 +26,10 @@ public final class TransactionState implements ReadState {
   private final ReadSet reads;
 
   private final Version snapshot;
+
+  // Each is created by its first count.
+  private @Nullable RangeCounter counter;
+  private @Nullable RangeCounter validatedCounter;
 
   private boolean closed;
 
@@ -53,72 +56,82 @@ public final class TransactionState implements ReadState {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return get(key, this::recordRead);
+    return get(key, validatesAllReads());
   }
 
   /** Reads a key. The commit validates this read at every isolation level. */
   public byte @Nullable [] getForUpdate(byte[] key) {
-    return get(key, reads::add);
+    return get(key, /* isValidated= */ true);
   }
 
-  private byte @Nullable [] get(byte[] key, Consumer<KeyRange> onRead) {
+  private byte @Nullable [] get(byte[] key, boolean isValidated) {
     PageTree tree = committed();
-    Cell ownWrite = writes.entries.get(key);
-    if (ownWrite != null || writes.deleted.find(key) != null) {
-      return ownWrite == null || ownWrite.isDeletion() ? null : ownWrite.source().clone();
+    Cell ownWrite = writes.find(key);
+    if (ownWrite != null) {
+      return ownWrite.isDeletion() ? null : ownWrite.source().clone();
     }
-    byte[] value = tree.get(key);
-    onRead.accept(KeyRange.of(key));
-    return value;
+    if (isValidated) {
+      reads.add(KeyRange.of(key));
+    }
+    return tree.get(key);
   }
 
-  private void recordRead(KeyRange range) {
-    if (isolation == Isolation.SERIALIZABLE) {
-      reads.add(range);
+  @Override
+  public boolean contains(byte[] key) {
+    return contains(key, validatesAllReads());
+  }
+
+  /** Returns whether a key exists. The commit validates this read at every isolation level. */
+  public boolean containsForUpdate(byte[] key) {
+    return contains(key, /* isValidated= */ true);
+  }
+
+  private boolean contains(byte[] key, boolean isValidated) {
+    PageTree tree = committed();
+    Cell ownWrite = writes.find(key);
+    if (ownWrite != null) {
+      return !ownWrite.isDeletion();
     }
+    if (isValidated) {
+      reads.add(KeyRange.of(key));
+    }
+    return tree.contains(key);
+  }
+
+  private boolean validatesAllReads() {
+    return isolation == Isolation.SERIALIZABLE;
   }
 
   @Override
   public long count(KeyRange range) {
+    if (validatesAllReads()) {
+      return countForUpdate(range);
+    }
     PageTree tree = committed();
-    return isolation == Isolation.SERIALIZABLE ? countForUpdate(range) : count(range, tree::count);
+    if (counter == null) {
+      counter = writes.newCounter(tree::count);
+    }
+    return range.isEmpty() ? 0 : counter.count(range);
   }
 
   /** Counts a range. The commit validates this count at every isolation level. */
   public long countForUpdate(KeyRange range) {
-    PageTree tree = committed();
-    return count(
-        range,
-        part -> {
-          long count = tree.count(part);
-          reads.addCount(part, count);
-          return count;
-        });
+    requireOpen();
+    if (validatedCounter == null) {
+      validatedCounter = writes.newCounter(this::validatedCount);
+    }
+    return range.isEmpty() ? 0 : validatedCounter.count(range);
   }
 
-  private long count(KeyRange range, ToLongFunction<KeyRange> committed) {
-    if (range.isEmpty()) {
-      return 0;
-    }
-    long count = committed.applyAsLong(range);
-    for (KeyRange deleted : writes.deleted.ranges()) {
-      KeyRange part = deleted.intersection(range);
-      count -= part.isEmpty() ? 0 : committed.applyAsLong(part);
-    }
-    for (Cell ownWrite : writes.within(range)) {
-      count += ownWrite.isDeletion() ? 0 : 1;
-      if (writes.deleted.find(ownWrite.key()) == null) {
-        count -= committed.applyAsLong(KeyRange.of(ownWrite.key()));
-      }
-    }
+  private long validatedCount(KeyRange range) {
+    long count = snapshot.tree.count(range);
+    reads.addCount(range, count);
     return count;
   }
 
   @Override
   public EntryCursor cursor(KeyRange range) {
-    PageTree tree = committed();
-
-    return new MergingCursor(tree, range, writes, this::recordRead);
+    return new MergingCursor(committed(), range, writes, validatesAllReads() ? reads : null);
   }
 
   @Override
@@ -170,7 +183,7 @@ public final class TransactionState implements ReadState {
   }
 
   private void requireWithinSizeLimit() {
-    if (writes.bytes() > maxBytes) {
+    if (writes.exceeds(maxBytes)) {
       throw reject(
           new IllegalArgumentException(
               "the transaction's writes exceed maxTransactionBytes=%s; split the transaction, or raise the limit"
@@ -196,11 +209,15 @@ public final class TransactionState implements ReadState {
         engine.syncEarlierCommits(durability);
         return snapshot.number;
       }
+      Collection<Cell> entries = writes.inOrder(); // Sorts them before the commit lock is taken.
       if (isolation == Isolation.REPEATABLE_READ) { // The first committer wins.
-        writes.entries.keySet().forEach(key -> reads.add(KeyRange.of(key)));
+        entries.forEach(entry -> reads.add(KeyRange.of(entry.key())));
         writes.deleted.ranges().forEach(reads::add);
       }
       writes.surveyDeletions(snapshot.tree);
+      if (engine.versions.latest() != snapshot) {
+        reads.sort();
+      }
       return engine.commit(writes, this::prepare, durability);
     } finally {
       close();

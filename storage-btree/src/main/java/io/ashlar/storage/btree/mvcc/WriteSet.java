@@ -8,10 +8,15 @@ import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeEditor;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.btree.page.Page;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +25,20 @@ import org.jspecify.annotations.Nullable;
  * written later, and takes precedence. Not thread-safe.
  */
 final class WriteSet {
-  final NavigableMap<byte[], Cell> entries = new TreeMap<>(Keys.ORDER);
+  private static final Comparator<Cell> BY_KEY = Comparator.comparing(Cell::key, Keys.ORDER);
+
+  private final NavigableMap<byte[], Cell> entries = new TreeMap<>(Keys.ORDER);
+
+  /**
+   * The newest entries, in the order in which they were written. They move to {@link #entries} when
+   * the transaction reads. One that only writes sorts them once instead, which costs almost nothing
+   * if they ascend.
+   */
+  private final List<Cell> recent = new ArrayList<>(2);
+
+  /** Whether the keys of {@link #recent} are distinct and ascending. */
+  private boolean isRecentSorted = true;
+
   final RangeSet deleted = new RangeSet();
 
   /**
@@ -30,14 +48,25 @@ final class WriteSet {
   final RangeSet vacant = new RangeSet();
 
   private final DeletionSurvey survey = new DeletionSurvey();
+  private List<RangeCounter> counters = List.of();
+
+  /** The size of the entries, including the recent ones that have been overwritten. */
   private long entryBytes;
+
+  private long changes;
 
   void put(Cell entry) {
     if (!entry.isDeletion()) {
       vacant.remove(entry.key());
     }
-    Cell replaced = entries.put(entry.key(), entry);
-    entryBytes += bytes(entry) - (replaced == null ? 0 : bytes(replaced));
+    isRecentSorted &=
+        recent.isEmpty() || Keys.isBelow(recent.get(recent.size() - 1).key(), entry.key());
+    recent.add(entry);
+    entryBytes += bytes(entry);
+    changes++;
+    for (int i = 0; i < counters.size(); i++) {
+      counters.get(i).onWritten(entry);
+    }
   }
 
   void delete(KeyRange range) {
@@ -46,7 +75,64 @@ final class WriteSet {
       entryBytes -= covered.stream().mapToLong(WriteSet::bytes).sum();
       covered.clear();
       deleted.add(range);
+      changes++;
+      counters.forEach(counter -> counter.onDeleted(range));
     }
+  }
+
+  /** Returns the number of writes so far. */
+  long changes() {
+    return changes;
+  }
+
+  /** Returns a counter that follows all further writes. */
+  RangeCounter newCounter(ToLongFunction<KeyRange> committed) {
+    RangeCounter counter = new RangeCounter(this, committed);
+    counters = Stream.concat(counters.stream(), Stream.of(counter)).toList();
+    return counter;
+  }
+
+  /** Returns the entries by key. The result is valid until the next write. */
+  NavigableMap<byte[], Cell> entries() {
+    for (int i = 0; i < recent.size(); i++) {
+      Cell replaced = entries.put(recent.get(i).key(), recent.get(i));
+      entryBytes -= replaced == null ? 0 : bytes(replaced);
+    }
+    recent.clear();
+    isRecentSorted = true;
+    return entries;
+  }
+
+  /** Returns the entries in the order of their keys. The result is valid until the next call. */
+  Collection<Cell> inOrder() {
+    if (!entries.isEmpty()) {
+      return entries().values();
+    }
+    if (!isRecentSorted) {
+      sortRecent();
+    }
+    return recent;
+  }
+
+  private void sortRecent() {
+    recent.sort(BY_KEY); // It is stable, so the last write of a key comes last.
+    int kept = 0;
+    for (int i = 0; i < recent.size(); i++) {
+      Cell entry = recent.get(i);
+      if (i + 1 < recent.size() && Arrays.equals(entry.key(), recent.get(i + 1).key())) {
+        entryBytes -= bytes(entry);
+      } else {
+        recent.set(kept++, entry);
+      }
+    }
+    recent.subList(kept, recent.size()).clear();
+    isRecentSorted = true;
+  }
+
+  /** Returns the write that determines a key, which may be a deletion, or null if there is none. */
+  @Nullable Cell find(byte[] key) {
+    Cell entry = entries().get(key);
+    return entry == null && deleted.find(key) != null ? Cell.of(key, null) : entry;
   }
 
   private static long bytes(Cell entry) {
@@ -54,7 +140,7 @@ final class WriteSet {
   }
 
   Collection<Cell> within(KeyRange range) {
-    return entries.subMap(range.from(), range.to()).values();
+    return entries().subMap(range.from(), range.to()).values();
   }
 
   /** Returns the first entry of a range that is not a deletion, or null. */
@@ -72,12 +158,20 @@ final class WriteSet {
     return entryBytes + deleted.bytes();
   }
 
+  /** Returns whether the writes are too large even without those that were overwritten. */
+  boolean exceeds(long maxBytes) {
+    if (bytes() > maxBytes) {
+      entries();
+    }
+    return bytes() > maxBytes;
+  }
+
   boolean isEmpty() {
     return bytes() == 0;
   }
 
   boolean onlyDeletes() {
-    for (Cell entry : entries.values()) {
+    for (Cell entry : inOrder()) {
       if (!entry.isDeletion()) {
         return false;
       }
@@ -92,13 +186,13 @@ final class WriteSet {
 
   /** Returns the root of a tree with these changes. */
   Page applyTo(PageBuilder builder, Page root) {
+    List<Cell> edits = List.copyOf(inOrder());
     Page overwritten =
-        entries.size() == 1 && deleted.bytes() == 0
-            ? TreeEditor.overwrite(builder, root, entries.firstEntry().getValue())
+        edits.size() == 1 && deleted.bytes() == 0
+            ? TreeEditor.overwrite(builder, root, edits.get(0))
             : null;
     return overwritten != null
         ? overwritten
-        : TreeEditor.apply(
-            builder, root, List.copyOf(deleted.ranges()), survey, List.copyOf(entries.values()));
+        : TreeEditor.apply(builder, root, List.copyOf(deleted.ranges()), survey, edits);
   }
 }

@@ -19,7 +19,11 @@ public final class PageCache {
   /** The queue is purged once its stale nodes outnumber the clean pages by more than this. */
   private static final int MIN_STALE_NODES = 1024;
 
+  /** A full cache admits one in this many runs of pages. */
+  private static final int ADMISSION_INTERVAL = 17;
+
   private final long maxBytes;
+  private final AtomicLong offeredRuns = new AtomicLong();
   private final Queue<Page> clock = new ConcurrentLinkedQueue<>();
   private final AtomicLong cleanBytes = new AtomicLong();
   private final AtomicLong cleanPages = new AtomicLong();
@@ -42,6 +46,15 @@ public final class PageCache {
         + (content instanceof Branch branch
             ? branch.separators().length + CHILD_BYTES * branch.children().length
             : ((byte[]) content).length);
+  }
+
+  /**
+   * Returns whether to cache a run of a large value's pages. Values that are read once would
+   * displace many pages each, whereas one that is read often is soon admitted.
+   */
+  boolean admitsRun(long bytes) {
+    return cleanBytes.get() + dirtyBytes.get() + 2 * bytes <= maxBytes
+        || offeredRuns.incrementAndGet() % ADMISSION_INTERVAL == 0;
   }
 
   void addDirty(Object content) {

@@ -4,11 +4,18 @@ import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.file.UninterruptibleChannel;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** The data file: two meta pages, and then numbered pages. Thread-safe. */
 public final class PageFile implements AutoCloseable {
+  private static final int RUN_BYTES = 128 << 10;
+
+  private final AtomicReference<@Nullable ByteBuffer> spareRun = new AtomicReference<>();
   private final UninterruptibleChannel channel;
   private final int pageBytes;
   private final LongAdder reads = new LongAdder();
@@ -126,13 +133,40 @@ public final class PageFile implements AutoCloseable {
     byte[] bytes = new byte[pageBytes];
     int length = channel.read(ByteBuffer.wrap(bytes), (long) page.address * pageBytes);
     reads.increment();
+    verify(page, bytes, length);
+    return bytes;
+  }
+
+  /** Returns the number of pages that fit into one read of a run. */
+  int maxRunPages() {
+    return RUN_BYTES / pageBytes;
+  }
+
+  /**
+   * Reads and verifies pages with consecutive addresses. The reader gets the same array for each.
+   */
+  void read(List<Page> run, BiConsumer<Page, byte[]> reader) {
+    ByteBuffer spare = spareRun.getAndSet(null);
+    ByteBuffer buffer = spare != null ? spare.clear() : ByteBuffer.allocate(RUN_BYTES);
+    int length =
+        channel.read(buffer.limit(run.size() * pageBytes), (long) run.get(0).address * pageBytes);
+    reads.add(run.size());
+    byte[] bytes = new byte[pageBytes];
+    for (int i = 0; i < run.size(); i++) {
+      buffer.get(i * pageBytes, bytes);
+      verify(run.get(i), bytes, Math.min(pageBytes, length - i * pageBytes));
+      reader.accept(run.get(i), bytes);
+    }
+    spareRun.set(buffer);
+  }
+
+  private void verify(Page page, byte[] bytes, int length) {
     int actual = checksum(bytes, 0, pageBytes);
     if (length < pageBytes || actual != page.checksum) {
       throw corruption(
           "page %s has %s bytes and the checksum %08x, but its parent expects %08x; restore a backup"
               .formatted(page.address, length, actual, page.checksum));
     }
-    return bytes;
   }
 
   void write(int address, byte[] pages, int count) {

@@ -221,6 +221,12 @@ public final class PageLayout {
     return Arrays.copyOfRange(page, valueOffset(page, index), cellOffset(page, index + 1));
   }
 
+  /** Appends an inline value to a buffer. */
+  public static void putValue(byte[] page, int index, ByteBuffer target) {
+    int offset = valueOffset(page, index);
+    target.put(page, offset, cellOffset(page, index + 1) - offset);
+  }
+
   static int valueOffset(byte[] page, int index) {
     int cell = cellOffset(page, index);
     return cell + KEY_LENGTH_BYTES + suffixLength(page, cell);

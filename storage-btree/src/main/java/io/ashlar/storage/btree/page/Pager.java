@@ -3,6 +3,8 @@ package io.ashlar.storage.btree.page;
 import static java.util.Objects.requireNonNull;
 
 import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Creates, loads and reclaims the pages of one file. Thread-safe. */
 public final class Pager {
@@ -26,7 +28,7 @@ public final class Pager {
   public Object content(Page page) {
     Object content = page.content;
     if (content == null) {
-      return load(page);
+      return keep(page, read(page));
     }
     if (!page.referenced) {
       page.referenced = true;
@@ -34,8 +36,7 @@ public final class Pager {
     return content;
   }
 
-  private Object load(Page page) {
-    Object content = read(page);
+  private <T> T keep(Page page, T content) {
     if (page.tryLoad(content)) {
       cache.addClean(page, content);
     }
@@ -46,6 +47,41 @@ public final class Pager {
   public Object peek(Page page) {
     Object content = page.content;
     return content != null ? content : read(page);
+  }
+
+  /**
+   * Passes leaves, in order, to a reader that must not keep them. Those that are adjacent in the
+   * file are read with one system call.
+   */
+  public void readLeaves(List<Page> leaves, Consumer<byte[]> reader) {
+    for (int from = 0, to; from < leaves.size(); from = to) {
+      to = endOfRun(leaves, from);
+      if (to - from == 1) {
+        reader.accept((byte[]) content(leaves.get(from)));
+      } else if (cache.admitsRun((long) (to - from) * file.pageBytes())) {
+        file.read(
+            leaves.subList(from, to), (page, leaf) -> reader.accept(keep(page, leaf.clone())));
+      } else {
+        file.read(leaves.subList(from, to), (page, leaf) -> reader.accept(leaf));
+      }
+    }
+  }
+
+  /** Returns the index after the uncached pages that one read can fetch along with the first. */
+  private int endOfRun(List<Page> pages, int first) {
+    // An address is final only once the content has been unloaded, so the content is read first.
+    if (pages.get(first).content != null || pages.get(first).address == Page.NO_ADDRESS) {
+      return first + 1;
+    }
+    int address = pages.get(first).address;
+    int limit = Math.min(pages.size(), first + file.maxRunPages());
+    int end = first + 1;
+    while (end < limit
+        && pages.get(end).content == null
+        && pages.get(end).address == address + end - first) {
+      end++;
+    }
+    return end;
   }
 
   private Object read(Page page) {

@@ -106,12 +106,15 @@ class StoreModelTest {
   private Map<String, NavigableMap<String, String>> transact(
       BTreeStore store, Map<String, NavigableMap<String, String>> before) {
     Map<String, NavigableMap<String, String>> after = copy(before);
+    boolean reads = random.nextInt(5) > 0;
     try (Transaction tx = store.begin(Isolation.values()[random.nextInt(2)])) {
       for (int i = random.nextInt(10) == 0 ? 150 : random.nextInt(1, 8); i > 0; i--) {
         String name = TREES.get(random.nextInt(3));
         write(store.tree(name, CODEC, CODEC).in(tx), after.get(name));
-        if (random.nextInt(5) == 0) {
+        if (reads && random.nextInt(5) == 0) {
           read(store.tree(name, CODEC, CODEC).in(tx), after.get(name));
+        } else if (reads && random.nextInt(20) == 0) {
+          writeWhileScanning(store.tree(name, CODEC, CODEC).in(tx), after.get(name));
         }
       }
       if (random.nextInt(10) == 0) {
@@ -120,6 +123,25 @@ class StoreModelTest {
       tx.commit();
       return after;
     }
+  }
+
+  /** Each step of a transaction's cursor sees the writes so far, and so does each count. */
+  private void writeWhileScanning(
+      TreeWriter<String, String> tree, NavigableMap<String, String> model) {
+    boolean ascends = random.nextBoolean();
+    NavigableMap<String, String> ordered = ascends ? model : model.descendingMap();
+    Map.Entry<String, String> expected = ordered.firstEntry();
+    for (var entry : ascends ? tree.entries() : tree.entries().descending()) {
+      assertThat(entry).isEqualTo(expected);
+      if (random.nextInt(8) == 0) {
+        write(tree, model);
+        String from = bound();
+        String to = bound();
+        assertThat(tree.countRangeForUpdate(from, to)).isEqualTo(range(model, from, to).size());
+      }
+      expected = ordered.higherEntry(entry.getKey());
+    }
+    assertThat(expected).isNull();
   }
 
   /** Scans several pages through the handle, while other transactions commit. */
@@ -251,6 +273,8 @@ class StoreModelTest {
   private void read(TreeReader<String, String> tree, NavigableMap<String, String> model) {
     String key = key();
     assertThat(tree.get(key)).isEqualTo(model.get(key));
+    assertThat(tree.containsKey(key)).isEqualTo(model.containsKey(key));
+    assertThat(tree.size()).isEqualTo(model.size());
     String from = bound();
     String to = bound();
     NavigableMap<String, String> range = new TreeMap<>(range(model, from, to));
