@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
+import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.page.Cell;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the entries of ranges in a snapshot with a transaction's writes. Not thread-safe.
@@ -20,7 +21,8 @@ import java.util.function.ToLongFunction;
  */
 final class RangeCounter {
   private final WriteSet writes;
-  private final ToLongFunction<KeyRange> committed;
+  private final PageTree snapshot;
+  private final @Nullable ReadSet reads;
 
   /** The entries whose effect is not yet in {@link #added}. */
   private final NavigableMap<byte[], Cell> newEntries;
@@ -37,11 +39,12 @@ final class RangeCounter {
   /**
    * Creates a counter, which must be told of all further writes.
    *
-   * @param committed counts a range in the snapshot
+   * @param reads receives what the counts depend on. Null if they are not validated
    */
-  RangeCounter(WriteSet writes, ToLongFunction<KeyRange> committed) {
+  RangeCounter(WriteSet writes, PageTree snapshot, @Nullable ReadSet reads) {
     this.writes = writes;
-    this.committed = committed;
+    this.snapshot = snapshot;
+    this.reads = reads;
     newEntries = new TreeMap<>(writes.entries());
     writes.deleted.ranges().forEach(range -> newRanges.add(range.from()));
   }
@@ -61,18 +64,15 @@ final class RangeCounter {
 
   /** Counts a range that is not empty. */
   long count(KeyRange range) {
-    return committed.applyAsLong(range) - removedFrom(range) + addedTo(range);
+    return countCommitted(range) - removedFrom(range) + addedTo(range);
   }
 
   private long addedTo(KeyRange range) {
     for (var entries = newEntries.subMap(range.from(), range.to()).values().iterator();
         entries.hasNext(); ) {
       Cell entry = entries.next();
-      long replaced =
-          writes.deleted.find(entry.key()) == null
-              ? committed.applyAsLong(KeyRange.of(entry.key()))
-              : 0;
-      added.put(entry.key(), (entry.isDeletion() ? 0 : 1) - replaced);
+      int replaced = writes.deleted.find(entry.key()) == null && isCommitted(entry.key()) ? 1 : 0;
+      added.put(entry.key(), (entry.isDeletion() ? 0L : 1L) - replaced);
       entries.remove();
     }
     return added.sum(range);
@@ -84,12 +84,12 @@ final class RangeCounter {
     KeyRange inner = range;
     KeyRange first = writes.deleted.find(range.from());
     if (first != null) {
-      count += committed.applyAsLong(first.intersection(inner));
+      count += countCommitted(first.intersection(inner));
       inner = new KeyRange(first.to(), inner.to());
     }
     KeyRange last = writes.deleted.find(range.to());
     if (last != null && !inner.isEmpty()) {
-      count += committed.applyAsLong(last.intersection(inner));
+      count += countCommitted(last.intersection(inner));
       inner = new KeyRange(inner.from(), last.from());
     }
     if (inner.isEmpty()) {
@@ -97,9 +97,21 @@ final class RangeCounter {
     }
     for (var bounds = newRanges.subSet(inner.from(), inner.to()).iterator(); bounds.hasNext(); ) {
       byte[] from = bounds.next();
-      removed.put(from, committed.applyAsLong(requireNonNull(writes.deleted.find(from))));
+      removed.put(from, countCommitted(requireNonNull(writes.deleted.find(from))));
       bounds.remove();
     }
     return count + removed.sum(inner);
+  }
+
+  private long countCommitted(KeyRange range) {
+    return reads == null ? snapshot.count(range) : reads.count(snapshot, range);
+  }
+
+  private boolean isCommitted(byte[] key) {
+    boolean exists = snapshot.contains(key);
+    if (reads != null) {
+      reads.addExistence(key, exists);
+    }
+    return exists;
   }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class RangeSums {
   private static final class Node {
     final byte[] key;
-    final long number;
     final int priority;
+    long number;
     long sum;
     @Nullable Node left;
     @Nullable Node right;
@@ -39,16 +39,34 @@ final class RangeSums {
   private @Nullable Node root;
 
   void put(byte[] key, long number) {
-    replace(KeyRange.of(key), number == 0 ? null : new Node(key, number, priorities.nextInt()));
+    root = put(root, key, number);
+  }
+
+  private Node put(@Nullable Node node, byte[] key, long number) {
+    if (node == null) {
+      return new Node(key, number, priorities.nextInt());
+    }
+    int order = Keys.ORDER.compare(key, node.key);
+    if (order == 0) {
+      node.number = number;
+      return node.link(node.left, node.right);
+    }
+    // A child with a higher priority is rotated above its parent.
+    if (order < 0) {
+      Node child = put(node.left, key, number);
+      return child.priority > node.priority
+          ? child.link(child.left, node.link(child.right, node.right))
+          : node.link(child, node.right);
+    }
+    Node child = put(node.right, key, number);
+    return child.priority > node.priority
+        ? child.link(node.link(node.left, child.left), child.right)
+        : node.link(node.left, child);
   }
 
   void remove(KeyRange range) {
-    replace(range, null);
-  }
-
-  private void replace(KeyRange range, @Nullable Node replacement) {
     Halves atStart = split(root, range.from());
-    root = join(join(atStart.below, replacement), split(atStart.rest, range.to()).rest);
+    root = join(atStart.below, split(atStart.rest, range.to()).rest);
   }
 
   long sum(KeyRange range) {

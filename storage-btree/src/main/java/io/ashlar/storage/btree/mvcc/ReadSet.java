@@ -25,10 +25,14 @@ final class ReadSet {
   private static final Comparator<KeyRange> RANGE_ORDER =
       Comparator.comparing(KeyRange::from, Keys.ORDER).thenComparing(KeyRange::to, Keys.ORDER);
 
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Existence(byte[] key, boolean exists) {}
+
   private final long maxBytes;
   private final RangeSet ranges = new RangeSet();
 
   private final Map<KeyRange, Long> counts = new TreeMap<>(RANGE_ORDER);
+  private final List<Existence> existences = new ArrayList<>(0);
   private long countBytes;
 
   /**
@@ -85,15 +89,38 @@ final class ReadSet {
   }
 
   /**
-   * Records that the entries of a range were counted. Above the memory limit, records a read of the
-   * whole range instead, which may cause false conflicts but never hides a real one.
+   * Counts a range of the snapshot, and records the result. Above the memory limit, records a read
+   * of the whole range instead, which may cause false conflicts but never hides a real one.
    */
-  void addCount(KeyRange range, long count) {
-    if (countBytes > maxBytes) {
-      add(range);
-    } else if (counts.putIfAbsent(range, count) == null) {
-      countBytes += RangeSet.bytes(range);
+  long count(PageTree snapshot, KeyRange range) {
+    Long known = counts.get(range);
+    if (known != null) {
+      return known;
     }
+    long count = snapshot.count(range);
+    if (tryCharge(range.from().length + range.to().length)) {
+      counts.put(range, count);
+    } else {
+      add(range);
+    }
+    return count;
+  }
+
+  /** Records whether a key exists, with the same limit as for counts. */
+  void addExistence(byte[] key, boolean exists) {
+    if (tryCharge(key.length)) {
+      existences.add(new Existence(key, exists));
+    } else {
+      add(KeyRange.of(key));
+    }
+  }
+
+  private boolean tryCharge(int keyBytes) {
+    if (countBytes > maxBytes) {
+      return false;
+    }
+    countBytes += RangeSet.ELEMENT_BYTES + keyBytes;
+    return true;
   }
 
   /** Returns the key at which a read has a different result in the latest tree, or null. */
@@ -104,6 +131,11 @@ final class ReadSet {
     for (Map.Entry<KeyRange, Long> read : counts.entrySet()) {
       if (read.getValue() != latest.count(read.getKey())) {
         return read.getKey().from();
+      }
+    }
+    for (Existence read : existences) {
+      if (read.exists != latest.contains(read.key)) {
+        return read.key;
       }
     }
     sort();

@@ -109,7 +109,7 @@ public final class TransactionState implements ReadState {
     }
     PageTree tree = committed();
     if (counter == null) {
-      counter = writes.newCounter(tree::count);
+      counter = writes.newCounter(tree, /* reads= */ null);
     }
     return range.isEmpty() ? 0 : counter.count(range);
   }
@@ -118,15 +118,9 @@ public final class TransactionState implements ReadState {
   public long countForUpdate(KeyRange range) {
     requireOpen();
     if (validatedCounter == null) {
-      validatedCounter = writes.newCounter(this::validatedCount);
+      validatedCounter = writes.newCounter(snapshot.tree, reads);
     }
     return range.isEmpty() ? 0 : validatedCounter.count(range);
-  }
-
-  private long validatedCount(KeyRange range) {
-    long count = snapshot.tree.count(range);
-    reads.addCount(range, count);
-    return count;
   }
 
   @Override

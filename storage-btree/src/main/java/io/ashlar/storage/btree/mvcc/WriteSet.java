@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,8 +85,8 @@ final class WriteSet {
   }
 
   /** Returns a counter that follows all further writes. */
-  RangeCounter newCounter(ToLongFunction<KeyRange> committed) {
-    RangeCounter counter = new RangeCounter(this, committed);
+  RangeCounter newCounter(PageTree snapshot, @Nullable ReadSet reads) {
+    RangeCounter counter = new RangeCounter(this, snapshot, reads);
     counters = Stream.concat(counters.stream(), Stream.of(counter)).toList();
     return counter;
   }
