@@ -9,8 +9,8 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
   /** The store id, the version, and the number of deleted ranges. */
   private static final int HEADER_BYTES = 20;
 
-  byte[] encode() {
-    ByteBuffer record = ByteBuffer.allocate(length());
+  /** Writes the record to a buffer with room for its {@link #length}. */
+  void encode(ByteBuffer record) {
     record.putLong(storeId).putLong(version).putInt(writes.deleted.ranges().size());
     for (KeyRange range : writes.deleted.ranges()) {
       putKey(record, range.from());
@@ -21,10 +21,9 @@ record CommitFormat(long storeId, long version, WriteSet writes) {
       // A deletion has a negative length and no value.
       record.putInt(entry.length()).put(entry.source(), 0, Math.max(0, entry.length()));
     }
-    return record.array();
   }
 
-  private int length() {
+  int length() {
     int length = HEADER_BYTES;
     for (KeyRange range : writes.deleted.ranges()) {
       length += 2 * Character.BYTES + range.from().length + range.to().length;

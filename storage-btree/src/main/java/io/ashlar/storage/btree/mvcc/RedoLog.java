@@ -40,6 +40,8 @@ final class RedoLog implements AutoCloseable {
   private static final int MIN_STEP_BYTES = 512;
   private static final int MAX_STEP_BYTES = 1 << 20;
 
+  private static final int MAX_SPARE_BYTES = 256 << 10;
+
   private final Path directory;
   private final long storeId;
 
@@ -48,6 +50,9 @@ final class RedoLog implements AutoCloseable {
 
   private final AtomicLong bytes = new AtomicLong();
   private long lastReplayed;
+
+  /** The array in which commits are encoded, unless they are larger. */
+  private byte[] spareRecord = {};
 
   /** Describes the incomplete record at which the replay ended, or null if there was none. */
   private @Nullable String dropped;
@@ -137,9 +142,15 @@ final class RedoLog implements AutoCloseable {
 
   /** Appends a commit, and returns the position after it. */
   long append(long version, WriteSet writes) {
-    byte[] record = new CommitFormat(storeId, version, writes).encode();
-    long position = writable().append(record);
-    bytes.addAndGet(record.length);
+    CommitFormat commit = new CommitFormat(storeId, version, writes);
+    int length = commit.length();
+    byte[] record = length <= spareRecord.length ? spareRecord : new byte[length];
+    if (length <= MAX_SPARE_BYTES) {
+      spareRecord = record;
+    }
+    commit.encode(ByteBuffer.wrap(record));
+    long position = writable().append(record, 0, length);
+    bytes.addAndGet(length);
     return position;
   }
 

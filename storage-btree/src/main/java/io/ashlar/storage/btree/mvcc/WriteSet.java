@@ -8,10 +8,7 @@ import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.cow.TreeEditor;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.btree.page.Page;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -24,19 +21,10 @@ import org.jspecify.annotations.Nullable;
  * written later, and takes precedence. Not thread-safe.
  */
 final class WriteSet {
-  private static final Comparator<Cell> BY_KEY = Comparator.comparing(Cell::key, Keys.ORDER);
-
   private final NavigableMap<byte[], Cell> entries = new TreeMap<>(Keys.ORDER);
 
-  /**
-   * The newest entries, in the order in which they were written. They move to {@link #entries} when
-   * the transaction reads. One that only writes sorts them once instead, which costs almost nothing
-   * if they ascend.
-   */
-  private final List<Cell> recent = new ArrayList<>(2);
-
-  /** Whether the keys of {@link #recent} are distinct and ascending. */
-  private boolean isRecentSorted = true;
+  /** The newest entries. They move to {@link #entries} when a range of them is needed. */
+  private final RecentWrites recent = new RecentWrites();
 
   final RangeSet deleted = new RangeSet();
 
@@ -49,7 +37,7 @@ final class WriteSet {
   private final DeletionSurvey survey = new DeletionSurvey();
   private List<RangeCounter> counters = List.of();
 
-  /** The size of the entries, including the recent ones that have been overwritten. */
+  /** The size of the entries. It includes recent ones that have been overwritten. */
   private long entryBytes;
 
   private long changes;
@@ -58,8 +46,6 @@ final class WriteSet {
     if (!entry.isDeletion()) {
       vacant.remove(entry.key());
     }
-    isRecentSorted &=
-        recent.isEmpty() || Keys.isBelow(recent.get(recent.size() - 1).key(), entry.key());
     recent.add(entry);
     entryBytes += bytes(entry);
     changes++;
@@ -93,12 +79,13 @@ final class WriteSet {
 
   /** Returns the entries by key. The result is valid until the next write. */
   NavigableMap<byte[], Cell> entries() {
-    for (int i = 0; i < recent.size(); i++) {
-      Cell replaced = entries.put(recent.get(i).key(), recent.get(i));
-      entryBytes -= replaced == null ? 0 : bytes(replaced);
+    if (!recent.cells().isEmpty()) {
+      for (Cell entry : recent.cells()) {
+        Cell replaced = entries.put(entry.key(), entry);
+        entryBytes -= replaced == null ? 0 : bytes(replaced);
+      }
+      recent.clear();
     }
-    recent.clear();
-    isRecentSorted = true;
     return entries;
   }
 
@@ -107,30 +94,16 @@ final class WriteSet {
     if (!entries.isEmpty()) {
       return entries().values();
     }
-    if (!isRecentSorted) {
-      sortRecent();
-    }
-    return recent;
-  }
-
-  private void sortRecent() {
-    recent.sort(BY_KEY); // It is stable, so the last write of a key comes last.
-    int kept = 0;
-    for (int i = 0; i < recent.size(); i++) {
-      Cell entry = recent.get(i);
-      if (i + 1 < recent.size() && Arrays.equals(entry.key(), recent.get(i + 1).key())) {
-        entryBytes -= bytes(entry);
-      } else {
-        recent.set(kept++, entry);
-      }
-    }
-    recent.subList(kept, recent.size()).clear();
-    isRecentSorted = true;
+    recent.sort();
+    return recent.cells();
   }
 
   /** Returns the write that determines a key, which may be a deletion, or null if there is none. */
   @Nullable Cell find(byte[] key) {
-    Cell entry = entries().get(key);
+    Cell entry = recent.find(key);
+    if (entry == null) {
+      entry = entries.get(key);
+    }
     return entry == null && deleted.find(key) != null ? Cell.of(key, null) : entry;
   }
 
