@@ -271,6 +271,9 @@ final class Reads {
    * deleting a range. Sources are searched from newest to oldest, so the first entry found decides.
    */
   boolean hasChanged(byte[] key, long since) {
+    if (visible.getAsLong() == since) {
+      return false;
+    }
     long head = order.head(key, 0, key.length);
     long hash = KeyHash.of(key, 0, key.length);
     long newest = Trailer.seek(Trailer.MAX_SEQUENCE);

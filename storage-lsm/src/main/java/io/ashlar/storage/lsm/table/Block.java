@@ -101,11 +101,12 @@ final class Block extends CacheEntry {
    *
    * @param bytes the encoded block followed by {@link #SLACK} bytes. It must not be modified
    *     afterwards
+   * @param start the start of the encoded block
    * @param end the end of the encoded block
    * @throws CorruptionException if its lengths are inconsistent
    */
-  void parse(byte[] bytes, int end) {
-    ByteSource in = new ByteSource(bytes, 0, end);
+  void parse(byte[] bytes, int start, int end) {
+    ByteSource in = new ByteSource(bytes, start, end);
     data = bytes;
     count = in.readCount();
     restartShift = in.readByte();

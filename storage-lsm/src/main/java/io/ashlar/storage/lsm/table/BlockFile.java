@@ -64,13 +64,26 @@ final class BlockFile {
 
   /** Reads one data block, and replaces the content of the target. */
   void load(Block target, long position, int length) {
-    boolean isPooled = length <= POOLED_BYTES;
-    byte[] spare = isPooled ? BUFFERS.take() : null;
-    byte[] stored = spare != null ? spare : new byte[Math.max(length, POOLED_BYTES)];
+    if (length > POOLED_BYTES) {
+      loadLarge(target, position, length);
+      return;
+    }
+    byte[] spare = BUFFERS.take();
+    byte[] stored = spare != null ? spare : new byte[POOLED_BYTES];
     read(position, stored, length);
     read(target, position, stored, 0, length);
-    if (isPooled) {
-      BUFFERS.give(stored);
+    BUFFERS.give(stored);
+  }
+
+  /** Reads a block into an array of its own, which the block keeps if it is not compressed. */
+  private void loadLarge(Block target, long position, int length) {
+    byte[] stored = new byte[length + Block.SLACK];
+    read(position, stored, length);
+    if (stored[TableLayout.BLOCK_CODEC] == Codecs.none().id()) {
+      check(TableLayout.DATA, position, stored, 0, length);
+      parse(target, position, stored, TableLayout.BLOCK_HEADER_BYTES, length);
+    } else {
+      read(target, position, stored, 0, length);
     }
   }
 
@@ -82,8 +95,12 @@ final class BlockFile {
     int unpacked = check(TableLayout.DATA, position, stored, at, length);
     byte[] data = target.bufferFor(unpacked);
     unpack(position, stored, at, length, data, unpacked);
+    parse(target, position, data, 0, unpacked);
+  }
+
+  private void parse(Block target, long position, byte[] data, int start, int end) {
     try {
-      target.parse(data, unpacked);
+      target.parse(data, start, end);
     } catch (CorruptionException e) {
       throw corruption(position, String.valueOf(e.getMessage()), e);
     }

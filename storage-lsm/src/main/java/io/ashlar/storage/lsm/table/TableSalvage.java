@@ -61,7 +61,7 @@ public record TableSalvage(long entries, long rangeTombstones, long lostBytes) {
       byte kind = stored[TableLayout.BLOCK_KIND];
       if (kind == TableLayout.DATA) {
         Block block = new Block(options.order());
-        block.parse(content, content.length - Block.SLACK);
+        block.parse(content, 0, content.length - Block.SLACK);
         entries += copyEntries(block, target);
       } else if (kind == TableLayout.TOMBSTONES) {
         ByteSource in = new ByteSource(content, 0, content.length - Block.SLACK);
