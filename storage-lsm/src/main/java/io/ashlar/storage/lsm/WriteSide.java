@@ -18,7 +18,7 @@ import io.ashlar.storage.lsm.compaction.CompactionStrategy;
 import io.ashlar.storage.lsm.compaction.Leveled;
 import io.ashlar.storage.lsm.compaction.SizeTiered;
 import io.ashlar.storage.lsm.compaction.StepwiseCompaction;
-import io.ashlar.storage.lsm.compaction.TreeShape;
+import io.ashlar.storage.lsm.compaction.TunedStrategy;
 import io.ashlar.storage.lsm.compaction.WriteLimiter;
 import io.ashlar.storage.lsm.memtable.MemTable;
 import io.ashlar.storage.lsm.state.FrozenMemTable;
@@ -52,23 +52,14 @@ import org.slf4j.LoggerFactory;
 final class WriteSide implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LsmStore.class);
 
-  /** The number of files in level 0, or of runs of similar size, that triggers a compaction. */
-  private static final int COMPACTION_TRIGGER = 4;
-
   /** With more files than this in level 0, compactions have fallen behind and reads slow down. */
-  private static final int MANY_LEVEL0_FILES = 2 * COMPACTION_TRIGGER;
-
-  /** The default of {@link #baseBytes}, as a multiple of the size of one flush. */
-  private static final int BASE_FLUSHES = 10;
+  private static final int MANY_LEVEL0_FILES = 2 * TunedStrategy.COMPACTION_TRIGGER;
 
   /**
    * The {@linkplain CompactionStrategy#debtBytes compaction debt} at which writers are throttled
-   * most, as a multiple of the initial {@link #baseBytes}.
+   * most, as a multiple of the initial size of the base level.
    */
   private static final int MAX_DEBT_FACTOR = 25;
-
-  /** A change in the flush size is ignored if it is smaller than a quarter. */
-  private static final int MIN_CHANGE_DIVISOR = 4;
 
   /** The maximum time that {@link #reclaimBeforeClosing} waits for compactions. */
   private static final long CLOSING_RECLAMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -90,18 +81,7 @@ final class WriteSide implements AutoCloseable {
   /** Null for the default comparator, which accepts every key. */
   private final @Nullable KeyCheck keyCheck;
 
-  /**
-   * The compaction strategy for the current size of flushes. Replaced by the flush in progress, of
-   * which there is only one.
-   */
-  private volatile CompactionStrategy strategy;
-
-  /**
-   * The {@linkplain TreeShape#baseBytes target size of the first level} in use below level 0. After
-   * the constructor, only the flush in progress accesses it.
-   */
-  private long baseBytes;
-
+  private final TunedStrategy strategy;
   private final DiskReserve reserve;
   private final Pressure pressure;
 
@@ -144,15 +124,25 @@ final class WriteSide implements AutoCloseable {
         new DiskReserve(
             new SpaceReserve(engine.directory),
             log,
+            engine.health,
             engine.tree,
             options.reserveBytes,
             options.memTableBytes,
             this::tableBytes,
             options.ticker);
-    baseBytes =
-        options.baseLevelBytes > 0 ? options.baseLevelBytes : BASE_FLUSHES * options.memTableBytes;
-    strategy = strategy(options, baseBytes);
-    pressure = new Pressure(() -> strategy, LsmOptions.MEMTABLES, MAX_DEBT_FACTOR * baseBytes);
+    strategy =
+        new TunedStrategy(
+            switch (options.compactionStyle) {
+              case LEVELED -> Leveled::new;
+              case SIZE_TIERED -> SizeTiered::new;
+            },
+            options.baseLevelBytes,
+            options.memTableBytes,
+            options.levelRatio,
+            options.tableBytes);
+    pressure =
+        new Pressure(
+            strategy, LsmOptions.MEMTABLES, MAX_DEBT_FACTOR * strategy.get().shape().baseBytes());
 
     WriteLimiter limiter =
         new WriteLimiter(options.compactionBytesPerSecond, options.ticker, this::pause);
@@ -164,7 +154,7 @@ final class WriteSide implements AutoCloseable {
         new Compactions(
             engine.tree,
             engine.files,
-            () -> strategy,
+            strategy,
             compaction,
             engine.clock::confirmedMillis,
             options.ticker,
@@ -252,7 +242,7 @@ final class WriteSide implements AutoCloseable {
   }
 
   private long tableBytes() {
-    return strategy.shape().fileBytesFor(engine.tree.version().bytes());
+    return strategy.get().shape().fileBytesFor(engine.tree.version().bytes());
   }
 
   private CompactionJob job(LsmOptions options, LongConsumer limiter) {
@@ -272,35 +262,11 @@ final class WriteSide implements AutoCloseable {
     return Objects.requireNonNull(tableBytesWritten.get(reason));
   }
 
-  private static CompactionStrategy strategy(LsmOptions options, long baseBytes) {
-    TreeShape shape =
-        new TreeShape(COMPACTION_TRIGGER, baseBytes, options.levelRatio, options.tableBytes);
-    return switch (options.compactionStyle) {
-      case LEVELED -> new Leveled(shape);
-      case SIZE_TIERED -> new SizeTiered(shape);
-    };
-  }
-
-  /**
-   * Adapts the strategy to the size of new tables, which are smaller than memtables because of
-   * compression. Small changes are ignored, so that levels are not created and abandoned
-   * repeatedly.
-   */
   private void onFlushed(long memoryBytes, long tableBytes) {
     throttle.flushed(memoryBytes);
-    LsmOptions options = engine.options;
     // Among many busy stores, the budget flushes memtables long before they are full.
-    long usualBytes =
-        Math.min(options.memTableBytes, Math.max(memoryBytes, engine.memory.quota().fairBytes()));
-    boolean isTypical = tableBytes > 0 && 2 * memoryBytes >= usualBytes;
-    if (options.baseLevelBytes == 0 && isTypical) {
-      double compressionRatio = (double) tableBytes / memoryBytes;
-      long newBaseBytes = Math.max(1, (long) (compressionRatio * BASE_FLUSHES * usualBytes));
-      if (Math.abs(newBaseBytes - baseBytes) > baseBytes / MIN_CHANGE_DIVISOR) {
-        baseBytes = newBaseBytes;
-        strategy = strategy(options, newBaseBytes);
-      }
-    }
+    long fairBytes = Math.max(memoryBytes, engine.memory.quota().fairBytes());
+    strategy.onFlushed(memoryBytes, tableBytes, Math.min(engine.options.memTableBytes, fairBytes));
   }
 
   /**
@@ -433,8 +399,7 @@ final class WriteSide implements AutoCloseable {
     try {
       return pipeline.commit(batch, options, condition);
     } catch (StorageException e) {
-      boolean mayNeedSpace = engine.health.failure() == null && SpaceReserve.mayCure(e);
-      if (mayNeedSpace && batch.onlyDeletes() && (reserve.tryFree() || reserve.isShort())) {
+      if (batch.onlyDeletes() && reserve.tryFreeAfter(e)) {
         return pipeline.commit(batch, options, condition);
       }
       throw e;
@@ -472,7 +437,7 @@ final class WriteSide implements AutoCloseable {
                       "earlier writes of Durability.NONE are waiting to be flushed",
                       Long.MAX_VALUE,
                       timedWait));
-      runWithFallback(flush, flush);
+      reserve.runWithFallback(flush, flush);
     }
   }
 
@@ -507,7 +472,7 @@ final class WriteSide implements AutoCloseable {
     try {
       pipeline.deleteSpareSegments(); // The flush must not continue the log in a large file.
       flushUsingReserve();
-      runWithFallback(() -> await(compactions.request(range)), this::compactStepwise);
+      reserve.runWithFallback(() -> await(compactions.request(range)), this::compactStepwise);
       pipeline.deleteSpareSegments();
     } finally {
       reserve.endPause();
@@ -516,26 +481,14 @@ final class WriteSide implements AutoCloseable {
 
   /** Flushes, at the expense of the reserve if the disk is full. */
   void flushUsingReserve() {
-    runWithFallback(this::flush, this::flush);
+    reserve.runWithFallback(this::flush, this::flush);
   }
 
   private void compactStepwise() {
     StepwiseCompaction steps = new StepwiseCompaction(engine.tree.version(), tableBytes());
     Runnable step = () -> await(compactions.requestStep(steps));
     while (!steps.next(engine.tree.version()).inputs().isEmpty()) {
-      runWithFallback(step, step); // The reserve may have taken its space back meanwhile.
-    }
-  }
-
-  /** Runs some work. If it fails for lack of space, frees the reserve and runs the fallback. */
-  private void runWithFallback(Runnable work, Runnable fallback) {
-    try {
-      work.run();
-    } catch (StorageException e) {
-      if (!isWritable() || !SpaceReserve.mayCure(e) || !(reserve.tryFree() || reserve.isShort())) {
-        throw e;
-      }
-      fallback.run();
+      reserve.runWithFallback(step, step); // The reserve may have taken its space back meanwhile.
     }
   }
 
@@ -575,7 +528,7 @@ final class WriteSide implements AutoCloseable {
     return new Counts(
         pipeline.writtenBytes(),
         byReason(reason -> bytesWrittenFor(reason).sum()),
-        strategy.debtBytes(state.tables.version),
+        strategy.get().debtBytes(state.tables.version),
         maintenance.tasks(),
         throttle.delayedWrites() + stalls.stalledWrites(),
         throttle.delayedNanos() + stalls.stalledNanos(),
@@ -603,7 +556,7 @@ final class WriteSide implements AutoCloseable {
       maintenance.wake();
       try {
         maintenance.await(
-            () -> maintenance.tasks() == 0 || !reclamation.isBehind(strategy), maxWaitNanos);
+            () -> maintenance.tasks() == 0 || !reclamation.isBehind(strategy.get()), maxWaitNanos);
       } catch (StorageException e) {
         LOG.debug("closing does not wait for compactions; all writes are durable", e);
       }

@@ -1,8 +1,10 @@
 package io.ashlar.storage.lsm.background;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.segment.SegmentedLog;
+import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,7 @@ public final class DiskReserve {
 
   private final SpaceReserve space;
   private final SegmentedLog log;
+  private final Health health;
   private final Tree tree;
   private final long configuredBytes;
   private final long memTableBytes;
@@ -66,6 +69,7 @@ public final class DiskReserve {
   public DiskReserve(
       SpaceReserve space,
       SegmentedLog log,
+      Health health,
       Tree tree,
       long configuredBytes,
       long memTableBytes,
@@ -73,6 +77,7 @@ public final class DiskReserve {
       LongSupplier nanoTime) {
     this.space = space;
     this.log = log;
+    this.health = health;
     this.tree = tree;
     this.configuredBytes = configuredBytes;
     this.nanoTime = nanoTime;
@@ -117,8 +122,27 @@ public final class DiskReserve {
     }
   }
 
+  /** Runs some work. If it fails for lack of space, frees the reserve and runs the fallback. */
+  public void runWithFallback(Runnable work, Runnable fallback) {
+    try {
+      work.run();
+    } catch (StorageException e) {
+      if (!log.isWritable() || !tryFreeAfter(e)) {
+        throw e;
+      }
+      fallback.run();
+    }
+  }
+
+  /**
+   * Frees the space if a failure may be due to a full disk. Returns whether a retry is worthwhile.
+   */
+  public boolean tryFreeAfter(StorageException failure) {
+    return health.failure() == null && SpaceReserve.mayCure(failure) && (tryFree() || isShort);
+  }
+
   /** Frees the space. Returns false if it is free already, or there is no reserve. */
-  public boolean tryFree() {
+  boolean tryFree() {
     lock.lock();
     try {
       if (!space.release()) {
