@@ -111,8 +111,6 @@ public final class LsmIterator implements AutoCloseable {
   private byte[] rememberedKey = NOTHING;
 
   private int rememberedLength;
-  private byte[] ownValue = NOTHING;
-  private int ownValueLength;
 
   /** While moving backward, the merge operands after the value of a key, oldest first. */
   private final List<byte[]> newerOperands = new ArrayList<>();
@@ -420,9 +418,8 @@ public final class LsmIterator implements AutoCloseable {
     key = cursor.key();
     keyOffset = cursor.keyOffset();
     keyLength = cursor.keyLength();
-    value = cursor.value();
-    valueOffset = cursor.valueOffset() + headerBytes;
-    valueLength = cursor.valueLength() - headerBytes;
+    keepValue(
+        cursor.value(), cursor.valueOffset() + headerBytes, cursor.valueLength() - headerBytes);
     place = Place.AT;
   }
 
@@ -430,7 +427,8 @@ public final class LsmIterator implements AutoCloseable {
   private void mergeForward() {
     rememberKey(cursor);
     byte[] folded = foldOperands();
-    useOwnEntry(folded, folded.length);
+    keepValue(folded, 0, folded.length);
+    useRememberedKey();
     place = Place.AFTER;
   }
 
@@ -471,7 +469,7 @@ public final class LsmIterator implements AutoCloseable {
       }
       rememberKey(cursor);
       if (tryEvaluateBackward()) {
-        useOwnEntry(ownValue, ownValueLength);
+        useRememberedKey();
         place = Place.BEFORE;
         break;
       }
@@ -543,7 +541,8 @@ public final class LsmIterator implements AutoCloseable {
   }
 
   private void foldNewerOperands(boolean hasValue) {
-    byte[] oldest = hasValue ? Arrays.copyOf(ownValue, ownValueLength) : null;
+    byte[] oldest =
+        hasValue ? Arrays.copyOfRange(value, valueOffset, valueOffset + valueLength) : null;
     Collections.reverse(newerOperands);
     byte[] folded =
         OperandMerger.fold(
@@ -551,13 +550,11 @@ public final class LsmIterator implements AutoCloseable {
     keepValue(folded, 0, folded.length);
   }
 
-  /** Copies a value into the iterator's own array, which the next value overwrites. */
+  /** Sets the current value, without copying it. */
   private void keepValue(byte[] source, int offset, int length) {
-    if (ownValue.length < length) {
-      ownValue = new byte[Math.max(length, 2 * ownValue.length)];
-    }
-    System.arraycopy(source, offset, ownValue, 0, length);
-    ownValueLength = length;
+    value = source;
+    valueOffset = offset;
+    valueLength = length;
   }
 
   /** Moves to the last entry before the given key and trailer. */
@@ -593,13 +590,10 @@ public final class LsmIterator implements AutoCloseable {
     return Arrays.copyOfRange(cursor.value(), from + headerBytes, from + cursor.valueLength());
   }
 
-  private void useOwnEntry(byte[] bytes, int length) {
+  private void useRememberedKey() {
     key = rememberedKey;
     keyOffset = 0;
     keyLength = rememberedLength;
-    value = bytes;
-    valueOffset = 0;
-    valueLength = length;
   }
 
   private void rememberKey(Cursor entry) {

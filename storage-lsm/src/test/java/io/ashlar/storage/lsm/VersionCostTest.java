@@ -144,6 +144,23 @@ class VersionCostTest extends InMemoryStoreFixture {
 
   @ParameterizedTest
   @EnumSource
+  void snapshotScanSkipsTheSourcesThatAreNewerAltogether(Direction direction) {
+    fill();
+    store.flush();
+    try (Snapshot snapshot = store.snapshot()) {
+      IntConsumer putAfterTheLastKey =
+          number -> store.put(ByteBuffer.allocate(8).putInt(9).putInt(number).array(), VALUE);
+      for (int table = 0; table < 3; table++) {
+        store.flush();
+        IntStream.range(table * 2_000, (table + 1) * 2_000).forEach(putAfterTheLastKey);
+      }
+
+      assertThat(stepsOfTenEntries(snapshot, direction)).isLessThan(1_000);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void scanEndsAtItsBoundBeforeADeletedRange(Direction direction) {
     fill();
     IntStream.range(10, WRITES).forEach(number -> store.put(key(number), VALUE));
@@ -239,6 +256,10 @@ class VersionCostTest extends InMemoryStoreFixture {
             assertThat(files.containsKey(1)).isTrue();
             assertThat(files.at(snapshot).containsKey(1)).isTrue();
             assertThat(files.putIfAbsent(1, VALUE)).isFalse();
+            try (TypedCursor<Integer, byte[]> cursor = files.cursor(null, null)) {
+              cursor.seekToLast();
+              assertThat(cursor.key()).isOne();
+            }
           };
       ask.run(); // Loads the classes.
 

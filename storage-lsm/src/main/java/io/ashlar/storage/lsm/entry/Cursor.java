@@ -6,7 +6,8 @@ import io.ashlar.storage.lsm.spi.KeyComparator;
  * A position in a sequence of sorted entries. The parts of the entry are fields, so that merging
  * cursors can compare them without virtual calls. A cursor has no position ({@link #isValid()} is
  * false) until a seek. Its arrays belong to the source. They may be read until the cursor moves,
- * and must not be modified or retained. Not thread-safe.
+ * and must not be modified or retained. Only a reader that has entered a read state may keep a
+ * value until it leaves. Not thread-safe.
  *
  * <p>A subclass sets the fields before a method returns. If there is no entry, it calls {@link
  * #end()}.

@@ -33,6 +33,9 @@ public final class MemorySource {
   /** The result of {@link #newestKindOf} for a key that the memtable does not change. */
   public static final int NO_WRITE = -1;
 
+  /** The value of {@link #since} for a memtable from the log, which is older than any snapshot. */
+  static final long REPLAYED = Long.MAX_VALUE;
+
   public final MemoryRun entries;
 
   /**
@@ -59,6 +62,11 @@ public final class MemorySource {
     this.entries = entries;
     this.since = since;
     tombstoneIndex = RangeTombstones.of(order, entries.rangeTombstones());
+  }
+
+  /** Returns whether a reader at a sequence number sees none of the writes. */
+  boolean isNewerThan(long snapshot) {
+    return since >= snapshot && since != REPLAYED;
   }
 
   /** Records that a read has folded some of this memtable's operands. */

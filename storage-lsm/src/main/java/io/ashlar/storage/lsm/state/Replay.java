@@ -146,7 +146,7 @@ public final class Replay {
     }
     List<FrozenMemTable> frozen = new ArrayList<>();
     for (MemTable table : filled) {
-      MemorySource source = new MemorySource(order, table, /* since= */ Long.MAX_VALUE);
+      MemorySource source = new MemorySource(order, table, MemorySource.REPLAYED);
       frozen.add(0, new FrozenMemTable(source, lastSequence, nextLog));
     }
     return frozen;

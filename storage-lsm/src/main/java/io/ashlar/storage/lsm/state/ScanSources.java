@@ -31,42 +31,43 @@ public final class ScanSources {
   }
 
   /**
-   * Returns a cursor over the state as of a sequence number.
+   * Returns a cursor over the state as of a sequence number. It leaves out the memtables and tables
+   * whose entries are all newer.
    *
    * @param prefix null for all entries. Otherwise the cursor has all entries that the prefix scan
    *     needs, and an arbitrary part of the others
    */
   public MergingCursor merge(long snapshot, @Nullable PrefixScan prefix) {
-    addMemTable(state.active, prefix);
+    addMemTable(state.active, snapshot, prefix);
     for (FrozenMemTable table : state.frozen) {
-      addMemTable(table.source(), prefix);
+      addMemTable(table.source(), snapshot, prefix);
     }
     for (OpenTable table : state.tables.level(0)) {
-      addTable(table, prefix);
+      addTable(table, snapshot, prefix);
     }
     for (int level : state.tables.sortedRuns) {
-      addLevel(level, prefix);
+      addLevel(level, snapshot, prefix);
     }
     return new MergingCursor(order, cursors, deletions, snapshot);
   }
 
-  private void addMemTable(MemorySource source, @Nullable PrefixScan prefix) {
-    if (prefix == null || prefix.needs(source)) {
+  private void addMemTable(MemorySource source, long snapshot, @Nullable PrefixScan prefix) {
+    if (!source.isNewerThan(snapshot) && (prefix == null || prefix.needs(source))) {
       add(source.entries.cursor(), source.rangeTombstones());
     } else {
       skip(source.rangeTombstones());
     }
   }
 
-  private void addTable(OpenTable table, @Nullable PrefixScan prefix) {
-    if (prefix == null || prefix.probe(table)) {
+  private void addTable(OpenTable table, long snapshot, @Nullable PrefixScan prefix) {
+    if (table.file.smallestSequence() <= snapshot && (prefix == null || prefix.probe(table))) {
       add(table.reader.cursor(purpose, buffers.create()), table.rangeTombstones);
     } else {
       skip(table.rangeTombstones);
     }
   }
 
-  private void addLevel(int level, @Nullable PrefixScan prefix) {
+  private void addLevel(int level, long snapshot, @Nullable PrefixScan prefix) {
     TableSet tables = state.tables;
     List<FileMetadata> files =
         prefix == null ? tables.version.level(level) : prefix.probeLevel(tables, level);
@@ -76,7 +77,13 @@ public final class ScanSources {
     }
     ReadBuffer buffer = buffers.create();
     add(
-        new LevelCursor(order, files, file -> tables.open(file).cursor(purpose, buffer)),
+        new LevelCursor(
+            order,
+            files,
+            file ->
+                file.smallestSequence() <= snapshot
+                    ? tables.open(file).cursor(purpose, buffer)
+                    : EmptyCursor.INSTANCE),
         tables.rangeTombstones(level));
   }
 

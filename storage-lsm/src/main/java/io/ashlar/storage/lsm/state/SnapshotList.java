@@ -21,12 +21,16 @@ public final class SnapshotList {
   @GuardedBy("lock")
   private final TreeMap<Long, Integer> counts = new TreeMap<>();
 
+  @GuardedBy("lock")
+  private int size;
+
   /** Adds a snapshot of everything that is visible now, and returns its sequence number. */
   public long add(LongSupplier visible) {
     lock.lock();
     try {
       long sequence = visible.getAsLong();
       counts.merge(sequence, 1, Integer::sum);
+      size++;
       return sequence;
     } finally {
       lock.unlock();
@@ -37,6 +41,7 @@ public final class SnapshotList {
     lock.lock();
     try {
       counts.merge(sequence, -1, (count, delta) -> count + delta == 0 ? null : count + delta);
+      size--;
     } finally {
       lock.unlock();
     }
@@ -56,7 +61,7 @@ public final class SnapshotList {
   public int size() {
     lock.lock();
     try {
-      return counts.values().stream().mapToInt(Integer::intValue).sum();
+      return size;
     } finally {
       lock.unlock();
     }
