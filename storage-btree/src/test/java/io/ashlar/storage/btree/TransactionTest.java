@@ -3,6 +3,7 @@ package io.ashlar.storage.btree;
 import static io.ashlar.storage.btree.Stores.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ashlar.storage.log.StorageCodec;
 import io.ashlar.storage.log.StorageException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,6 +169,49 @@ class TransactionTest {
           .hasMessageContaining("codec of tree t");
       assertThatThrownBy(() -> store.tree("u", broken, broken).delete(""))
           .hasMessageContaining("codec of tree u");
+    }
+  }
+
+  @Test
+  void overwrittenValuesDoNotCountTowardTheSizeLimit() {
+    BTreeOptions options = Stores.tiny().maxTransactionBytes(4_096).build();
+    try (BTreeStore small = BTreeStore.open(Stores.directory(CrashFileSystem.create()), options)) {
+      small.useTransaction(tx -> {
+        for (int i = 0; i < 1_000; i++) {
+          Stores.tree(tx).put(i % 10, "value " + i);
+        }
+      });
+
+      assertThat(Stores.content(small)).hasSize(10).containsEntry(9, "value 999");
+    }
+  }
+
+  /**
+   * The cursors run ahead in their leaves, and must still report each key that they have passed.
+   */
+  @Test
+  void interleavedScansConflictWithExactlyTheKeysThatTheyHavePassed() {
+    for (int changed = 0; changed < 60; changed++) {
+      try (BTreeStore fresh = Stores.inMemory()) {
+        Stores.put(fresh, 0, 60, "");
+        Transaction tx = fresh.begin(Isolation.SERIALIZABLE);
+        Stores.tree(tx).put(100, "");
+        Cursor<Integer, String> up = Stores.tree(tx).cursor(0, 60);
+        Cursor<Integer, String> down = Stores.tree(tx).cursor(0, 60);
+        up.seekToFirst();
+        down.seekToLast();
+        for (int turn = 0; turn < 7; turn++) {
+          IntStream.range(0, 3).forEach(step -> up.next());
+          IntStream.range(0, 3).forEach(step -> down.prev());
+        }
+
+        Stores.put(fresh, changed, changed + 1, "changed");
+
+        boolean wasPassed = changed <= up.key() || changed >= down.key();
+        assertThat(catchThrowable(tx::commit) instanceof ConflictException)
+            .as("key %s", changed)
+            .isEqualTo(wasPassed);
+      }
     }
   }
 }
