@@ -6,7 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.ashlar.storage.btree.BTreeOptions;
 import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.btree.Cursor;
+import io.ashlar.storage.btree.Isolation;
 import io.ashlar.storage.btree.Snapshot;
+import io.ashlar.storage.btree.Transaction;
 import io.ashlar.storage.btree.Tree;
 import io.ashlar.storage.btree.TreeReader;
 import io.ashlar.storage.btree.TreeWriter;
@@ -15,7 +17,7 @@ import io.ashlar.storage.log.StorageCodec;
 import java.nio.file.Path;
 
 /** Ashlar's B+tree store, with serializable transactions. */
-final class AshlarBTreeStore implements TransactionalStore, MapLikeStore {
+final class AshlarBTreeStore implements TransactionalStore, TreeStore {
   private final BTreeStore store;
   private final Tree<byte[], byte[]> entries;
 
@@ -80,6 +82,61 @@ final class AshlarBTreeStore implements TransactionalStore, MapLikeStore {
       @Override
       public void close() {
         snapshot.close();
+      }
+    };
+  }
+
+  @Override
+  public boolean contains(byte[] key) {
+    return entries.containsKey(key);
+  }
+
+  @Override
+  public byte[] get(byte[] key) {
+    return requireNonNull(entries.get(key));
+  }
+
+  @Override
+  public Writer begin() {
+    Transaction transaction = store.begin(Isolation.SERIALIZABLE);
+    TreeWriter<byte[], byte[]> tree = entries.in(transaction);
+    return new Writer() {
+      @Override
+      public byte[] get(byte[] key) {
+        return requireNonNull(tree.get(key));
+      }
+
+      @Override
+      public void put(byte[] key, byte[] value) {
+        tree.put(key, value);
+      }
+
+      @Override
+      public long size() {
+        return tree.size();
+      }
+
+      @Override
+      public long scan() {
+        byte[] key = new byte[KEY_BYTES];
+        byte[] value = new byte[VALUE_BYTES];
+        long count = 0;
+        Cursor<byte[], byte[]> cursor = tree.cursor(null, null);
+        for (cursor.seekToFirst(); cursor.isValid(); cursor.next(), count++) {
+          cursor.key(key);
+          cursor.value(value);
+        }
+        return count;
+      }
+
+      @Override
+      public void commit() {
+        transaction.commit();
+      }
+
+      @Override
+      public void close() {
+        transaction.close();
       }
     };
   }

@@ -6,23 +6,48 @@ import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.lsm.LsmIterator;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
+import io.ashlar.storage.lsm.ReadOptions;
+import io.ashlar.storage.lsm.Snapshot;
 import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.storage.lsm.WriteOptions;
+import io.ashlar.storage.lsm.spi.MergeOperator;
 import java.io.Reader;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Ashlar's LSM store. LZ4 and Bloom filters are its defaults. */
-final class AshlarLsmStore implements DeletingStore {
+final class AshlarLsmStore implements VersionedStore {
+  private static final MergeOperator SUM =
+      new MergeOperator() {
+        @Override
+        public String name() {
+          return "sum";
+        }
+
+        @Override
+        public byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer) {
+          return older == null ? newer : VersionedStore.sum(older, newer);
+        }
+      };
+
   private final LsmStore store;
+  private @Nullable Snapshot snapshot;
 
   AshlarLsmStore(Path folder, boolean sync, long memoryBytes) {
+    store = open(folder, sync, memoryBytes);
+  }
+
+  static LsmStore open(Path folder, boolean sync, long memoryBytes) {
     WriteOptions writes =
         WriteOptions.ofDefaults().with(sync ? Durability.SYNC : Durability.OS_BUFFERED);
-    store =
-        LsmStore.open(
-            folder, LsmOptions.builder().memoryBytes(memoryBytes).writeOptions(writes).build());
+    return LsmStore.open(
+        folder,
+        LsmOptions.builder()
+            .memoryBytes(memoryBytes)
+            .writeOptions(writes)
+            .mergeOperator(SUM)
+            .build());
   }
 
   @Override
@@ -69,6 +94,44 @@ final class AshlarLsmStore implements DeletingStore {
   }
 
   @Override
+  public int scanBackward(byte[] to) {
+    int count = 0;
+    try (LsmIterator iterator = store.iterator(ReadOptions.ofDefaults().to(to))) {
+      for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
+        count += iterator.key().length + iterator.value().length > 0 ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public void takeSnapshot() {
+    snapshot = store.snapshot();
+  }
+
+  @Override
+  public int scanSnapshot(byte[] to) {
+    int count = 0;
+    try (LsmIterator iterator =
+        requireNonNull(snapshot).iterator(ReadOptions.ofDefaults().to(to))) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        count += iterator.key().length + iterator.value().length > 0 ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public void merge(byte[] key, byte[] amount) {
+    store.merge(key, amount);
+  }
+
+  @Override
+  public void update(byte[] key, byte[] amount) {
+    store.update(key, counter -> VersionedStore.sum(requireNonNull(counter), amount));
+  }
+
+  @Override
   public Reader reader() {
     return new Reader() {
       private final byte[] value = new byte[VALUE_BYTES];
@@ -107,6 +170,10 @@ final class AshlarLsmStore implements DeletingStore {
 
   @Override
   public void settle() throws InterruptedException {
+    settle(store);
+  }
+
+  static void settle(LsmStore store) throws InterruptedException {
     store.flush();
     while (store.stats().backgroundTasks() > 0) {
       Thread.sleep(5);

@@ -86,7 +86,7 @@ public final class DiskSpaceSeries {
     DeletingStore store =
         library.equals("Ashlar")
             ? new AshlarLsmStore(folder, false, MEMORY_BYTES)
-            : new RocksDbStore(folder, false, MEMORY_BYTES);
+            : new RocksDbStore(folder, false, MEMORY_BYTES, RocksDbStore.Kind.PLAIN);
     try {
       switch (workload) {
         case "series" -> retain(store, 100_000);

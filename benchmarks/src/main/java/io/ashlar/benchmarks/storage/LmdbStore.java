@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Map;
 import org.lmdbjava.ByteBufferProxy;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -12,13 +13,13 @@ import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /** LMDB. It has no limit on its memory, because it uses the operating system's page cache. */
-final class LmdbStore implements TransactionalStore {
+final class LmdbStore implements TransactionalStore, TreeStore {
   private final Env<ByteBuffer> environment;
   private final Dbi<ByteBuffer> entries;
 
-  // Only used inside a write transaction, of which LMDB allows one at a time.
+  // Only used inside a write transaction, of which LMDB allows one at a time, or by one thread.
   private final ByteBuffer newKey = ByteBuffer.allocateDirect(KEY_BYTES);
-  private final ByteBuffer newValue = ByteBuffer.allocateDirect(LARGE_VALUE_BYTES);
+  private final ByteBuffer newValue = ByteBuffer.allocateDirect(FILE_BYTES);
 
   @SuppressWarnings("deprecation") // The overloads that take the flags as arguments.
   LmdbStore(Path folder, boolean sync) {
@@ -80,6 +81,91 @@ final class LmdbStore implements TransactionalStore {
   }
 
   @Override
+  public void put(byte[] key, byte[] value) {
+    entries.put(newKey.clear().put(key).flip(), newValue.clear().put(value).flip());
+  }
+
+  @Override
+  public byte[] iterate(byte[] from, int count) {
+    try (Txn<ByteBuffer> transaction = environment.txnRead();
+        Cursor<ByteBuffer> cursor = entries.openCursor(transaction)) {
+      cursor.get(newKey.clear().put(from).flip(), GetOp.MDB_SET_RANGE);
+      Map.Entry<byte[], byte[]> entry = Map.entry(copy(cursor.key()), copy(cursor.val()));
+      for (int i = 1; i < count; i++) {
+        cursor.next();
+        entry = Map.entry(copy(cursor.key()), copy(cursor.val()));
+      }
+      return entry.getValue();
+    }
+  }
+
+  private static byte[] copy(ByteBuffer stored) {
+    byte[] bytes = new byte[stored.remaining()];
+    stored.get(bytes);
+    return bytes;
+  }
+
+  @Override
+  public boolean contains(byte[] key) {
+    try (Txn<ByteBuffer> transaction = environment.txnRead()) {
+      return entries.get(transaction, newKey.clear().put(key).flip()) != null;
+    }
+  }
+
+  @Override
+  public byte[] get(byte[] key) {
+    try (Txn<ByteBuffer> transaction = environment.txnRead()) {
+      return copy(entries.get(transaction, newKey.clear().put(key).flip()));
+    }
+  }
+
+  @Override
+  public Writer begin() {
+    Txn<ByteBuffer> transaction = environment.txnWrite();
+    return new Writer() {
+      @Override
+      public byte[] get(byte[] key) {
+        return copy(entries.get(transaction, newKey.clear().put(key).flip()));
+      }
+
+      @Override
+      public void put(byte[] key, byte[] value) {
+        entries.put(
+            transaction, newKey.clear().put(key).flip(), newValue.clear().put(value).flip());
+      }
+
+      @Override
+      public long size() {
+        return entries.stat(transaction).entries;
+      }
+
+      @Override
+      public long scan() {
+        byte[] key = new byte[KEY_BYTES];
+        byte[] value = new byte[VALUE_BYTES];
+        long count = 0;
+        try (Cursor<ByteBuffer> cursor = entries.openCursor(transaction)) {
+          for (boolean isValid = cursor.first(); isValid; isValid = cursor.next(), count++) {
+            cursor.key().get(key);
+            cursor.val().get(value, 0, cursor.val().remaining());
+          }
+        }
+        return count;
+      }
+
+      @Override
+      public void commit() {
+        transaction.commit();
+      }
+
+      @Override
+      public void close() {
+        transaction.close();
+      }
+    };
+  }
+
+  @Override
   public void transfer(byte[] from, byte[] to, long amount) {
     try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
       add(transaction, from, -amount);
@@ -96,9 +182,7 @@ final class LmdbStore implements TransactionalStore {
   @Override
   public byte[] take(byte[] key) {
     try (Txn<ByteBuffer> transaction = environment.txnWrite()) {
-      ByteBuffer stored = entries.get(transaction, newKey.clear().put(key).flip());
-      byte[] value = new byte[stored.remaining()];
-      stored.get(value);
+      byte[] value = copy(entries.get(transaction, newKey.clear().put(key).flip()));
       entries.delete(transaction, newKey);
       transaction.commit();
       return value;

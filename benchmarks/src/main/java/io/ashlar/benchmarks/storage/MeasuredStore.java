@@ -15,6 +15,9 @@ interface MeasuredStore extends AutoCloseable {
   /** The value length in write-only benchmarks. Readers expect {@link #VALUE_BYTES}. */
   int LARGE_VALUE_BYTES = 1_000;
 
+  /** The length of a value that spans many pages. */
+  int FILE_BYTES = 100_000;
+
   /** LMDB for Java writes the addresses of its pages into buffers of the JDK. */
   String OPEN_NIO = "--add-opens=java.base/java.nio=ALL-UNNAMED";
 
@@ -39,6 +42,7 @@ interface MeasuredStore extends AutoCloseable {
       case "two-trees" -> new TwoTreeStore(folder, sync, memoryBytes);
       case "locked" -> new LockedStore(new AshlarBTreeStore(folder, sync, memoryBytes));
       case "lsm" -> new AshlarLsmStore(folder, sync, memoryBytes);
+      case "lsm-typed" -> new TypedLsmStore(folder, sync, memoryBytes);
       case "je" -> new BerkeleyDbStore(folder, sync, memoryBytes);
       case "lmdb" -> new LmdbStore(folder, sync);
       case "sqlite" -> new SqliteStore(folder, fullOrOff, memoryBytes, Table.CLUSTERED);
@@ -47,7 +51,9 @@ interface MeasuredStore extends AutoCloseable {
       case "xodus" -> new XodusStore(folder, sync, memoryBytes);
       case "mvstore" -> new MvMapStore(folder, memoryBytes);
       case "mvstore-tx" -> new MvTransactionStore(folder, memoryBytes);
-      case "rocksdb" -> new RocksDbStore(folder, sync, memoryBytes);
+      case "rocksdb" -> new RocksDbStore(folder, sync, memoryBytes, RocksDbStore.Kind.PLAIN);
+      case "rocksdb-tx" ->
+          new RocksDbStore(folder, sync, memoryBytes, RocksDbStore.Kind.OPTIMISTIC);
       case "fsync" -> new PlainFile(folder);
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };

@@ -12,10 +12,16 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HyperClockCache;
+import org.rocksdb.OptimisticTransactionDB;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Transaction;
+import org.rocksdb.UInt64AddOperator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -24,7 +30,13 @@ import org.rocksdb.WriteOptions;
  * memtables are as large as Ashlar's. Synced logs are recycled, so that an fsync need not write a
  * new file length.
  */
-final class RocksDbStore implements DeletingStore {
+final class RocksDbStore implements VersionedStore {
+  /** Only a store with transactions can {@link #update} a key. */
+  enum Kind {
+    PLAIN,
+    OPTIMISTIC
+  }
+
   private static final int MEMTABLES = 4;
   private static final List<String> BACKGROUND_WORK =
       List.of(
@@ -38,11 +50,14 @@ final class RocksDbStore implements DeletingStore {
 
   private final BloomFilter filter = new BloomFilter(10);
   private final WriteOptions writes = new WriteOptions();
+  private final ReadOptions reads = new ReadOptions();
+  private final UInt64AddOperator sum = new UInt64AddOperator();
   private final Options options = new Options();
   private final HyperClockCache cache;
   private final RocksDB store;
+  private @Nullable Snapshot snapshot;
 
-  RocksDbStore(Path folder, boolean sync, long memoryBytes) throws RocksDBException {
+  RocksDbStore(Path folder, boolean sync, long memoryBytes, Kind kind) throws RocksDBException {
     long memtableBytes = memoryBytes / 16;
     // One memtable fills while another is flushed. The others are only a reserve for bursts, so the
     // block cache gets all memory except for two memtables.
@@ -50,6 +65,7 @@ final class RocksDbStore implements DeletingStore {
     writes.setSync(sync);
     options
         .setCreateIfMissing(true)
+        .setMergeOperator(sum)
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(MEMTABLES)
         .setTargetFileSizeBase(memtableBytes)
@@ -58,7 +74,10 @@ final class RocksDbStore implements DeletingStore {
         .setRecycleLogFileNum(sync ? MEMTABLES : 0)
         .setTableFormatConfig(
             new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
-    store = RocksDB.open(options, folder.toString());
+    store =
+        kind == Kind.PLAIN
+            ? RocksDB.open(options, folder.toString())
+            : OptimisticTransactionDB.open(options, folder.toString());
   }
 
   @Override
@@ -102,6 +121,52 @@ final class RocksDbStore implements DeletingStore {
       for (int i = 0; i < count && iterator.isValid(); i++, iterator.next()) {
         entries.accept(iterator.key(), iterator.value());
       }
+    }
+  }
+
+  @Override
+  public int scanBackward(byte[] to) {
+    int count = 0;
+    try (Slice bound = new Slice(to);
+        ReadOptions range = new ReadOptions();
+        RocksIterator iterator = store.newIterator(range.setIterateUpperBound(bound))) {
+      for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
+        count += iterator.key().length + iterator.value().length > 0 ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public void takeSnapshot() {
+    snapshot = store.getSnapshot();
+  }
+
+  @Override
+  public int scanSnapshot(byte[] to) {
+    int count = 0;
+    try (Slice bound = new Slice(to);
+        ReadOptions range = new ReadOptions();
+        RocksIterator iterator =
+            store.newIterator(range.setSnapshot(snapshot).setIterateUpperBound(bound))) {
+      for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+        count += iterator.key().length + iterator.value().length > 0 ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public void merge(byte[] key, byte[] amount) throws RocksDBException {
+    store.merge(writes, key, amount);
+  }
+
+  @Override
+  public void update(byte[] key, byte[] amount) throws RocksDBException {
+    try (Transaction transaction = ((OptimisticTransactionDB) store).beginTransaction(writes)) {
+      byte[] counter = transaction.getForUpdate(reads, key, /* exclusive= */ true);
+      transaction.put(key, VersionedStore.sum(counter, amount));
+      transaction.commit();
     }
   }
 
@@ -163,7 +228,10 @@ final class RocksDbStore implements DeletingStore {
 
   @Override
   public void close() {
+    store.releaseSnapshot(snapshot);
     store.close();
+    reads.close();
+    sum.close();
     options.close();
     writes.close();
     cache.close();

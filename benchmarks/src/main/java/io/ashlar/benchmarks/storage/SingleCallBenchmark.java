@@ -27,10 +27,16 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 3, time = 1)
 @Fork(
     value = 1,
-    jvmArgs = {"-Xms1g", "-Xmx1g"})
+    jvmArgs = {
+      "-Xms1g",
+      "-Xmx1g",
+      MeasuredStore.OPEN_NIO,
+      MeasuredStore.EXPORT_CHANNELS,
+      MeasuredStore.NATIVE_ACCESS
+    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
 public class SingleCallBenchmark {
-  @Param({"btree", "xodus", "mvstore"})
+  @Param({"btree", "lsm-typed", "lmdb", "xodus", "mvstore"})
   public String library;
 
   private FilledStore filled;
@@ -51,6 +57,12 @@ public class SingleCallBenchmark {
   @Benchmark
   public void put() {
     store.put(FilledStore.key(filled.randomEntry()), FilledStore.newValue());
+  }
+
+  /** The first entry at or above a random key. */
+  @Benchmark
+  public byte[] firstEntry() {
+    return store.iterate(filled.randomStart(1), 1);
   }
 
   /** A loop that begins at a random key, and ends after ten entries. */

@@ -29,6 +29,7 @@ class MeasuredStoreTest {
         "btree",
         "locked",
         "lsm",
+        "lsm-typed",
         "je",
         "lmdb",
         "rocksdb",
@@ -125,5 +126,45 @@ class MeasuredStoreTest {
     }
 
     assertThat(folder.resolve("data")).hasSize(600 * (16 + 100));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"btree", "lmdb"})
+  void transactionSeesItsOwnWritesAndKeepsThemOnlyIfItCommits(String library) throws Exception {
+    try (TreeStore store = (TreeStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
+      store.put(keys[1], values[1]);
+      try (TreeStore.Writer writer = store.begin()) {
+        writer.put(keys[2], values[2]);
+        assertThat(writer.get(keys[2])).isEqualTo(values[2]);
+        assertThat(writer.size()).isEqualTo(writer.scan()).isEqualTo(2);
+        writer.commit();
+      }
+      try (TreeStore.Writer writer = store.begin()) {
+        writer.put(keys[3], values[3]);
+      }
+
+      assertThat(store.contains(keys[2])).isTrue();
+      assertThat(store.contains(keys[3])).isFalse();
+      assertThat(store.get(keys[1])).isEqualTo(values[1]);
+      assertThat(store.iterate(keys[0], 2)).isEqualTo(values[2]);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lsm", "rocksdb-tx"})
+  void countersAddUpAndScansKeepTheirBoundAndSnapshot(String library) throws Exception {
+    try (VersionedStore store =
+        (VersionedStore) MeasuredStore.open(library, folder, false, 16 << 20)) {
+      store.merge(keys[0], VersionedStore.counter(1));
+      store.takeSnapshot();
+      store.merge(keys[0], VersionedStore.counter(2));
+      store.update(keys[0], VersionedStore.counter(4));
+      store.put(keys[1], values[1]);
+      store.put(keys[2], values[2]);
+
+      assertThat(VersionedStore.valueOf(store.get(keys[0]))).isEqualTo(7);
+      assertThat(store.scanBackward(keys[2])).isEqualTo(2);
+      assertThat(store.scanSnapshot(keys[2])).isEqualTo(1);
+    }
   }
 }
