@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * <p>The ring consists of slices of a quarter of a degree. Each has the color of the owner of its
  * center.
  *
- * <p>This class is exempt from the compatibility promise, so it has had fewer tests.
+ * <p>This class is exempt from the compatibility promise, so any release may change it.
  */
 public final class RingSvg {
   private static final int WIDTH = 960;

@@ -175,7 +175,7 @@ public sealed class TreeReader<K, V> permits TreeWriter {
   /**
    * Describes the pages that hold the committed entries, for drawing a small tree.
    *
-   * <p>This method is exempt from the compatibility promise, so it has had fewer tests.
+   * <p>This method is exempt from the compatibility promise, so any release may change it.
    *
    * @param labels formats a key
    * @return the pages with their keys. This reads the whole tree

@@ -584,7 +584,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   /**
    * Returns a description of the current tree, in O(n).
    *
-   * <p>This method is exempt from the compatibility promise, so it has had fewer tests.
+   * <p>This method is exempt from the compatibility promise, so any release may change it.
    *
    * @return all nodes, with their keys as strings
    */
@@ -595,7 +595,7 @@ public final class BPlusTreeMap<K extends @Nullable Object, V extends @Nullable 
   /**
    * Sets a listener that is called after each change to the tree's structure.
    *
-   * <p>This method is exempt from the compatibility promise, so any minor release may change it.
+   * <p>This method is exempt from the compatibility promise, so any release may change it.
    *
    * @param listener replaces the previous listener, or null for none
    */
