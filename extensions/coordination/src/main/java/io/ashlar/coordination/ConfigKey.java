@@ -1,7 +1,15 @@
 package io.ashlar.coordination;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+import static java.time.temporal.ChronoUnit.HOURS;
+import static java.time.temporal.ChronoUnit.MICROS;
+import static java.time.temporal.ChronoUnit.MILLIS;
+import static java.time.temporal.ChronoUnit.MINUTES;
+import static java.time.temporal.ChronoUnit.SECONDS;
+
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
@@ -19,19 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigKey<T> {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_./\\[\\]-]+");
-  private static final Pattern SHORT_DURATION = Pattern.compile("(\\d+)(ms|s|m|h|d)");
+  private static final Pattern DURATION = Pattern.compile("(\\d+) ?(us|ms|s|m|h|d)");
   private static final Map<String, ChronoUnit> UNITS =
-      Map.of(
-          "ms",
-          ChronoUnit.MILLIS,
-          "s",
-          ChronoUnit.SECONDS,
-          "m",
-          ChronoUnit.MINUTES,
-          "h",
-          ChronoUnit.HOURS,
-          "d",
-          ChronoUnit.DAYS);
+      Map.of("us", MICROS, "ms", MILLIS, "s", SECONDS, "m", MINUTES, "h", HOURS, "d", DAYS);
 
   private final String name;
   private final T defaultValue;
@@ -138,19 +136,22 @@ public final class ConfigKey<T> {
    * @param defaultValue the value while the key is absent
    */
   public static ConfigKey<Duration> ofDuration(String name, Duration defaultValue) {
-    return scalar(
-        name,
-        defaultValue,
-        text -> {
-          Matcher parts = SHORT_DURATION.matcher(text);
-          if (parts.matches()) {
-            return Duration.of(
-                Long.parseLong(parts.group(1)), Objects.requireNonNull(UNITS.get(parts.group(2))));
-          } else if (!text.startsWith("P")) {
-            throw new IllegalArgumentException("must be like 500ms, 10s, 5m, 2h, 1d or PT0.5S");
-          }
-          return Duration.parse(text);
-        });
+    return scalar(name, defaultValue, ConfigKey::duration);
+  }
+
+  private static Duration duration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    try {
+      if (parts.matches()) {
+        return Duration.of(
+            Long.parseLong(parts.group(1)), Objects.requireNonNull(UNITS.get(parts.group(2))));
+      } else if (text.startsWith("P")) {
+        return Duration.parse(text);
+      }
+    } catch (ArithmeticException | DateTimeParseException e) {
+      // It is rejected like any other text.
+    }
+    throw new IllegalArgumentException("must be like 500ms, 10s, 5m, 2h, 1d or PT0.5S");
   }
 
   /**

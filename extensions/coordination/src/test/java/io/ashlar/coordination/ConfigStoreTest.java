@@ -7,6 +7,7 @@ import static io.ashlar.coordination.ConfigStoreContract.MIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.clock.DurationSyntax;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,7 @@ class ConfigStoreTest {
     ConfigKey<Boolean> flag = ConfigKey.ofBoolean("a", false);
     Function<String, ConfigSnapshot> text = value -> new ConfigSnapshot(1, Map.of("a", value));
 
+    DurationSyntax.check(value -> text.apply(value).get(time), InvalidConfigException.class);
     assertThat(text.apply("5m ").get(time)).hasMinutes(5);
     assertThat(text.apply("").with(time, Duration.ofMillis(1500)).get(time)).hasMillis(1500);
     assertThat(text.apply("TRUE").get(flag)).isTrue();

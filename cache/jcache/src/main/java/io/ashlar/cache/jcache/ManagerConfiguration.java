@@ -1,15 +1,22 @@
 package io.ashlar.cache.jcache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.temporal.ChronoUnit.DAYS;
+import static java.time.temporal.ChronoUnit.HOURS;
+import static java.time.temporal.ChronoUnit.MICROS;
+import static java.time.temporal.ChronoUnit.MILLIS;
+import static java.time.temporal.ChronoUnit.MINUTES;
+import static java.time.temporal.ChronoUnit.SECONDS;
 import static java.util.Objects.requireNonNull;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
+import java.io.InputStream;
+import java.io.StringReader;
 import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,19 +36,12 @@ final class ManagerConfiguration {
           "ashlar\\.(?:cache\\.(.+)\\.)?(maximumSize|expireAfterWrite|expireAfterAccess)");
   private static final Pattern FILE =
       Pattern.compile("(?i)(file|jar|classpath):.*|.*\\.properties");
-  private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8}) ?(ms|s|m|h|d)");
+  private static final Pattern DURATION = Pattern.compile("(\\d{1,18}) ?(us|ms|s|m|h|d)");
   private static final Map<String, ChronoUnit> UNITS =
-      Map.of(
-          "ms",
-          ChronoUnit.MILLIS,
-          "s",
-          ChronoUnit.SECONDS,
-          "m",
-          ChronoUnit.MINUTES,
-          "h",
-          ChronoUnit.HOURS,
-          "d",
-          ChronoUnit.DAYS);
+      Map.of("us", MICROS, "ms", MILLIS, "s", SECONDS, "m", MINUTES, "h", HOURS, "d", DAYS);
+  private static final Duration MIN_DURATION = Duration.ofMillis(1);
+  private static final Duration MAX_DURATION = Duration.ofDays(999_999_999);
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
   /**
    * Hibernate keeps the time of each table's last change in this region. If such an entry is lost,
@@ -73,9 +73,13 @@ final class ManagerConfiguration {
   }
 
   private static Properties read(URI uri, ClassLoader classLoader) {
-    try (Reader text = new InputStreamReader(locate(uri, classLoader).openStream(), UTF_8)) {
+    try (InputStream in = locate(uri, classLoader).openStream()) {
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      if (bytes.length > MAX_FILE_BYTES) {
+        throw new IOException("the file is larger than 1 MiB");
+      }
       Properties file = new Properties();
-      file.load(text);
+      file.load(new StringReader(new String(bytes, UTF_8).replaceFirst("^\\x{FEFF}", "")));
       return file;
     } catch (IOException | IllegalArgumentException e) {
       throw new CacheException("cannot read the cache configuration " + uri + ": " + e, e);
@@ -102,7 +106,8 @@ final class ManagerConfiguration {
               .formatted(key, source));
     }
     boolean isSize = parts.group(2).equals("maximumSize");
-    if (!value.equals("none") && !value.matches(isSize ? "[0-9]{1,18}" : DURATION.pattern())) {
+    if (!value.equals("none")
+        && (isSize ? !value.matches("[0-9]{1,18}") : duration(value) == null)) {
       String expected = isSize ? "a number of entries" : "a time such as 500ms, 30s, 10m, 2h or 1d";
       throw new CacheException(
           "%s=%s in %s, must be %s, or none".formatted(key, value, source, expected));
@@ -126,10 +131,18 @@ final class ManagerConfiguration {
     return values.getOrDefault("ashlar.cache." + cache + "." + option, byDefault);
   }
 
-  private static @Nullable Duration duration(String value) {
-    Matcher parts = DURATION.matcher(value);
-    return parts.matches()
-        ? Duration.of(Long.parseLong(parts.group(1)), requireNonNull(UNITS.get(parts.group(2))))
-        : null;
+  /** Returns null for {@code none}, and for any other text that is not a duration in the range. */
+  private static @Nullable Duration duration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    try {
+      Duration time =
+          parts.matches()
+              ? Duration.of(
+                  Long.parseLong(parts.group(1)), requireNonNull(UNITS.get(parts.group(2))))
+              : text.startsWith("P") ? Duration.parse(text) : Duration.ZERO;
+      return time.compareTo(MIN_DURATION) >= 0 && time.compareTo(MAX_DURATION) <= 0 ? time : null;
+    } catch (ArithmeticException | DateTimeParseException e) {
+      return null;
+    }
   }
 }

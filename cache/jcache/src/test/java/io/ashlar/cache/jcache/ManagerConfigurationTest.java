@@ -4,6 +4,7 @@ import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.testkit.clock.DurationSyntax;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -121,5 +122,19 @@ class ManagerConfigurationTest {
 
       eventually(() -> assertThat(cache.get(1)).isNull());
     }
+  }
+
+  @Test
+  void readsTheCommonSyntaxOfDurations() {
+    DurationSyntax.check(
+        text -> {
+          Properties properties = new Properties();
+          properties.put("ashlar.expireAfterWrite", text);
+          return new ManagerConfiguration(
+                  URI.create("any"), getClass().getClassLoader(), properties)
+              .limitsOf("any")
+              .expireAfterWrite();
+        },
+        CacheException.class);
   }
 }

@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -160,7 +159,7 @@ public final class KvTool {
     }
     bucket.isConditional |= ifAbsent || expected.isPresent();
     // It is passed with the write, so that one value does not give the whole bucket a time to live.
-    Duration time = timeToLive.map(KvTool::parseTimeToLive).orElse(null);
+    Duration time = timeToLive.map(TimeToLiveText::parse).orElse(null);
     try (KvClient client = cluster.connect()) {
       if (ifAbsent) {
         ConditionalBucket<String, String> values = bucket.openConditional(client);
@@ -187,16 +186,6 @@ public final class KvTool {
       }
       return 0;
     }
-  }
-
-  private static Duration parseTimeToLive(String text) {
-    if (text.equals("forever")) {
-      return ChronoUnit.FOREVER.getDuration();
-    } else if (!text.matches("[1-9]\\d{0,8}[smhd]")) {
-      throw new IllegalArgumentException(
-          "--time-to-live=" + text + ", must be a time such as 90s, 30m, 12h or 7d, or forever");
-    }
-    return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
   }
 
   @Command(description = "Deletes a key. Exits with 1 if a condition does not hold.")

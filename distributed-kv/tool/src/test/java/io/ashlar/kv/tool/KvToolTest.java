@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ashlar.kv.BucketOptions;
 import io.ashlar.kv.KvClient;
 import io.ashlar.network.Cluster;
+import io.ashlar.testkit.clock.DurationSyntax;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -299,6 +300,11 @@ class KvToolTest {
         new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
 
     assertThat(config.http()).contains(new InetSocketAddress("127.0.0.1", 8080));
+  }
+
+  @Test
+  void timeToLiveHasTheCommonSyntaxOfDurations() {
+    DurationSyntax.check(TimeToLiveText::parse, IllegalArgumentException.class);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ashlar.examples.simulators.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.testkit.clock.DurationSyntax;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -199,5 +200,10 @@ class OverloadCommandTest {
 
     assertThat(Math.min(first, fourth)).isBetween(leastMillis * 1_000_000, mostMillis * 1_000_000);
     assertThat(Math.max(first, fourth)).isBetween(leastMillis * 1_000_000, mostMillis * 1_000_000);
+  }
+
+  @Test
+  void readsTheCommonSyntaxOfDurations() {
+    DurationSyntax.check(Span::parse, IllegalArgumentException.class);
   }
 }

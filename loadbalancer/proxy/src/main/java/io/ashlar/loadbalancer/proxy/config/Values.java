@@ -1,5 +1,13 @@
 package io.ashlar.loadbalancer.proxy.config;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+import static java.time.temporal.ChronoUnit.HOURS;
+import static java.time.temporal.ChronoUnit.MICROS;
+import static java.time.temporal.ChronoUnit.MILLIS;
+import static java.time.temporal.ChronoUnit.MINUTES;
+import static java.time.temporal.ChronoUnit.SECONDS;
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.route.AddressRange;
 import io.ashlar.network.Tls;
@@ -13,7 +21,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +42,9 @@ final class Values {
   static final String NONE = "none";
 
   private static final Duration MAX_DURATION = Duration.ofDays(365);
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+  private static final Pattern DURATION = Pattern.compile("(\\d{1,18}) ?(us|ms|s|m|h|d)");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of("us", MICROS, "ms", MILLIS, "s", SECONDS, "m", MINUTES, "h", HOURS, "d", DAYS);
   private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9}) ?(?:([kmg])(i?b)?|b)?");
   private static final Pattern RATE =
       Pattern.compile("([1-9]\\d{0,6})r?/(s|m|h)(?: +burst=([1-9]\\d{0,6}))?");
@@ -55,10 +68,10 @@ final class Values {
   }
 
   static boolean flag(String text) {
-    if (!text.equals("true") && !text.equals("false")) {
+    if (!text.matches("(?i)true|false")) {
       throw new IllegalArgumentException("the value is not true or false");
     }
-    return text.equals("true");
+    return Boolean.parseBoolean(text);
   }
 
   static double share(String text) {
@@ -69,26 +82,28 @@ final class Values {
   }
 
   static Duration duration(String text) {
-    Matcher parts = DURATION.matcher(text);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "the value is not a duration such as 500ms, 30s, 2m or 1h");
-    }
-    Duration duration = unit(parts.group(2)).multipliedBy(Long.parseLong(parts.group(1)));
+    Duration duration = anyDuration(text);
     if (duration.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException("the value exceeds the maximum of 365d");
+    } else if (!duration.isZero() && duration.compareTo(MILLIS.getDuration()) < 0) {
+      throw new IllegalArgumentException("the value is below the minimum of 1ms");
     }
     return duration;
   }
 
-  private static Duration unit(String name) {
-    return switch (name) {
-      case "ms" -> Duration.ofMillis(1);
-      case "s" -> Duration.ofSeconds(1);
-      case "m" -> Duration.ofMinutes(1);
-      case "h" -> Duration.ofHours(1);
-      default -> Duration.ofDays(1);
-    };
+  private static Duration anyDuration(String text) {
+    Matcher parts = DURATION.matcher(text);
+    try {
+      if (parts.matches()) {
+        return Duration.of(
+            Long.parseLong(parts.group(1)), requireNonNull(UNITS.get(parts.group(2))));
+      } else if (text.startsWith("P")) {
+        return Duration.parse(text);
+      }
+    } catch (ArithmeticException | DateTimeParseException e) {
+      // It is rejected like any other text.
+    }
+    throw new IllegalArgumentException("the value is not a duration such as 500ms, 30s, 2m or 1h");
   }
 
   static Duration positiveDuration(String text) {
@@ -104,7 +119,7 @@ final class Values {
     if (text.equals(NONE)) {
       return FOREVER_NANOS;
     }
-    if (text.matches("0+[a-z]*")) {
+    if (text.matches("0+[a-z]*") || duration(text).isZero()) {
       throw new IllegalArgumentException("the value is not above 0; write none for no time limit");
     }
     return duration(text).toNanos();
@@ -135,7 +150,7 @@ final class Values {
     long permits = Long.parseLong(parts.group(1));
     Limit limit =
         Limit.tokenBucket(
-            Rate.of(permits, unit(parts.group(2))),
+            Rate.of(permits, requireNonNull(UNITS.get(parts.group(2))).getDuration()),
             parts.group(3) == null ? permits : Long.parseLong(parts.group(3)));
     KeyedLimiter.builder(limit).capacity(1).build(); // validates the range
     return limit;
