@@ -66,22 +66,8 @@ enum Backend {
 
   CONSUL {
     @Override
-    AutoCloseable start(int port) throws IOException {
-      Assumptions.assumeTrue(
-          Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-              .anyMatch(folder -> Files.isExecutable(Path.of(folder, "consul"))),
-          "consul is not installed: put version 1.7 or newer on the PATH");
-      String settings =
-          "session_ttl_min=\"1s\" disable_update_check=true ports { http=%d server=%d serf_lan=%d serf_wan=-1 dns=-1 grpc=-1 }"
-              .formatted(port, FreePorts.next(), FreePorts.next());
-      return ServerProcess.start(
-          new ServerProcess.Launch(
-              List.of("consul", "agent", "-dev", "-log-level", "warn", "-hcl", settings),
-              ServerProcess.C_LOCALE,
-              Files.createTempDirectory("consul"),
-              () -> request(port, "GET", "catalog/nodes", new byte[0]).contains("Address"),
-              Duration.ofMinutes(1),
-              "KILL"));
+    AutoCloseable start(int port) {
+      return startConsul(port, FreePorts.next(), "", "-dev", "catalog/nodes", "Address");
     }
 
     @Override
@@ -136,6 +122,26 @@ enum Backend {
   private static <T extends AutoCloseable> T closedWith(CoordinationOptions options, T client) {
     CLIENTS.put(options, client);
     return client;
+  }
+
+  /** Starts an agent, and waits until the response to a path contains a text. */
+  static ServerProcess startConsul(
+      int port, int gossipPort, String settings, String mode, String path, String text) {
+    Assumptions.assumeTrue(
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "consul"))),
+        "consul is not installed: put version 1.7 or newer on the PATH");
+    String all =
+        "session_ttl_min=\"1s\" disable_update_check=true ports { http=%d server=%d serf_lan=%d serf_wan=-1 dns=-1 grpc=-1 } %s"
+            .formatted(port, FreePorts.next(), gossipPort, settings);
+    return ServerProcess.start(
+        new ServerProcess.Launch(
+            List.of("consul", "agent", mode, "-log-level", "warn", "-hcl", all),
+            ServerProcess.C_LOCALE,
+            Clients.unchecked(() -> Files.createTempDirectory("consul")),
+            () -> request(port, "GET", path, new byte[0]).contains(text),
+            Duration.ofMinutes(1),
+            "KILL"));
   }
 
   /** Returns the body of a response of Consul, or nothing. */

@@ -7,6 +7,7 @@ import io.ashlar.coordination.engine.Names;
 import io.ashlar.loadbalancer.Endpoint;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,17 +35,19 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
    */
   private static final String UNHEALTHY = "the instance reports that it is unhealthy";
 
+  private record Listing(Endpoint endpoint, String node) {}
+
   @Override
   public Feed<List<Instance>> watch(String service) {
-    Map<String, Endpoint> previous = new HashMap<>();
+    Map<String, Listing> previous = new HashMap<>();
     return api.follow("health/service/" + service)
         .map(response -> {
           Map<String, Instance> instances = new HashMap<>();
-          Map<String, Endpoint> listed = new HashMap<>();
+          Map<String, Listing> listed = new HashMap<>();
           for (Json entry : response.json().items()) {
             endpoint(entry)
                 .ifPresent(endpoint -> {
-                  listed.put(endpoint.id(), endpoint);
+                  listed.put(endpoint.id(), new Listing(endpoint, node(entry)));
                   List<Json> failing = checks(entry, "critical");
                   if (failing.stream().noneMatch(Catalog::hasExpired)) {
                     // An instance that has moved to another agent is listed twice for a while.
@@ -55,14 +58,38 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
                   }
                 });
           }
-          // An instance that has just deregistered is reported once as unhealthy, which tells it
-          // apart from one whose check has expired.
           previous.keySet().removeAll(listed.keySet());
-          previous.forEach((id, gone) -> instances.put(id, new Instance(gone, false)));
+          if (!response.isFilteredByAcl()) {
+            // This tells an instance that has just deregistered apart from one that has expired.
+            deregistered(previous.values())
+                .forEach(gone -> instances.put(gone.id(), new Instance(gone, false)));
+          }
           previous.clear();
           previous.putAll(listed);
           return List.copyOf(instances.values());
         });
+  }
+
+  /**
+   * Returns the vanished instances whose node is still in the catalog. The others may still run,
+   * because an agent that leaves the cluster takes its services along, and a token that has lost
+   * its permissions sees neither services nor nodes.
+   */
+  private List<Endpoint> deregistered(Collection<Listing> vanished) {
+    Map<String, Boolean> isListedByNode = new HashMap<>();
+    return vanished.stream()
+        .filter(listing -> isListedByNode.computeIfAbsent(listing.node, this::isListed))
+        .map(Listing::endpoint)
+        .toList();
+  }
+
+  private boolean isListed(String node) {
+    String name = URLEncoder.encode(node, StandardCharsets.UTF_8).replace("+", "%20");
+    return api.get("catalog/node-services/" + name).json().get("Node").value() != null;
+  }
+
+  private static String node(Json entry) {
+    return entry.get("Node").get("Node").text();
   }
 
   private static List<Json> checks(Json entry, String status) {
@@ -89,9 +116,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
     Json service = entry.get("Service");
     Map<String, String> metadata = service.get("Meta").strings();
     String id =
-        metadata.getOrDefault(
-            OWN_PREFIX + "id",
-            entry.get("Node").get("Node").text() + "/" + service.get("ID").text());
+        metadata.getOrDefault(OWN_PREFIX + "id", node(entry) + "/" + service.get("ID").text());
     if (!metadata.getOrDefault(OWN_PREFIX + "prefix", options.prefix()).equals(options.prefix())) {
       return Optional.empty();
     } else if (service.get("Port").number() == 0) {

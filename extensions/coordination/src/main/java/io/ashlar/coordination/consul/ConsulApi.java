@@ -64,6 +64,11 @@ final class ConsulApi {
       return Math.max(1, Long.parseLong(header));
     }
 
+    /** Returns whether Consul says that it has left out results that the token may not read. */
+    boolean isFilteredByAcl() {
+      return response.headers().allValues("X-Consul-Results-Filtered-By-ACLs").contains("true");
+    }
+
     Response ok() {
       if (status() != 200) {
         throw failure();

@@ -7,6 +7,7 @@ import io.ashlar.coordination.engine.RenewedGrant;
 import io.ashlar.coordination.engine.Scope;
 import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -26,7 +27,7 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
   private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   /** The longest lock delay that Consul accepts. */
-  private static final long MAX_LOCK_DELAY_MILLIS = 60_000;
+  private static final Duration MAX_LOCK_DELAY = Duration.ofSeconds(60);
 
   SessionLocks(Scope scope, ConsulApi api, KvStore store) {
     this(scope, api, store, new Semaphore(MAX_QUERIES));
@@ -74,7 +75,16 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
       pause(waitNanos); // another client was faster, or the lock delay is not over
       return null;
     }
-    return RenewedGrant.start(scope, name, token, sentAt, scope.options().timeToLive(), session);
+    return RenewedGrant.start(scope, name, token, sentAt, lease(), session);
+  }
+
+  /**
+   * Returns for how long a holder relies on a renewal, which is also the lock delay. Consul can end
+   * a session at any moment, for example when its agent leaves the cluster, and then only the lock
+   * delay keeps the next holder out.
+   */
+  private Duration lease() {
+    return Collections.min(List.of(scope.options().timeToLive(), MAX_LOCK_DELAY));
   }
 
   private static String holder(ConsulApi.Response state) {
@@ -84,11 +94,7 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
         .orElse("");
   }
 
-  /**
-   * Creates a session without health checks, so that normally only its TTL ends it, at a time that
-   * the holder can predict. If an operator destroys the session, the lock delay keeps other clients
-   * out until the holder has noticed the loss at its next renewal.
-   */
+  /** Creates a session without health checks, so that a failed check does not end it. */
   private String createSession(String key) {
     Duration timeToLive = scope.options().timeToLive();
     ConsulApi.Response response =
@@ -102,7 +108,7 @@ record SessionLocks(Scope scope, ConsulApi api, KvStore store, Semaphore blockin
                 "Behavior",
                 "delete",
                 "LockDelay",
-                Math.min(MAX_LOCK_DELAY_MILLIS, timeToLive.toMillis() / 2) + "ms",
+                lease().toMillis() + "ms",
                 "Checks",
                 List.of(),
                 "NodeChecks",

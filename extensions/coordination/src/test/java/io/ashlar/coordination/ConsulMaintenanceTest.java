@@ -1,0 +1,126 @@
+package io.ashlar.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.coordination.consul.ConsulCoordinator;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.testkit.process.FreePorts;
+import io.ashlar.testkit.server.ServerProcess;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What Consul's operators do on purpose, with real agents. */
+@Tag("server")
+@Tag("long")
+class ConsulMaintenanceTest {
+  private static final Endpoint A = Endpoint.of("a", "10.0.0.1", 80);
+  private static final Endpoint B = Endpoint.of("b", "10.0.0.2", 80);
+
+  @RegisterExtension final Clients clients = new Clients(Backend.CONSUL);
+
+  private final int serverPort = FreePorts.next();
+  private final int gossipPort = FreePorts.next();
+  private final int agentPort = FreePorts.next();
+  private final List<List<Endpoint>> lists = new CopyOnWriteArrayList<>();
+  private volatile String token = "root";
+
+  /** An agent needs some seconds to exit, and a shorter lease would end by a failed renewal. */
+  @Test
+  void lockHasOneHolderWhileItsAgentLeaves() {
+    ServerProcess agent = startServerAndAgent();
+    CoordinationOptions options = clients.options.withTimeToLive(Duration.ofSeconds(21));
+    DistributedLock.Hold first = clients.coordinator(agentPort, options).lock("job").acquire();
+
+    agent.signal("TERM");
+
+    assertThat(clients.coordinator(serverPort, options).lock("job").tryAcquire(Clients.LONG))
+        .isPresent();
+    assertThat(first.isHeld()).isFalse();
+  }
+
+  @Test
+  void instanceThatLeavesIsRemovedButNotOneWhoseAgentLeaves() {
+    ServerProcess agent = startServerAndAgent();
+    ServiceRegistry instances = clients.coordinator(agentPort, clients.options).registry();
+    ServiceRegistry registry = clients.coordinator(serverPort, clients.options).registry();
+    clients.closing(registry.source("stock").subscribe(lists::add));
+    Registration leaving = instances.register("stock", B);
+    awaitList(B);
+    leaving.close();
+    awaitList();
+    instances.register("stock", A);
+    awaitList(A);
+    lists.clear();
+
+    agent.signal("TERM");
+
+    Clients.eventually().until(() -> registry.lookup("stock").isEmpty());
+    registry.register("stock", B); // Once the client knows of B, it has also seen A vanish.
+    Clients.eventually().until(() -> lists.stream().anyMatch(list -> list.contains(B)));
+    assertThat(lists).doesNotContain(List.of());
+  }
+
+  @Test
+  void tokenThatMayReadNothingDoesNotEmptyTheList() {
+    String acl =
+        "acl { enabled=true default_policy=\"deny\" tokens { master=\"root\" agent=\"root\" } }";
+    clients.closing(Backend.startConsul(serverPort, gossipPort, acl, "-dev", "status/leader", ":"));
+    ServiceRegistry instances = connect(() -> "root").registry();
+    instances.register("stock", A);
+    AtomicInteger blindRequests = new AtomicInteger();
+    ServiceRegistry registry =
+        connect(
+                () -> {
+                  blindRequests.addAndGet(token.isEmpty() ? 1 : 0);
+                  return token;
+                })
+            .registry();
+    clients.closing(registry.source("stock").subscribe(lists::add));
+    awaitList(A);
+    lists.clear();
+
+    token = "";
+
+    // Each change ends a blocking query. The instance stays in the client's list, with any weight.
+    for (int weight = 2; blindRequests.get() < 4; weight++) {
+      int before = blindRequests.get();
+      instances.register("stock", A.withWeight(weight));
+      Clients.eventually().until(() -> blindRequests.get() > before);
+    }
+    assertThat(lists).doesNotContain(List.of());
+  }
+
+  private Coordinator connect(Supplier<String> tokens) {
+    return clients.closing(
+        ConsulCoordinator.builder(URI.create("http://127.0.0.1:" + serverPort))
+            .options(clients.options)
+            .token(tokens)
+            .build());
+  }
+
+  private ServerProcess startServerAndAgent() {
+    clients.closing(
+        Backend.startConsul(serverPort, gossipPort, "", "-dev", "catalog/nodes", "Address"));
+    String join = "retry_join=[\"127.0.0.1:%d\"] retry_interval=\"1s\"".formatted(gossipPort);
+    return clients.closing(
+        Backend.startConsul(
+            agentPort,
+            FreePorts.next(),
+            join + " node_name=\"agent\" bind_addr=\"127.0.0.1\"",
+            "-data-dir=data",
+            "catalog/nodes",
+            "\"agent\""));
+  }
+
+  private void awaitList(Endpoint... expected) {
+    Clients.eventually()
+        .until(() -> !lists.isEmpty() && lists.get(lists.size() - 1).equals(List.of(expected)));
+  }
+}
