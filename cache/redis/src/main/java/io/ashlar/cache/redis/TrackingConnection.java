@@ -1,5 +1,6 @@
 package io.ashlar.cache.redis;
 
+import io.lettuce.core.ConnectionFuture;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionStateListener;
@@ -9,6 +10,7 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.api.push.PushMessage;
 import io.lettuce.core.codec.ByteArrayCodec;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +86,9 @@ final class TrackingConnection {
    */
   private volatile boolean isDemoted;
 
+  /** The address of the latest connection. */
+  private volatile @Nullable SocketAddress address;
+
   private volatile @Nullable ScheduledFuture<?> heartbeats;
   private volatile boolean closed;
 
@@ -106,6 +111,9 @@ final class TrackingConnection {
     heartbeats =
         scheduler.scheduleWithFixedDelay(
             this::sendHeartbeat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
+    if (!uri.getSentinels().isEmpty()) {
+      new SentinelWatch(client, uri, this::leaveUnlessAt).start(scheduler);
+    }
     connect(INITIAL_BACKOFF_MILLIS);
     return firstAttempt;
   }
@@ -115,11 +123,13 @@ final class TrackingConnection {
     if (closed) {
       return;
     }
-    client
-        .connectAsync(ByteArrayCodec.INSTANCE, uri)
+    ConnectionFuture<StatefulRedisConnection<byte[], byte[]>> attempt =
+        client.connectAsync(ByteArrayCodec.INSTANCE, uri);
+    attempt
         .thenCompose(this::enableTracking)
         .whenComplete((connection, failure) -> {
           if (failure == null) {
+            address = attempt.getRemoteAddress();
             use(connection);
             firstAttempt.complete(true);
             return;
@@ -205,6 +215,17 @@ final class TrackingConnection {
             }
           });
     }
+  }
+
+  /** Drops a connection to another server than the primary, and returns whether there was none. */
+  private boolean leaveUnlessAt(SocketAddress primary) {
+    StatefulRedisConnection<byte[], byte[]> connection = current.get();
+    // Like the answer from which the connection was made, the address is not resolved.
+    if (connection == null || primary.equals(address)) {
+      return true;
+    }
+    drop(connection);
+    return false;
   }
 
   private void onPushMessage(PushMessage message) {

@@ -1,10 +1,12 @@
 package io.ashlar.cache.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.testkit.redis.RedisServer;
+import io.ashlar.testkit.redis.SentinelGroup;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.time.Duration;
@@ -83,6 +85,23 @@ class SentinelTest {
       assertThat(cache.staleness()).isZero();
       promoted.set("a", "later");
       await().atMost(RedisServer.TIME_LIMIT).until(() -> "later".equals(cache.get("a")));
+    }
+  }
+
+  @Test
+  void putsFollowAPlannedFailover() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip();
+        TieredCache<String, String> cache =
+            TieredCache.of(
+                Cache.builder().maximumSize(100),
+                RedisStore.builder(group.uri()).prefix("p:").connect(),
+                new Texts())) {
+      List<Integer> acknowledged =
+          group.failOverDuring(
+              number -> catchThrowable(() -> cache.put("k" + number, "v")) == null);
+
+      RedisCommands<String, String> promoted = Commands.to(group.replica());
+      assertThat(acknowledged).allMatch(number -> promoted.exists("p:k" + number) == 1);
     }
   }
 

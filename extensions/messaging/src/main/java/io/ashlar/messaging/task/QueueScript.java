@@ -6,23 +6,28 @@ import io.ashlar.messaging.DeadLetter;
 import io.ashlar.messaging.Envelope;
 import io.ashlar.messaging.MessagingException;
 import io.ashlar.messaging.engine.Futures;
+import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.engine.Resources;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.concurrent.Threads;
 import io.ashlar.resilience.concurrent.Waits;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the operations of {@code queue.lua} on the keys of one queue. Replaces the connection
- * whenever a request ends without a reply, or the server has become a replica. Thread-safe.
+ * whenever a request ends without a reply, the server has become a replica, or Sentinel has named a
+ * new primary. Thread-safe.
  */
 final class QueueScript {
   /** The name of the messaging system in tracing spans. */
@@ -40,6 +46,7 @@ final class QueueScript {
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
+  private final Loop failovers;
   private final String sha1;
   private final String name;
   private final byte[][] keys;
@@ -48,8 +55,8 @@ final class QueueScript {
   private @Nullable CompletableFuture<StatefulRedisConnection<byte[], byte[]>> current;
   private boolean isClosed;
 
-  QueueScript(Supplier<StatefulRedisConnection<byte[], byte[]>> connector, String name) {
-    this.connector = connector;
+  QueueScript(RedisClient redis, String name) {
+    this.connector = () -> redis.connect(ByteArrayCodec.INSTANCE);
     this.name = name;
     StatefulRedisConnection<byte[], byte[]> first = connector.get();
     current = CompletableFuture.completedFuture(first);
@@ -57,6 +64,11 @@ final class QueueScript {
 
     // 1 is the version of the format. The braces keep a queue's keys in one slot of a cluster.
     keys = new byte[][] {("ashlar:tasks:1:{" + name + "}").getBytes(UTF_8)};
+    failovers = new Loop("tasks-" + name + "-sentinel", new FailoverWatch(redis, this::reconnect));
+  }
+
+  void start() {
+    failovers.start();
   }
 
   /** The strings that an operation returns, to be read in order. */
@@ -164,10 +176,25 @@ final class QueueScript {
     }
   }
 
-  synchronized void close() {
-    isClosed = true;
+  /**
+   * Makes further requests use a new connection. Those in flight may still finish, because the
+   * failover may concern another primary.
+   */
+  private synchronized void reconnect() {
     if (current != null) {
-      discard(current);
+      Executor later = CompletableFuture.delayedExecutor(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+      Object unused = current.thenComposeAsync(open -> open.closeAsync(), later);
+      current = null;
+    }
+  }
+
+  void close() {
+    Loop.stop(List.of(failovers), Duration.ZERO);
+    synchronized (this) {
+      isClosed = true;
+      if (current != null) {
+        discard(current);
+      }
     }
   }
 }

@@ -14,7 +14,6 @@ import io.ashlar.messaging.engine.Loop;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.Deadline;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.codec.ByteArrayCodec;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +85,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
    */
   public static <T> TaskQueueBuilder<T> builder(RedisClient redis, String name, Class<T> type) {
     requireNonNull(redis, "redis");
-    return new TaskQueueBuilder<>(name, type, () -> redis.connect(ByteArrayCodec.INSTANCE));
+    return new TaskQueueBuilder<>(name, type, redis);
   }
 
   void start() {
@@ -94,6 +93,7 @@ public final class TaskQueue<T> implements DeadLetterQueue, AutoCloseable {
     if (outbox != null) {
       outbox.route(outboxTopic(), submitter);
     }
+    script.start();
     workers.start();
     scheduler.loop().start();
   }

@@ -10,12 +10,11 @@ import io.ashlar.messaging.engine.RetryPolicy;
 import io.ashlar.messaging.engine.TypeRegistry;
 import io.ashlar.messaging.outbox.Outbox;
 import io.ashlar.resilience.retry.Backoff;
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
-import io.lettuce.core.api.StatefulRedisConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskQueueBuilder<T> {
   private static final int MAX_NAME_LENGTH = 200;
 
-  private final Supplier<StatefulRedisConnection<byte[], byte[]>> connector;
+  private final RedisClient redis;
   private final String name;
   private final TypeRegistry<Class<T>> types;
   private Serializer serializer = Serializer.none();
@@ -40,12 +39,11 @@ public final class TaskQueueBuilder<T> {
   private Duration retention = Duration.ofDays(1);
   private Duration shutdownTimeout = Duration.ofSeconds(30);
 
-  TaskQueueBuilder(
-      String name, Class<T> type, Supplier<StatefulRedisConnection<byte[], byte[]>> connector) {
+  TaskQueueBuilder(String name, Class<T> type, RedisClient redis) {
     this.name = Checks.name("name", name);
     Checks.range("name.length", name.length(), 1, MAX_NAME_LENGTH);
     this.types = TypeRegistry.<Class<T>>empty().with(requireNonNull(type, "type"), type);
-    this.connector = connector;
+    this.redis = redis;
   }
 
   /**
@@ -214,7 +212,7 @@ public final class TaskQueueBuilder<T> {
   private TaskQueue<T> connect(@Nullable TaskHandler<T> handler) {
     QueueScript script;
     try {
-      script = new QueueScript(connector, name);
+      script = new QueueScript(redis, name);
     } catch (RedisException e) {
       throw new MessagingException("cannot connect the queue " + name + " to Redis: " + e, e);
     }

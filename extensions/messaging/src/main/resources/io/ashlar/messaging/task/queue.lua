@@ -20,10 +20,13 @@ local function argument()
   return ARGV[cursor]
 end
 
+-- Redis 7.2.0 to 7.2.4 would turn a round number into 1.7901e+12, which entries may still contain.
+local function digits(number) return string.format('%.0f', number) end
+
 local reply = {}
 local function emit(...)
   for _, value in ipairs({...}) do
-    reply[#reply + 1] = type(value) == 'number' and string.format('%.0f', value) or value or ''
+    reply[#reply + 1] = type(value) == 'number' and digits(value) or value or ''
   end
 end
 
@@ -49,7 +52,7 @@ local function submit()
   local at, delay, headers = tonumber(argument()), tonumber(argument()), argument()
   if redis.call('EXISTS', task(id), done(id)) > 0 then return 0 end
   local due = (at or now) + delay
-  redis.call('HSET', task(id), 'payload', payload, 'keep', keep, 'due', due, 'attempts', 0, 'headers', headers)
+  redis.call('HSET', task(id), 'payload', payload, 'keep', keep, 'due', digits(due), 'attempts', 0, 'headers', headers)
   schedule(id, due)
   return 1
 end
@@ -110,16 +113,16 @@ local function claim(count, lease)
     local fields = redis.call('HMGET', task(id), 'payload', 'attempts', 'due', 'headers')
     if fields[1] then
       token = token + 1
-      redis.call('HSET', task(id), 'token', string.format('%.0f', token), 'attempts', fields[2] + 1)
+      redis.call('HSET', task(id), 'token', digits(token), 'attempts', fields[2] + 1)
       redis.call('ZADD', running, now + lease, id)
-      emit('claimed', id, token, fields[1], fields[2] + 1, fields[3], fields[4])
+      emit('claimed', id, token, fields[1], fields[2] + 1, tonumber(fields[3]), fields[4])
       bytes = bytes + #fields[1] + 1
       if bytes > MAX_CLAIMED_BYTES then break end
     else
       emit('evicted', id)
     end
   end
-  if bytes > 0 then redis.call('HSET', state, 'token', string.format('%.0f', token)) end
+  if bytes > 0 then redis.call('HSET', state, 'token', digits(token)) end
 end
 
 local function revive(id)
@@ -165,8 +168,8 @@ function operations.watermark()
     valid, mark, newest = cron, math.max(mark, seen), 0
   end
   if valid == cron then
-    redis.call('HSET', schedules, name, string.format('%.0f', mark), name .. ' cron', cron,
-      name .. ' registered', string.format('%.0f', math.max(newest, registered)), name .. ' seen', now)
+    redis.call('HSET', schedules, name, digits(mark), name .. ' cron', cron,
+      name .. ' registered', digits(math.max(newest, registered)), name .. ' seen', digits(now))
   end
   emit(now, mark, registered, valid)
 end

@@ -39,6 +39,7 @@ else
 end
 if wait == 0 or offset ~= past[2] then
   local millis = math.floor((slices + 1) * length / 1000) + 1
-  redis.call('SET', KEYS[1], cmsgpack.pack(kept), 'PX', millis)
+  -- Redis 7.2.0 to 7.2.4 would pass a round number as 1e+8.
+  redis.call('SET', KEYS[1], cmsgpack.pack(kept), 'PX', string.format('%.0f', millis))
 end
 return wait

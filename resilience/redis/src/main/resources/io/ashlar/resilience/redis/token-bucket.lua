@@ -11,7 +11,8 @@ local parts, most = tonumber(ARGV[3]), tonumber(ARGV[4])
 local function store(debt)
   local micros = math.floor(debt / parts)
   local value = string.format('%.0f:%.0f', now + micros, debt - micros * parts)
-  redis.call('SET', KEYS[1], value, 'PX', math.floor(micros / 1000) + 1)
+  -- Redis 7.2.0 to 7.2.4 would pass a round number as 1e+8.
+  redis.call('SET', KEYS[1], value, 'PX', string.format('%.0f', math.floor(micros / 1000) + 1))
 end
 
 local debt = 0

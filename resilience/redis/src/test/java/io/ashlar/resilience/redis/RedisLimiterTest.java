@@ -12,15 +12,21 @@ import io.ashlar.resilience.limiter.Limit;
 import io.ashlar.resilience.limiter.Rate;
 import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.resilience.limiter.RateLimiter;
+import io.ashlar.testkit.Eventually;
 import io.ashlar.testkit.redis.RedisServer;
+import io.ashlar.testkit.redis.SentinelGroup;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.masterreplica.MasterReplica;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
@@ -405,6 +411,29 @@ class RedisLimiterTest {
       assertThat(sale.open(1, DAY)).isTrue();
       assertThat(sale.buy("ann")).isEqualTo(Purchase.SOLD);
       assertThat(limiter.decidedLocally()).isZero();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void connectionOfTheReadmeFollowsAPlannedSentinelFailover() {
+    try (SentinelGroup group = SentinelGroup.startOrSkip();
+        RedisClient redis = RedisClient.create();
+        var following =
+            MasterReplica.connect(redis, StringCodec.UTF8, RedisURI.create(group.uri()))) {
+      Limit limit = Limit.slidingLog(Rate.of(3, Duration.ofHours(1)));
+      RedisLimiter limiter = RedisLimiter.builder(following.async(), "logins", limit).build();
+      var promoted = redis.connect(RedisURI.create(group.replica().uri())).sync();
+
+      group.failOverDuring(number -> limiter.tryAcquire("user" + number));
+
+      Eventually.eventually(() -> {
+        limiter.tryAcquire("late" + UUID.randomUUID());
+        assertThat(promoted.keys("*late*")).isNotEmpty();
+      });
+      assertThat(redis.connect(RedisURI.create(group.primary().uri())).sync().info("replication"))
+          .as("the former primary, which Sentinel has yet to demote")
+          .contains("role:master");
     }
   }
 

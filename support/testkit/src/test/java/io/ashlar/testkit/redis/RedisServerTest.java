@@ -101,6 +101,20 @@ class RedisServerTest {
   }
 
   @Test
+  void plannedFailoverPromotesTheReplicaWhileThePrimaryStaysWritable() throws IOException {
+    try (SentinelGroup group = SentinelGroup.startOrSkip()) {
+      assertThat(group.uri()).startsWith("redis-sentinel://");
+
+      assertThat(group.failOverDuring(number -> number % 2 == 0))
+          .hasSize(100)
+          .allMatch(number -> number % 2 == 0);
+
+      assertThat(ask(group.replica(), "SET key new")).isEqualTo("+OK");
+      assertThat(ask(group.primary(), "SET key old")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
   void showsTheLogOfAServerThatDoesNotStart() {
     RedisServer closed = RedisServer.startOrSkip();
     closed.close();
