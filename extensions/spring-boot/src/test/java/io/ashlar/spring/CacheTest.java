@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -211,6 +212,40 @@ class CacheTest {
         Applications.builder("{spring.cache.type: none, ashlar.cache.enabled: true}", Caching.class)
             .run()) {
       assertThat(context.getBean(CacheManager.class)).isInstanceOf(NoOpCacheManager.class);
+    }
+  }
+
+  @Test
+  void methodThatReturnsAFutureDoesNotWaitForRedis() {
+    try (RedisServer redis = RedisServer.startOrSkip();
+        RedisClient client = RedisClient.create(redis.uri())) {
+      runner
+          .withPropertyValues(
+              "ashlar.cache.defaults.shared=true",
+              "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.redis.uris=" + redis.uri())
+          .run(context -> {
+            Items items = context.getBean(Items.class);
+            Cache cache = context.getBean(CacheManager.class).getCache("futures");
+            items.ask("rum").join();
+            items.ask("rum").join();
+            var commands = client.connect().async();
+            commands.clientPause(2_000).get();
+            Future<String> endOfPause = commands.get("any");
+
+            cache.put("gin", "tonic");
+            cache.evict("rum");
+            List<CompletableFuture<String>> results =
+                Stream.of("tea", "gin", "rum").map(items::ask).toList();
+
+            assertThat(endOfPause).isNotDone();
+            assertThat(results).map(CompletableFuture::join).containsExactly("tea", "tonic", "rum");
+            assertThat(items.loads()).isEqualTo(3);
+            cache.clear();
+            assertThat(items.ask("gin").join()).isEqualTo("gin");
+            redis.kill();
+            assertThat(items.ask("ale").join()).isEqualTo("ale");
+          });
     }
   }
 

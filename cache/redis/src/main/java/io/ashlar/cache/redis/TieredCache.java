@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -455,6 +456,55 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
     } finally {
       forgetAll();
     }
+  }
+
+  /**
+   * Returns the value for a key without waiting for the remote level, and never calls a loader. The
+   * futures of all asynchronous methods can complete in a network thread, which must not block.
+   *
+   * @param key the key
+   * @return the value or null, or a {@link RemoteStoreException} if the remote level fails
+   */
+  public CompletableFuture<@Nullable V> getAsync(K key) {
+    V copy = copies.find(Objects.requireNonNull(key, "key"));
+    return copy == null
+        ? withTypedFailure(readRemote(key))
+        : CompletableFuture.completedFuture(copy);
+  }
+
+  /**
+   * Starts a {@link #put}. Later calls of this process follow it.
+   *
+   * @param key the key
+   * @param value the value
+   * @return a future that fails with a {@link RemoteStoreException} if the remote level does
+   */
+  public CompletableFuture<Void> putAsync(K key, V value) {
+    CompletableFuture<Void> written =
+        write(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
+    forget(key);
+    return withTypedFailure(written);
+  }
+
+  /**
+   * Starts an {@link #invalidate}. Later calls of this process follow it.
+   *
+   * @param key the key
+   * @return a future that fails with a {@link RemoteStoreException} if the remote level does
+   */
+  public CompletableFuture<Void> invalidateAsync(K key) {
+    CompletableFuture<Void> removed = remove(Objects.requireNonNull(key, "key"));
+    forget(key);
+    return withTypedFailure(removed);
+  }
+
+  private static <T extends @Nullable Object> CompletableFuture<T> withTypedFailure(
+      CompletableFuture<T> request) {
+    return request.exceptionallyCompose(failure -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      return CompletableFuture.failedFuture(
+          new RemoteStoreException(Objects.requireNonNullElse(cause, failure)));
+    });
   }
 
   private void requireOpen() {

@@ -62,9 +62,14 @@ abstract class CacheAdapter extends AbstractValueAdaptingCache {
   }
 
   @Override
-  public final @Nullable CompletableFuture<?> retrieve(Object key) {
-    ValueWrapper found = get(key);
-    return found == null ? null : completedFuture(isAllowNullValues() ? found : found.get());
+  public @Nullable CompletableFuture<?> retrieve(Object key) {
+    Object stored = lookup(key);
+    return stored == null ? null : completedFuture(retrieved(stored));
+  }
+
+  /** Returns a stored value as {@link #retrieve} reports it, where null stands for a miss. */
+  final @Nullable Object retrieved(@Nullable Object stored) {
+    return isAllowNullValues() ? toValueWrapper(stored) : stored;
   }
 
   @Override

@@ -14,6 +14,8 @@ import io.ashlar.spring.config.Keys;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +27,27 @@ import org.springframework.cache.support.NullValue;
  * A cache in Redis with a near cache in this process. While Redis is unavailable, reads count as
  * misses, so the cached method runs. A failed eviction throws, because the old value could be read
  * again later.
+ *
+ * <p>Spring does not tell a cache whether a put or an eviction belongs to a method that returns a
+ * future. Its contract is that they never block in a cache that serves {@link #retrieve}. From its
+ * first such call, this cache therefore only starts them, and repairs a failure in the background.
  */
 @SuppressWarnings("NullAway") // loaders may return null
 final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedCacheAdapter.class);
 
+  /** Continues after a read, because Spring calls the cached method in the completing thread. */
+  private static final Executor CONTINUATIONS =
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "ashlar-cache-retrieve");
+        thread.setDaemon(true);
+        return thread;
+      });
+
   private final TieredCache<String, Object> cache;
   private final StaleKeys stale;
   private final AtomicLong failures = new AtomicLong();
+  private volatile boolean servesFutures;
 
   SharedCacheAdapter(CacheOptions options, RedisStore redis, CacheSerializer serializer) {
     super(options);
@@ -108,6 +123,24 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   }
 
   @Override
+  public @Nullable CompletableFuture<?> retrieve(Object key) {
+    servesFutures = true;
+    String text = Keys.text(key);
+    if (stale.contains(text)) {
+      return null;
+    }
+    CompletableFuture<Object> read = cache.getAsync(text);
+    return read.handleAsync(
+        (stored, failure) -> {
+          if (failure != null) {
+            logFailure(failure);
+          }
+          return retrieved(stored);
+        },
+        read.isDone() ? Runnable::run : CONTINUATIONS);
+  }
+
+  @Override
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
     throw new UnsupportedOperationException(
         "The shared cache %s cannot synchronize asynchronous loads. Remove sync = true from methods that return a future, a Mono or a Flux"
@@ -154,6 +187,11 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   @Override
   void store(Object key, @Nullable Object stored) {
     String text = Keys.text(key);
+    if (servesFutures) {
+      repairIfFailed(
+          text, stored == null ? cache.invalidateAsync(text) : cache.putAsync(text, stored));
+      return;
+    }
     try {
       uninterruptibly(
           stored == null ? () -> cache.invalidate(text) : () -> cache.put(text, stored),
@@ -163,8 +201,18 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     }
   }
 
+  private void repairIfFailed(String key, CompletableFuture<Void> change) {
+    Object unused =
+        change.whenComplete((done, failure) -> {
+          if (failure != null) {
+            stale.add(key);
+            logFailure(failure);
+          }
+        });
+  }
+
   /** Logs the 1st, 2nd, 4th, 8th... failure, so that an outage does not flood the log. */
-  private void logFailure(RemoteStoreException failure) {
+  private void logFailure(Throwable failure) {
     long count = failures.incrementAndGet();
     if (Long.bitCount(count) == 1) {
       LOG.warn("cache {} was bypassed {} times so far: {}", getName(), count, failure.getMessage());
@@ -173,13 +221,35 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   public void evict(Object key) {
+    if (servesFutures) {
+      store(key, null);
+    } else {
+      evictIfPresent(key);
+    }
+  }
+
+  /** Waits for Redis, because Spring demands an immediate effect. The result is always false. */
+  @Override
+  public boolean evictIfPresent(Object key) {
     String text = Keys.text(key);
     uninterruptibly(() -> cache.invalidate(text), () -> stale.add(text));
+    return false;
   }
 
   @Override
   public void clear() {
+    if (servesFutures) {
+      stale.addAll();
+    } else {
+      invalidate();
+    }
+  }
+
+  /** Waits for Redis, like {@link #evictIfPresent}. */
+  @Override
+  public boolean invalidate() {
     uninterruptibly(cache::invalidateAll, stale::addAll);
+    return false;
   }
 
   @Override
