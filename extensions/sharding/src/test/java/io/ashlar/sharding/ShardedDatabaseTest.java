@@ -14,6 +14,8 @@ import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,6 +25,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -137,6 +140,39 @@ class ShardedDatabaseTest {
       assertThat(outage.hasHappened()).isFalse();
       assertThat(offline.stats().rejected()).isOne();
     }
+  }
+
+  /** Like PgBouncer in transaction mode, this pool gives all its clients the same session. */
+  @Test
+  void migrationRejectsConnectionsThatShareASession() throws SQLException {
+    try (Connection session = pools.get(1).getConnection()) {
+      Connection shared =
+          proxy(
+              Connection.class,
+              (self, method, arguments) ->
+                  method.getName().equals("close") ? null : method.invoke(session, arguments));
+      AtomicBoolean isSharing = new AtomicBoolean();
+      DataSource pooler =
+          proxy(
+              DataSource.class,
+              (self, method, arguments) ->
+                  isSharing.get() && method.getName().equals("getConnection")
+                      ? shared
+                      : method.invoke(pools.get(1), arguments));
+      try (ShardedDatabase pooled = builder(List.of(pools.get(0), pooler)).build()) {
+        isSharing.set(true);
+
+        assertThatThrownBy(() -> pooled.migrate(shard -> {}))
+            .hasMessageContaining("shard s1 do not keep their sessions");
+      }
+      migrate("select 1"); // No lock has stayed behind.
+    }
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            ShardedDatabaseTest.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test

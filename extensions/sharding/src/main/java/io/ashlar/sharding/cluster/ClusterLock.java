@@ -30,6 +30,7 @@ public final class ClusterLock implements AutoCloseable {
     ClusterLock lock = new ClusterLock();
     try {
       for (String shard : new TreeSet<>(cluster.configured())) { // One order, so no deadlock.
+        requireSessions(cluster, shard);
         lock.take(cluster.borrow(shard), deadline);
       }
       // Fails if the map has a shard that is not configured here. So every holder has locked all
@@ -40,6 +41,35 @@ public final class ClusterLock implements AutoCloseable {
       lock.close();
       throw e;
     }
+  }
+
+  /**
+   * Rejects a pooler in transaction mode, behind which the lock would stay with a session that
+   * other clients use. Such a pooler lends the session of an idle connection to the next
+   * transaction, or gives each transaction another one.
+   */
+  private static void requireSessions(Cluster cluster, String shard) throws SQLException {
+    Connection other = null;
+    try (Connection idle = cluster.borrow(shard)) {
+      String session = sessionOf(idle);
+      other = cluster.borrow(shard);
+      other.setAutoCommit(false);
+      if (sessionOf(other).equals(session) || !sessionOf(idle).equals(session)) {
+        throw Errors.rejected(
+            "The connections to shard "
+                + shard
+                + " do not keep their sessions, as behind PgBouncer in transaction mode",
+            "Migrate and rebalance through direct connections, or in session mode");
+      }
+    } finally {
+      if (other != null) {
+        Jdbc.release(other);
+      }
+    }
+  }
+
+  private static String sessionOf(Connection connection) throws SQLException {
+    return Jdbc.string(connection, "SELECT pg_backend_pid()");
   }
 
   /**
