@@ -5,11 +5,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A client that sends and receives raw bytes. */
 final class Client implements AutoCloseable {
+  static final Pattern DATE =
+      Pattern.compile("Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT\r\n");
+
   private static final int TIMEOUT_MILLIS = 60_000;
 
   final Socket socket;
@@ -44,17 +48,26 @@ final class Client implements AutoCloseable {
             + "\r\n");
   }
 
+  /** Returns a response without the date that the proxy adds, as the next two methods do. */
   String response() throws IOException {
-    return Messages.read(socket.getInputStream(), false);
+    return withoutDate(responseWithDate());
   }
 
   /** Returns a response that has no body whatever its head says. */
   String head() throws IOException {
-    return Messages.read(socket.getInputStream(), true);
+    return withoutDate(Messages.read(socket.getInputStream(), true));
   }
 
   String rest() throws IOException {
-    return Messages.rest(socket.getInputStream());
+    return withoutDate(Messages.rest(socket.getInputStream()));
+  }
+
+  String responseWithDate() throws IOException {
+    return Messages.read(socket.getInputStream(), false);
+  }
+
+  private static String withoutDate(String response) {
+    return response == null ? null : DATE.matcher(response).replaceAll("");
   }
 
   @Override

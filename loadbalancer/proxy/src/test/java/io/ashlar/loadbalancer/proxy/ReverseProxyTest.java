@@ -52,6 +52,41 @@ class ReverseProxyTest {
     }
   }
 
+  @Test
+  void addsADateOnlyToAResponseThatLacksOne() throws IOException {
+    String dated = "HTTP/1.1 200 OK\r\nDate: yesterday\r\nContent-Length: 0\r\n\r\n";
+    try (Origin withDate = Origin.of(dated);
+        Origin withoutDate = Origin.of(OK);
+        ReverseProxy keeping = Proxies.of(withDate);
+        ReverseProxy adding = Proxies.of(withoutDate);
+        Client first = new Client(keeping.address());
+        Client second = new Client(adding.address())) {
+      String request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
+
+      assertThat(first.send(request).responseWithDate()).isEqualTo(dated);
+      assertThat(second.send(request).responseWithDate()).containsPattern(Client.DATE);
+    }
+  }
+
+  @Test
+  void countsDownMaxForwardsAndRespondsItselfAtZero() throws IOException {
+    try (Origin origin = Origin.of(OK);
+        ReverseProxy proxy = Proxies.of(origin);
+        Client client = new Client(proxy.address())) {
+      String request = "%s / HTTP/1.1\r\nHost: a\r\nMax-Forwards: %d\r\n\r\n";
+
+      assertThat(client.send(request.formatted("OPTIONS", 0)).response())
+          .startsWith("HTTP/1.1 200");
+      assertThat(client.send(request.formatted("TRACE", 0)).response()).startsWith("HTTP/1.1 405");
+      client.send(request.formatted("OPTIONS", 3)).response();
+      client.send(request.formatted("GET", 0)).response();
+
+      assertThat(origin.requests).hasSize(2);
+      assertThat(origin.requests.get(0)).containsOnlyOnce("Max-Forwards").contains("Forwards: 2");
+      assertThat(origin.requests.get(1)).contains("Max-Forwards: 0");
+    }
+  }
+
   /** Fails if servers learn that a client uses HTTP although it uses HTTPS. */
   @Test
   void trustsAConfiguredProxyInFront() throws IOException {

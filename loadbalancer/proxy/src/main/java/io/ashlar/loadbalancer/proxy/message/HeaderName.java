@@ -59,6 +59,8 @@ public enum HeaderName {
   COOKIE("Cookie", Rule.NOT_IN_TRAILERS),
   SET_COOKIE("Set-Cookie", Rule.NOT_IN_TRAILERS),
   CONTENT_TYPE("Content-Type", Rule.NOT_IN_TRAILERS),
+  DATE("Date", Rule.NOT_IN_TRAILERS),
+  MAX_FORWARDS("Max-Forwards", Rule.NOT_IN_TRAILERS),
 
   /**
    * A listed name that is spelled with underscores, dots or other punctuation in place of hyphens.

@@ -81,4 +81,14 @@ public record RequestHead(
   public boolean isParsed() {
     return !headers.equals(Headers.NONE);
   }
+
+  /**
+   * Returns how often this request may still be forwarded, or -1 if it has no such limit. Only
+   * OPTIONS and TRACE can have one (RFC 9110, section 7.6.2).
+   */
+  public int maxForwards() {
+    boolean mayHaveLimit = method.equals("OPTIONS") || method.equals("TRACE");
+    String value = mayHaveLimit ? headers.get(HeaderName.MAX_FORWARDS) : null;
+    return value != null && value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : -1;
+  }
 }

@@ -81,9 +81,19 @@ record LocalResponse(ResponseHead head, String body, Cause cause, String detail)
       return redirect(
           redirect.status(), redirect.location().expand(context).replaceFirst("^[/\\\\]{2,}", "/"));
     }
-    return route.action() instanceof Action.Respond fixed
-        ? new LocalResponse(fixed.head(), fixed.body(), Cause.NONE, "")
-        : null;
+    if (route.action() instanceof Action.Respond fixed) {
+      return new LocalResponse(fixed.head(), fixed.body(), Cause.NONE, "");
+    }
+    return request.maxForwards() == 0 ? asFinalRecipient(request.method()) : null;
+  }
+
+  /** The proxy does not implement TRACE, which would reflect the request's credentials. */
+  private static LocalResponse asFinalRecipient(String method) {
+    ResponseHead head =
+        method.equals("OPTIONS")
+            ? ResponseHead.of(200, "")
+            : ResponseHead.of(405, "Allow: OPTIONS\r\n");
+    return new LocalResponse(head, "", Cause.NONE, "");
   }
 
   static LocalResponse error(Cause cause, String detail) {

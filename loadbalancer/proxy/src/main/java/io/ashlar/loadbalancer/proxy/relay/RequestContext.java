@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.proxy.message.HeadBytes;
 import io.ashlar.loadbalancer.proxy.message.HeadParser;
 import io.ashlar.loadbalancer.proxy.message.HeaderName;
 import io.ashlar.loadbalancer.proxy.message.Headers;
+import io.ashlar.loadbalancer.proxy.message.HttpDate;
 import io.ashlar.loadbalancer.proxy.message.RequestHead;
 import io.ashlar.loadbalancer.proxy.message.ResponseHead;
 import io.ashlar.loadbalancer.proxy.message.Sender;
@@ -108,6 +109,7 @@ final class RequestContext implements Template.Values {
     HeaderEdits edits = route == null ? HeaderEdits.NONE : route.requestHeaders();
     String strippedPrefix = route != null && route.stripPrefix() ? route.prefix() : null;
     boolean startsTrace = startsTrace();
+    int maxForwards = request.maxForwards();
     Set<String> hopByHop = hopByHop(headers);
     for (int index = 0; index < headers.size(); index++) {
       HeaderName name = headers.kind(index);
@@ -115,6 +117,7 @@ final class RequestContext implements Template.Values {
           (startsTrace
                   && (name == HeaderName.TRACEPARENT
                       || headers.name(index).equalsIgnoreCase("tracestate")))
+              || (maxForwards > 0 && name == HeaderName.MAX_FORWARDS)
               || (strippedPrefix != null && name == HeaderName.X_FORWARDED_PREFIX);
       if (name.isInRequests(sender.isTrusted())
           && !isReplaced
@@ -128,6 +131,9 @@ final class RequestContext implements Template.Values {
     if (strippedPrefix != null && !edits.drops("X-Forwarded-Prefix")) {
       String outer = sender.isTrusted() ? headers.get(HeaderName.X_FORWARDED_PREFIX) : null;
       out.field("X-Forwarded-Prefix", outer == null ? strippedPrefix : outer + strippedPrefix);
+    }
+    if (maxForwards > 0 && !edits.drops("Max-Forwards")) {
+      out.field("Max-Forwards", Integer.toString(maxForwards - 1));
     }
     if (!edits.drops("X-Request-Id")) {
       String sent = sentId();
@@ -237,6 +243,10 @@ final class RequestContext implements Template.Values {
       if (isKept && name.isInResponses() && !edits.drops(headers, index)) {
         headers.copy(index, out);
       }
+    }
+    // Caches compute a response's age from it (RFC 9110, section 6.6.1).
+    if (head.status() >= 200 && headers.count(HeaderName.DATE) == 0 && !edits.drops("Date")) {
+      out.field("Date", HttpDate.now());
     }
     edits.write(out, this);
     body.writeLength(out);
