@@ -100,9 +100,11 @@ sealed interface Credentials {
         };
     Signature signature = Signature.getInstance(algorithm);
     signature.initSign(key);
+    signature.update((byte) 0); // JDK 17 cannot verify an empty message with EdDSA.
     byte[] signed = signature.sign();
     try {
       signature.initVerify(certified);
+      signature.update((byte) 0);
       if (!signature.verify(signed)) {
         throw new SignatureException("the signature is not valid");
       }
@@ -129,8 +131,13 @@ sealed interface Credentials {
   record PemFiles(Path certificates, @Nullable Path privateKey) implements Credentials {
     private static final Pattern KEY =
         Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([\\w+/=\\s]+)-----END");
+    private static final String BEGIN_CERTIFICATE = "-----BEGIN CERTIFICATE-----";
+
+    /** Matches a certificate, whose content is missing from the match if it has no end. */
     private static final Pattern CERTIFICATE =
-        Pattern.compile("-----BEGIN CERTIFICATE-----([\\w+/=\\s]+)-----END");
+        Pattern.compile(BEGIN_CERTIFICATE + "(?:([\\w+/=\\s]+)-----END)?");
+
+    private static final int MAX_FILE_BYTES = 4 << 20;
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_ZERO = {2, 1, 0};
@@ -162,21 +169,43 @@ sealed interface Credentials {
 
     private Certificate[] readCertificates() throws IOException, CertificateException {
       List<Certificate> chain = new ArrayList<>();
-      Matcher pem =
-          CERTIFICATE.matcher(Files.readString(certificates, StandardCharsets.ISO_8859_1));
+      String text = read(certificates).strip();
+      String lastLine = text.substring(text.lastIndexOf('\n') + 1);
+      Matcher pem = CERTIFICATE.matcher(text);
       while (pem.find()) {
+        if (pem.group(1) == null) {
+          throw incomplete(text.substring(0, pem.end()));
+        }
         InputStream der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)));
         chain.add(CertificateFactory.getInstance("X.509").generateCertificate(der));
       }
       if (chain.isEmpty()) {
         throw new CertificateException(certificates + " contains no certificate in PEM format");
       }
+      if (BEGIN_CERTIFICATE.startsWith(lastLine)) {
+        throw incomplete(text);
+      }
       return chain.toArray(Certificate[]::new);
+    }
+
+    private CertificateException incomplete(String upToItsFirstLine) {
+      return new CertificateException(
+          certificates
+              + ", line "
+              + upToItsFirstLine.lines().count()
+              + ": the certificate is cut off or damaged");
+    }
+
+    private static String read(Path file) throws IOException {
+      if (Files.size(file) > MAX_FILE_BYTES) {
+        throw new IOException(file + " is larger than 4 MiB");
+      }
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
     private static PrivateKey readKey(Path file, PublicKey certified)
         throws IOException, GeneralSecurityException {
-      Matcher pem = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+      Matcher pem = KEY.matcher(read(file));
       if (!pem.find()) {
         throw new KeyException(file + " contains no unencrypted private key in PEM format");
       }

@@ -8,6 +8,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Arrays;
@@ -104,6 +105,33 @@ class TlsTest {
     assertThat(Tls.ofIdentity(store, PASSWORD).toString()).doesNotContain("secret");
     assertThatThrownBy(() -> Tls.ofContext(context).withTrust(store))
         .hasMessageContaining("own trust");
+  }
+
+  @Test
+  void acceptsAnEd25519Pair(@TempDir Path folder) throws Exception {
+    X509Bundle pair =
+        authority.issue("a", builder -> builder.algorithm(CertificateBuilder.Algorithm.ed25519));
+    Path certificate = Files.writeString(folder.resolve("crt"), pair.getCertificatePathPEM());
+    Path key = Files.writeString(folder.resolve("key"), pair.getPrivateKeyPEM());
+
+    assertThat(new Credentials.PemFiles(certificate, key).keyManagers()).isNotEmpty();
+  }
+
+  @Test
+  void rejectsAChainThatIsCutWithinItsSecondCertificate(@TempDir Path folder) throws Exception {
+    String one = authority.issue("a", UnaryOperator.identity()).getCertificatePEM().strip() + "\n";
+    Path file = folder.resolve("chain");
+    Credentials chain = new Credentials.PemFiles(file, null);
+
+    for (int length = 1; length < one.indexOf("-----END") + "-----END".length(); length++) {
+      Files.writeString(file, one + one.substring(0, length));
+
+      assertThatThrownBy(chain::load)
+          .hasMessageContaining(
+              "chain, line %d: the certificate is cut off", one.lines().count() + 1);
+    }
+    Files.write(file, new byte[5 << 20]);
+    assertThatThrownBy(chain::load).hasMessageContaining("larger than 4 MiB");
   }
 
   @Test
