@@ -1,20 +1,19 @@
 package io.ashlar.kv.tool;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.network.Addresses;
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Tls;
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -51,18 +50,15 @@ final class ServerConfig {
 
   ServerConfig(Path file, Map<String, String> environment) throws IOException {
     this.file = file;
-    Properties properties = new Properties();
-    properties.load(
-        new StringReader(
-            Files.readString(file).replaceFirst("^\\x{FEFF}", ""))); // a byte order mark
-    for (String key : properties.stringPropertyNames()) {
+    Map<String, String> properties = PropertiesFile.read(file);
+    for (String key : properties.keySet()) {
       if (!KEYS.contains(key)) {
         throw invalid("the key " + key + " is unknown. Supported keys: " + KEYS);
       }
       values.put(
           key,
           VARIABLE
-              .matcher(properties.getProperty(key).strip())
+              .matcher(requireNonNull(properties.get(key)))
               .replaceAll(name -> {
                 String value = environment.get(name.group(1));
                 if (value == null) {
@@ -94,10 +90,10 @@ final class ServerConfig {
 
   private boolean flag(String key) {
     String value = optional(key).orElse("false");
-    if (!value.matches("true|false")) {
+    if (!value.matches("(?i)true|false")) {
       throw invalid(key + "=" + value + ", must be true or false");
     }
-    return value.equals("true");
+    return Boolean.parseBoolean(value);
   }
 
   private Optional<Long> number(String key) {
@@ -134,10 +130,7 @@ final class ServerConfig {
     Cluster cluster =
         Cluster.of(required("self"), required("members"))
             .withName(optional("cluster").orElse("default"));
-    cluster =
-        required("directory").equals("none")
-            ? cluster
-            : cluster.withDirectory(Path.of(required("directory")));
+    cluster = required("directory").equals("none") ? cluster : cluster.withDirectory(directory());
     cluster = flag("bootstrap") ? cluster.withBootstrap() : cluster;
     cluster = optional("listen").map(cluster::withListenAddress).orElse(cluster);
     if (values.keySet().stream().anyMatch(key -> key.startsWith("tls-"))) {
@@ -146,6 +139,19 @@ final class ServerConfig {
       return cluster.withTls(identity.withTrust(Path.of(required("tls-authority"))));
     }
     return cluster;
+  }
+
+  private Path directory() {
+    String value = required("directory");
+    if (value.matches("(?i)none|null|[\"'~].*")) {
+      throw invalid(
+          "directory="
+              + value
+              + " would be a folder of that name. Write none or a plain path, or ./"
+              + value
+              + " if the node has its data there");
+    }
+    return Path.of(value);
   }
 
   KvNodeBuilder builder() {

@@ -2,6 +2,7 @@ package io.ashlar.kv.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.kv.BucketOptions;
@@ -300,6 +301,53 @@ class KvToolTest {
         new ServerConfig(config("http=${POD_IP}:8080"), Map.of("POD_IP", "127.0.0.1"));
 
     assertThat(config.http()).contains(new InetSocketAddress("127.0.0.1", 8080));
+  }
+
+  /** A node may already run with such a line, so the error must say where its data is. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      quoteCharacter = '`',
+      value = {
+        "directory=\"/var/kv\" > line 3: directory has quotation marks > is in \"/var/kv\"",
+        "directory=/var/kv # big > line 3: directory has a comment > is in /var/kv # big",
+        "directory=C:\\data\\kv > line 3: directory has a single backslash > is in C:datakv",
+        "directory=C:\\users > line 3 > backslash",
+        "directory=/a|directory=/b > line 4: directory appears twice > is in /b",
+        "directory=None > would be a folder > ./None",
+        "directory=~/kv > would be a folder > ./~/kv"
+      })
+  void lineThatWouldBeMisreadIsRejected(String lines, String cause, String place)
+      throws IOException {
+    Path file = config("self=a", "members=a=127.0.0.1:1", lines.replace('|', '\n'));
+
+    assertThatThrownBy(() -> new ServerConfig(file, Map.of()).builder())
+        .hasMessageContainingAll(file.toString(), cause, place);
+  }
+
+  @Test
+  void configurationKeepsTheEscapesOfPropertiesFiles() throws IOException {
+    Path file =
+        config(
+            "\ufeff# C:\\a \\",
+            "a = data/kv#1",
+            "b=C\\:\\\\kv \\#2",
+            "c=x,\\",
+            "  \\u00e9",
+            "",
+            "d=True");
+
+    assertThat(PropertiesFile.read(file))
+        .isEqualTo(Map.of("a", "data/kv#1", "b", "C:\\kv #2", "c", "x,\u00e9", "d", "True"));
+  }
+
+  @Test
+  void configurationMustBeSmallAndInUtf8() throws IOException {
+    Path file = Files.write(config(), new byte[] {'#', (byte) 0xe9});
+    assertThatThrownBy(() -> PropertiesFile.read(file)).hasMessageContaining("is not in UTF-8");
+
+    Files.write(file, new byte[2 << 20]);
+    assertThatThrownBy(() -> PropertiesFile.read(file)).hasMessageContaining("larger than 1 MiB");
   }
 
   @Test
