@@ -2,11 +2,13 @@ package io.ashlar.loadbalancer;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -21,8 +23,9 @@ import java.util.regex.Pattern;
  * b     [2001:db8::2]:8080  priority=1 disk=ssd
  * </pre>
  *
- * <p>Options other than {@code weight}, {@code zone} and {@code priority} are metadata. Every
- * rejection names the file, the line and the reason.
+ * <p>Options other than {@code weight}, {@code zone} and {@code priority} are metadata. Those three
+ * ignore case. The file is in UTF-8, and has at most 16 MiB. Every rejection names the file, the
+ * line and the reason.
  */
 final class EndpointFile implements Callable<List<Endpoint>> {
   /**
@@ -31,6 +34,14 @@ final class EndpointFile implements Callable<List<Endpoint>> {
    */
   private static final Pattern ADDRESS =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\p{L}\\p{N}._-]+):(\\d{1,5})");
+
+  private static final String OWN_OPTION = "(?i:weight|zone|priority)";
+
+  /** Commas may be part of metadata, but must not hide an option or end up in a zone. */
+  private static final Pattern JOINED_OPTIONS =
+      Pattern.compile(".*[,;]" + OWN_OPTION + "=.*|" + OWN_OPTION + "=.*[,;](.*=.*)?");
+
+  private static final int MAX_FILE_BYTES = 16 << 20;
 
   /** The first character of files written by some editors. */
   private static final String BYTE_ORDER_MARK = "\ufeff";
@@ -45,7 +56,7 @@ final class EndpointFile implements Callable<List<Endpoint>> {
   public List<Endpoint> call() throws IOException {
     Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     int number = 0;
-    for (String line : Files.readAllLines(file)) {
+    for (String line : lines()) {
       number++;
       String text = (line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line).strip();
       if (!text.isEmpty() && !text.startsWith("#")) {
@@ -62,6 +73,17 @@ final class EndpointFile implements Callable<List<Endpoint>> {
     return List.copyOf(endpoints.values());
   }
 
+  private List<String> lines() throws IOException {
+    if (Files.size(file) > MAX_FILE_BYTES) {
+      throw new LoadBalancerException(file + " is larger than 16 MiB", null);
+    }
+    try {
+      return Files.readAllLines(file);
+    } catch (CharacterCodingException e) {
+      throw new LoadBalancerException(file + " is not in UTF-8; save it in this encoding", e);
+    }
+  }
+
   private static Endpoint endpoint(String line) {
     String[] words = line.split("\\s+", -1);
     if (words.length < 2) {
@@ -73,7 +95,11 @@ final class EndpointFile implements Callable<List<Endpoint>> {
       if (equals < 1) {
         throw new IllegalArgumentException("option " + words[i] + " is not name=value");
       }
+      if (JOINED_OPTIONS.matcher(words[i]).matches()) {
+        throw new IllegalArgumentException("separate the options in " + words[i] + " by spaces");
+      }
       String name = words[i].substring(0, equals);
+      name = name.matches(OWN_OPTION) ? name.toLowerCase(Locale.ROOT) : name;
       if (options.put(name, words[i].substring(equals + 1)) != null) {
         throw new IllegalArgumentException("option " + name + " appears twice");
       }

@@ -11,6 +11,7 @@ import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,6 +105,19 @@ class EndpointSourceTest {
         .withMessageContaining("weight=-1");
   }
 
+  @Test
+  void optionsIgnoreCaseAndTheFileMustBeSmallAndInUtf8(@TempDir Path saved) throws IOException {
+    Path list = Files.writeString(saved.resolve("list"), "a a:80 Weight=0 ZONE=é");
+    assertThat(new EndpointFile(list).call())
+        .containsExactly(Endpoint.of("a", "a", 80).withWeight(0).withZone("é"));
+
+    Files.writeString(list, "a a:80 zone=é", StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(new EndpointFile(list)::call).hasMessageContaining("list is not in UTF-8");
+
+    Files.write(list, new byte[17 << 20]);
+    assertThatThrownBy(new EndpointFile(list)::call).hasMessageContaining("larger than 16 MiB");
+  }
+
   /** Every rejection names the file, the line and the reason. */
   @ParameterizedTest
   @CsvSource(
@@ -121,6 +135,10 @@ class EndpointSourceTest {
         "b 2001:db8::2:8080               | is not host:port",
         "b http://stock:8080              | is not host:port",
         "b user@stock:8080                | is not host:port",
+        "b stock:8080 tags=a,b=c          | ",
+        "b stock:8080 zone=eu,weight=0    | separate the options in zone=eu,weight=0 by spaces",
+        "b stock:8080 zone=eu, weight=0   | separate the options in zone=eu, by spaces",
+        "b stock:8080 Weight=0 weight=1   | option weight appears twice",
         "b stock:8080 heavy               | option heavy is not name=value",
         "b stock:8080 weight=x            | weight=x is not a whole number",
         "b stock:8080 weight=1 weight=2   | option weight appears twice",

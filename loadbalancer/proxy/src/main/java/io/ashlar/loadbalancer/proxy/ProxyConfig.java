@@ -2,6 +2,7 @@ package io.ashlar.loadbalancer.proxy;
 
 import io.ashlar.loadbalancer.proxy.config.Settings;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.Map;
  * of servers are resolved later, by the proxy. Values may contain variables from the environment.
  */
 public final class ProxyConfig {
+  private static final int MAX_FILE_BYTES = 4 << 20;
+
   final Settings settings;
 
   private ProxyConfig(Settings settings) {
@@ -33,7 +36,7 @@ public final class ProxyConfig {
   /**
    * Reads a configuration file.
    *
-   * @param file a YAML file
+   * @param file a YAML file in UTF-8, of at most 4 MiB
    * @return the configuration
    * @throws ProxyConfigException if the file cannot be read or has an error
    */
@@ -43,7 +46,12 @@ public final class ProxyConfig {
 
   static String read(Path file) {
     try {
+      if (Files.size(file) > MAX_FILE_BYTES) {
+        throw new IOException("the file is larger than 4 MiB");
+      }
       return Files.readString(file);
+    } catch (CharacterCodingException e) {
+      throw new ProxyConfigException(file + " is not in UTF-8; save it in this encoding", e);
     } catch (IOException e) {
       throw new ProxyConfigException(file + " cannot be read: " + e, e);
     }

@@ -2,14 +2,21 @@ package io.ashlar.loadbalancer.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.loadbalancer.proxy.config.Settings;
 import io.ashlar.loadbalancer.proxy.route.Action;
+import io.ashlar.testkit.clock.DurationSyntax;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +44,48 @@ class ProxyConfigTest {
         .singleElement()
         .extracting(route -> route.match() + " " + route.action())
         .isEqualTo("/** shop");
+  }
+
+  @Test
+  void readsTheCommonSyntaxOfDurations() {
+    DurationSyntax.check(
+        text -> {
+          Settings settings =
+              ProxyConfig.parse("lb", VALID.replace("2m", "'" + text + "'")).settings;
+          return Duration.ofNanos(settings.timeouts().pauseNanos());
+        },
+        ProxyConfigException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"null", "~", "off", "None", "false", "no"})
+  void wordForNothingDoesNotBecomeAName(String word) {
+    for (String yaml : List.of(VALID + "accessLog: %s", VALID + "    host: %s")) {
+      assertThatThrownBy(() -> ProxyConfig.parse("lb", yaml.formatted(word)))
+          .hasMessageContainingAll("at line ", "write none");
+    }
+    assertThat(ProxyConfig.parse("lb", VALID + "accessLog: '" + word + "'").settings.accessLog())
+        .isEqualTo(word);
+  }
+
+  @Test
+  void flagsIgnoreCase() {
+    assertThat(
+            ProxyConfig.parse("lb", VALID + "    path: /a\n    stripPrefix: True")
+                .settings
+                .routes())
+        .allMatch(route -> route.stripPrefix());
+  }
+
+  @Test
+  void fileInAnotherEncodingOrOfAnAbsurdSizeIsRejectedByName(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("lb.yaml"), VALID, StandardCharsets.UTF_16);
+    assertThatThrownBy(() -> ProxyConfig.load(file))
+        .hasMessageContaining("lb.yaml is not in UTF-8");
+
+    Files.write(file, new byte[5 << 20]);
+    assertThatThrownBy(() -> ProxyConfig.load(file)).hasMessageContaining("larger than 4 MiB");
   }
 
   @Test

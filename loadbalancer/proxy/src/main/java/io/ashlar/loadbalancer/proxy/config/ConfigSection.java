@@ -29,6 +29,9 @@ final class ConfigSection {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(\\$)(?=\\{)|\\$\\{(\\w+)(?::-([^}]*))?}|\\$\\{");
 
+  private static final Pattern NOTHING =
+      Pattern.compile("(?!none$)(?i:none|null|nil|~|off|no|false|disabled)");
+
   private final String path;
   private final String optionPrefix;
   private final Map<String, Object> values = new LinkedHashMap<>();
@@ -126,7 +129,15 @@ final class ConfigSection {
     return value instanceof YamlReader.Scalar || value instanceof String;
   }
 
+  /** Rejects other words for nothing, which would become the name of a host or a file. */
   boolean isNone(String key) {
+    if (value(key) instanceof YamlReader.Scalar scalar
+        && !scalar.isQuoted()
+        && NOTHING.matcher(scalar(key, scalar)).matches()) {
+      throw error(
+          key + describePosition(scalar),
+          "write none to turn the option off, or put the value in quotes if it is a name");
+    }
     return is(key, Values.NONE);
   }
 
@@ -254,10 +265,10 @@ final class ConfigSection {
     Object value = value(key);
     if (!(value instanceof Map)) {
       String text = scalar(key, value);
-      if (text.equals(Values.NONE) || text.equals("false")) {
+      if (text.equalsIgnoreCase("false") || isNone(key)) {
         return null;
       }
-      if (shorthand == null && !text.equals("true")) {
+      if (shorthand == null && !text.equalsIgnoreCase("true")) {
         throw error(key, "the value is not true, false or a map");
       }
       value = shorthand == null ? Map.of() : Map.of(shorthand, value);

@@ -46,7 +46,7 @@ final class YamlReader {
    * A key or a value with its place in the file. Only the text counts for equality, so that
    * duplicate keys are found.
    */
-  record Scalar(String text, String place) {
+  record Scalar(String text, String place, boolean isQuoted) {
     @Override
     public boolean equals(Object other) {
       return other instanceof Scalar scalar && text.equals(scalar.text);
@@ -75,7 +75,11 @@ final class YamlReader {
     }
     // Scalars stay text, because 1.10 in a header is not the number 1.1.
     ConstructNode scalar =
-        node -> new Scalar(((ScalarNode) node).getValue(), placeOf(node.getStartMark()));
+        node ->
+            new Scalar(
+                ((ScalarNode) node).getValue(),
+                placeOf(node.getStartMark()),
+                !((ScalarNode) node).isPlain());
     LoadSettings options =
         LoadSettings.builder()
             .setSchema(new FailsafeSchema())
