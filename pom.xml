@@ -107,6 +107,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.1.10</jackson3.version>
     <snakeyaml-engine.version>3.1.1</snakeyaml-engine.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <fastexcel.version>0.20.2</fastexcel.version>
     <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.5.7-29</zstd.version>
@@ -267,6 +268,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.dhatim</groupId>

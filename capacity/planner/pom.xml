@@ -37,6 +37,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Writes JSON. It is not optional, because toJson() is part of the Java API. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Reads the results of load tests; in the application jar. -->
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Writes workbooks. -->
       <groupId>org.dhatim</groupId>
       <artifactId>fastexcel</artifactId>

@@ -2,14 +2,16 @@
  * Capacity models: estimates as text files with units, ranges and growth, and their reports.
  *
  * <p>Start with {@link io.ashlar.capacity.planner.CapacityModel}. The optional dependencies are
- * fastexcel, for writing workbooks, and picocli, for the command line.
+ * fastexcel, for writing workbooks, and picocli and FastCSV, for the command line.
  *
  * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
  * release may change it.
  */
 module io.ashlar.capacity.planner {
   requires transitive io.ashlar.capacity;
+  requires com.fasterxml.jackson.core;
   requires org.snakeyaml.engine;
+  requires static de.siegmar.fastcsv;
   requires static info.picocli;
   requires static org.dhatim.fastexcel;
   requires static org.jspecify;

@@ -9,6 +9,8 @@ class ArchitectureTest extends ModuleArchitecture {
     super(
         "io.ashlar.capacity.planner",
         "io.ashlar.capacity..",
+        "com.fasterxml.jackson.core..",
+        "de.siegmar.fastcsv..",
         "org.snakeyaml.engine..",
         "org.dhatim.fastexcel..",
         "picocli..");

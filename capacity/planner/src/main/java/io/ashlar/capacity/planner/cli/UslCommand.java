@@ -38,7 +38,7 @@ final class UslCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", description = "A CSV file with the two columns load,throughput.")
+  @Parameters(paramLabel = "FILE", description = "A CSV file with the columns load and throughput.")
   private Path file = Path.of("");
 
   @Option(

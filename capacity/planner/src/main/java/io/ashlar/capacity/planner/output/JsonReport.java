@@ -1,134 +1,147 @@
 package io.ashlar.capacity.planner.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import io.ashlar.capacity.planner.plan.Plan;
 import io.ashlar.capacity.planner.plan.SampleSummary;
 import io.ashlar.capacity.planner.plan.Value;
 import io.ashlar.capacity.planner.plan.Warnings;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.StringJoiner;
-import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Writes a model as JSON, for other programs. {@code docs/guide.md} describes the fields. */
 public final class JsonReport {
   private static final int SCHEMA_VERSION = 1;
 
-  private JsonReport() {}
+  private final Plan plan;
+  private final JsonGenerator json;
+
+  private JsonReport(Plan plan, JsonGenerator json) {
+    this.plan = plan;
+    this.json = json;
+  }
 
   public static String write(Plan plan) {
-    StringJoiner values = new StringJoiner(",\n    ", "[\n    ", "\n  ]");
-    plan.values().values().forEach(value -> values.add(value(plan, value)));
-    StringJoiner warnings = new StringJoiner(",\n    ", "[\n    ", "\n  ]").setEmptyValue("[]");
-    Warnings.of(plan).forEach(warning -> warnings.add(quote(warning)));
-    return "{\n  \"schemaVersion\": "
-        + SCHEMA_VERSION
-        + ",\n  \"model\": "
-        + quote(plan.heading().title())
-        + ",\n  \"file\": "
-        + quote(plan.heading().file())
-        + ",\n  \"values\": "
-        + values
-        + ",\n  \"trials\": "
-        + plan.sampling().trials()
-        + ",\n  \"seed\": "
-        + plan.sampling().seed()
-        + ",\n  \"limits\": "
-        + limits(plan)
-        + ",\n  \"warnings\": "
-        + warnings
-        + "\n}\n";
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+      Separators separators =
+          Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER);
+      json.setPrettyPrinter(
+          new DefaultPrettyPrinter(separators).withObjectIndenter(new DefaultIndenter("  ", "\n")));
+      new JsonReport(plan, json).writePlan();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text + "\n";
   }
 
-  private static String limits(Plan plan) {
-    StringJoiner limits = new StringJoiner(",\n    ", "[\n    ", "\n  ]").setEmptyValue("[]");
-    plan.heading()
-        .timeline()
-        .limits()
-        .forEach((name, limit) ->
-            limits.add(
-                "{\"name\": %s, \"limit\": %s, \"probabilityByMonth\": %s}"
-                    .formatted(
-                        quote(name),
-                        quote(limit),
-                        numbers(Arrays.stream(plan.simulation().reached(name))))));
-    return limits.toString();
+  private void writePlan() throws IOException {
+    json.writeStartObject();
+    json.writeNumberField("schemaVersion", SCHEMA_VERSION);
+    json.writeStringField("model", plan.heading().title());
+    json.writeStringField("file", plan.heading().file());
+    json.writeArrayFieldStart("values");
+    for (Value value : plan.values().values()) {
+      writeValue(value);
+    }
+    json.writeEndArray();
+    json.writeNumberField("trials", plan.sampling().trials());
+    json.writeNumberField("seed", plan.sampling().seed());
+    writeLimits();
+    json.writeArrayFieldStart("warnings");
+    for (String warning : Warnings.of(plan)) {
+      json.writeString(warning);
+    }
+    json.writeEndArray();
+    json.writeEndObject();
   }
 
-  private static String numbers(DoubleStream values) {
-    return values.mapToObj(JsonReport::number).collect(Collectors.joining(", ", "[", "]"));
+  private void writeLimits() throws IOException {
+    json.writeArrayFieldStart("limits");
+    for (Map.Entry<String, String> limit : plan.heading().timeline().limits().entrySet()) {
+      json.writeStartObject();
+      json.writeStringField("name", limit.getKey());
+      json.writeStringField("limit", limit.getValue());
+      writeNumbers("probabilityByMonth", plan.simulation().reached(limit.getKey()));
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
-  private static String value(Plan plan, Value value) {
-    StringJoiner fields = new StringJoiner(", ", "{", "}");
-    fields.add("\"name\": " + quote(value.entry().name()));
-    fields.add("\"kind\": " + quote(value.entry().isInput() ? "input" : "result"));
-    fields.add("\"group\": " + quote(value.entry().group()));
-    fields.add("\"value\": " + number(value.shown().number()));
-    fields.add("\"unit\": " + quote(value.shown().unit()));
-    fields.add("\"baseValue\": " + number(value.quantity().value()));
-    fields.add("\"baseUnit\": " + quote(value.quantity().dimension().baseUnit()));
-    fields.add("\"text\": " + quote(value.shown().text()));
+  private void writeValue(Value value) throws IOException {
     String name = value.entry().name();
     double unit = value.shown().factor();
+    json.writeStartObject();
+    json.writeStringField("name", name);
+    json.writeStringField("kind", value.entry().isInput() ? "input" : "result");
+    json.writeStringField("group", value.entry().group());
+    writeNumber("value", value.shown().number());
+    json.writeStringField("unit", value.shown().unit());
+    writeNumber("baseValue", value.quantity().value());
+    json.writeStringField("baseUnit", value.quantity().dimension().baseUnit());
+    json.writeStringField("text", value.shown().text());
     if (plan.isUncertain(name)) {
-      SampleSummary spread = RangeFormatter.spread(plan, value);
-      fields.add("\"p5\": " + number(spread.low() / unit));
-      fields.add("\"median\": " + number(spread.median() / unit));
-      fields.add("\"p95\": " + number(spread.high() / unit));
-      fields.add("\"mean\": " + number(spread.mean() / unit));
-      if (!(spread.low() <= spread.mean() && spread.mean() <= spread.high())
-          && spread.low() < spread.high()) {
-        fields.add(
-            "\"warning\": \"extreme trials dominate the mean; write shares in % to cap them\"");
-      }
+      writeSpread(RangeFormatter.spread(plan, value), unit);
     }
     if (plan.isGrowing(name)) {
-      fields.add(
-          "\"months\": "
-              + numbers(
-                  IntStream.range(0, plan.months())
-                      .mapToDouble(i -> plan.inMonth(name, i) / unit)));
+      writeNumbers(
+          "months",
+          IntStream.range(0, plan.months())
+              .mapToDouble(i -> plan.inMonth(name, i) / unit)
+              .toArray());
     }
     if (!value.entry().isInput()) {
-      fields.add("\"formula\": " + quote(value.entry().formulaText()));
+      json.writeStringField("formula", value.entry().formulaText());
     }
     if (!value.entry().note().isEmpty()) {
-      fields.add("\"note\": " + quote(value.entry().note()));
+      json.writeStringField("note", value.entry().note());
     }
     if (!value.entry().source().isEmpty()) {
-      fields.add("\"source\": " + quote(value.entry().source()));
+      json.writeStringField("source", value.entry().source());
     }
-    fields.add("\"line\": " + value.entry().line());
-    return fields.toString();
+    json.writeNumberField("line", value.entry().line());
+    json.writeEndObject();
   }
 
-  /**
-   * {@return a number in JSON syntax; {@code null} if it is not finite, such as an unbounded
-   * interval}
-   */
-  private static String number(double value) {
+  private void writeSpread(SampleSummary spread, double unit) throws IOException {
+    writeNumber("p5", spread.low() / unit);
+    writeNumber("median", spread.median() / unit);
+    writeNumber("p95", spread.high() / unit);
+    writeNumber("mean", spread.mean() / unit);
+    if (!(spread.low() <= spread.mean() && spread.mean() <= spread.high())
+        && spread.low() < spread.high()) {
+      json.writeStringField(
+          "warning", "extreme trials dominate the mean; write shares in % to cap them");
+    }
+  }
+
+  private void writeNumbers(String field, double[] values) throws IOException {
+    json.writeArrayFieldStart(field);
+    for (double value : values) {
+      writeNumber(value);
+    }
+    json.writeEndArray();
+  }
+
+  private void writeNumber(String field, double value) throws IOException {
+    json.writeFieldName(field);
+    writeNumber(value);
+  }
+
+  /** Writes {@code null} for a number that is not finite, such as an unbounded interval. */
+  private void writeNumber(double value) throws IOException {
     if (!Double.isFinite(value)) {
-      return "null";
+      json.writeNull();
+    } else if (value == Math.rint(value) && Math.abs(value) < 1e15) {
+      json.writeNumber((long) value);
+    } else {
+      json.writeNumber(value);
     }
-    return value == Math.rint(value) && Math.abs(value) < 1e15
-        ? String.valueOf((long) value)
-        : String.valueOf(value);
-  }
-
-  private static String quote(String text) {
-    StringBuilder quoted = new StringBuilder("\"");
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"' || c == '\\') {
-        quoted.append('\\').append(c);
-      } else if (c < ' ') {
-        quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-      } else {
-        quoted.append(c);
-      }
-    }
-    return quoted.append('"').toString();
   }
 }

@@ -84,12 +84,15 @@ public final class WorkbookWriter {
   }
 
   /**
-   * Returns a unique cell name that spreadsheets accept, by appending underscores. Spreadsheets
-   * read {@code db1} as a cell address and {@code r} as a row, and they ignore case in names.
+   * Returns a unique cell name that spreadsheets accept, by adding underscores. Spreadsheets read
+   * {@code db1} as a cell address and {@code r} as a row, and they ignore case in names. Excel also
+   * rejects every name that only begins like a row or a column, such as {@code c5_price}.
    */
   private static String cellName(String name, Set<String> usedNames) {
     String result = name;
-    if (name.matches("(?i)[a-z]{1,3}[0-9]+|[rc]|r[0-9]*c[0-9]*|true|false")) {
+    if (name.matches("(?i)(r|c|rc)[0-9].*")) {
+      result = "_" + name;
+    } else if (name.matches("(?i)[a-z]{1,3}[0-9]+|r|c|rc|true|false")) {
       result = name + "_";
     }
     while (!usedNames.add(result.toLowerCase(Locale.ROOT))) {

@@ -156,10 +156,10 @@ public final class YamlValue {
   /** {@return whether the text is {@code true}} */
   public boolean flag() {
     String value = text();
-    if (!value.equals("true") && !value.equals("false")) {
+    if (!value.matches("(?i)true|false")) {
       throw error("'" + value + "' must be true or false");
     }
-    return value.equals("true");
+    return Boolean.parseBoolean(value);
   }
 
   /** {@return the values of a list; a single value is a list of one} */

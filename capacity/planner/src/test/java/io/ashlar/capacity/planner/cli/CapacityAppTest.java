@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -239,10 +240,43 @@ class CapacityAppTest {
 
   @Test
   void doesNotGuessWhatColumnsMean() throws IOException {
-    Path file = Files.writeString(folder.resolve("a.csv"), "rps,users\n5,1\n9,2\n15,4\n");
+    Path file = Files.writeString(folder.resolve("a.csv"), "a,b\n5,1\n9,2\n15,4\n");
 
     assertThat(run("usl", file.toString())).isEqualTo(1);
-    assertThat(err.toString()).contains(":1: ", "must be the header load,throughput");
+    assertThat(err.toString()).contains(":1: ", "write load,throughput above them");
+  }
+
+  /** Each | ends a line. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"load\",\"throughput\"\r|\"1\",\"100\"\r|\"2\",\"190.5\"\r|\"4\",\"1,340\"",
+        "Test of 2 May;|;|Users;Throughput (1/s)|1;100|;|2;190,5|4;1.340",
+        "rps\tnote\tthreads|100\t\t1|190.5\tslow, hot\t2|1,340\t\t4",
+        "sep=,|load,throughput,|1,100,|  # warm|2,190.5,|4,1340,"
+      })
+  void readsALoadTestAsSpreadsheetsSaveIt(String saved) throws IOException {
+    Path clean =
+        Files.writeString(folder.resolve("a.csv"), "load,throughput\n1,100\n2,190.5\n4,1340");
+    Path file = Files.writeString(folder.resolve("b.csv"), saved.replace('|', '\n'));
+
+    assertThat(LoadTable.read(file)).isEqualTo(LoadTable.read(clean));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      value = {
+        "load;throughput|1;100|2;1.340 > :3: 2;1.340: '1.340' could have decimals or thousands",
+        "load,throughput,|1,100,5 > :2: 1,100,5: the row has more cells than the header",
+        "users,threads,rps|1,1,100 > :1: users,threads,rps: several columns could be the load",
+        "load,throughput,note|1,100,\"a|2,190,b > :2: 1,100,a: a quotation mark is not closed"
+      })
+  void rejectsAnAmbiguousLoadTest(String saved, String message) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), saved.replace('|', '\n'));
+
+    assertThat(run("usl", file.toString())).isEqualTo(1);
+    assertThat(err.toString()).startsWith(file + message);
   }
 
   @Test

@@ -65,7 +65,7 @@ class ReportsTest {
             """);
 
     assertThat(hostile.toHtml()).doesNotContain("<script>", "<b>|", "<i>");
-    assertThat(hostile.toJson()).contains("\\\"1\\\"", "\\u0009", "\\\\");
+    assertThat(hostile.toJson()).contains("\\\"1\\\"", "\\t", "\\\\");
     assertThat(parse(hostile.toDiagram()).getElementsByTagName("text").item(0).getTextContent())
         .isEqualTo("<i> & \"");
   }

@@ -63,6 +63,17 @@ class WorkbookTest {
   }
 
   @Test
+  void nameThatBeginsLikeARowOrAColumnGetsAPrefix() throws IOException {
+    CapacityModel model =
+        CapacityModel.parse(
+            "fleet.yaml",
+            "{inputs: {c5_price: 2, R5: 3, m5_price: 4}, results: {total: c5_price + R5 + m5_price}}");
+
+    assertThat(files(model).get("xl/worksheets/sheet1.xml"))
+        .contains("<f>_c5_price+_R5+m5_price</f>");
+  }
+
+  @Test
   void isTheSameFileForTheSameModel() throws IOException {
     assertThat(bytes(CapacityModel.named("e-commerce")))
         .isEqualTo(bytes(CapacityModel.named("e-commerce")));

@@ -2,6 +2,11 @@ package io.ashlar.examples.simulators.eviction;
 
 import static java.util.stream.Collectors.joining;
 
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,9 +52,13 @@ final class Table {
 
   /** Returns CSV as in RFC 4180. */
   String csv() {
-    return rows.stream()
-        .map(row -> row.stream().map(Table::quoted).collect(joining(",", "", "\n")))
-        .collect(joining());
+    StringWriter text = new StringWriter();
+    try (CsvWriter csv = CsvWriter.builder().lineDelimiter(LineDelimiter.LF).build(text)) {
+      rows.forEach(row -> csv.writeRecord(row.stream().map(Table::withoutFormula).toList()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
   }
 
   private String line(List<String> row, String start, String between, String end) {
@@ -62,7 +71,8 @@ final class Table {
     return rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow();
   }
 
-  private static String quoted(String cell) {
-    return cell.matches("[^\",\n]*") ? cell : '"' + cell.replace("\"", "\"\"") + '"';
+  /** A spreadsheet would evaluate a name such as {@code =1+1}. An apostrophe marks it as text. */
+  private static String withoutFormula(String cell) {
+    return cell.matches("(?s)[=+\\-@\t\r].*") ? "'" + cell : cell;
   }
 }

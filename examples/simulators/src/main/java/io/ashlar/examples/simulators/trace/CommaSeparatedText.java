@@ -1,62 +1,130 @@
 package io.ashlar.examples.simulators.trace;
 
-import java.util.ArrayList;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import de.siegmar.fastcsv.reader.CommentStrategy;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
- * Comma-separated values with one request per line; see {@link TraceFormat#csv}.
+ * A table with one request per line; see {@link TraceFormat#csv}. Its separator and its header are
+ * found in the first lines, and the rest is streamed.
  *
  * @param column the column that contains the key, starting at 1
  */
-record CommaSeparatedText(int column) implements TextFormat {
+record CommaSeparatedText(int column) implements RequestReader {
+  private static final int SAMPLE_BYTES = 1 << 14;
+  private static final int MAX_ROW_CHARACTERS = 1 << 16;
 
   @Override
-  public String shape() {
-    return "values separated by commas, the key as number " + column;
-  }
-
-  @Override
-  public boolean isHeader(String firstLine) {
-    return firstLine.chars().noneMatch(Character::isDigit);
-  }
-
-  @Override
-  public void parse(String line, LongConsumer request) {
-    if (line.charAt(0) == '#') {
-      return;
+  public void read(String file, InputStream in, LongConsumer request) throws IOException {
+    byte[] head = in.readNBytes(SAMPLE_BYTES);
+    String sample = new String(head, ISO_8859_1);
+    if (sample.indexOf(0) >= 0) {
+      throw new MalformedTraceException(file, 0, "zero bytes, as in UTF-16", "text in UTF-8");
     }
-    List<String> values = split(line);
-    boolean hasOtherDelimiter = values.size() == 1 && line.matches("[^\"]*[;\t].*");
-    if (values.size() < column || hasOtherDelimiter) {
-      throw new IllegalArgumentException("values=" + values.size());
-    }
-    request.accept(key(values.get(column - 1).trim()));
-  }
-
-  /** Splits at commas outside of quotes. A doubled quote within quotes is one quote. */
-  private static List<String> split(String line) {
-    List<String> values = new ArrayList<>();
-    StringBuilder value = new StringBuilder();
-    boolean quoted = false;
-    for (int i = 0; i < line.length(); i++) {
-      char next = line.charAt(i);
-      if (next == ',' && !quoted) {
-        values.add(value.toString());
-        value.setLength(0);
-      } else if (next != '"') {
-        value.append(next);
-      } else if (quoted && line.startsWith("\"", i + 1)) {
-        value.append(line.charAt(i++));
-      } else {
-        quoted = !quoted;
+    char separator = separatorOf(sample);
+    long line = 0;
+    try {
+      long headerLine = headerLine(rows(new ByteArrayInputStream(head), separator).toList());
+      // The final line break reveals an unclosed quote in the last line.
+      List<InputStream> parts =
+          List.of(new ByteArrayInputStream(head), in, new ByteArrayInputStream(new byte[] {'\n'}));
+      InputStream whole = new SequenceInputStream(Collections.enumeration(parts));
+      for (CsvRecord row : (Iterable<CsvRecord>) rows(whole, separator)::iterator) {
+        line = row.getStartingLineNumber();
+        if (line > headerLine) {
+          request.accept(key(keyCell(file, row, separator)));
+        }
       }
+    } catch (CsvParseException e) {
+      throw new MalformedTraceException(
+          file,
+          line + 1,
+          "a misplaced quote or a long row",
+          "CSV rows of at most " + MAX_ROW_CHARACTERS + " bytes");
     }
-    if (quoted) {
-      throw new IllegalArgumentException("a quote is not closed");
+  }
+
+  /** Returns the rows that are neither empty nor comments. */
+  private static Stream<CsvRecord> rows(InputStream in, char separator) {
+    return CsvReader.builder()
+        .fieldSeparator(separator)
+        .commentStrategy(CommentStrategy.SKIP)
+        .allowExtraFields(true)
+        .allowMissingFields(true)
+        .trimWhitespacesAroundQuotes(true)
+        .maxBufferSize(MAX_ROW_CHARACTERS)
+        .ofCsvRecord(in, ISO_8859_1)
+        .stream()
+        .filter(row -> filledCells(row) > 0 && !row.getField(0).stripLeading().startsWith("#"));
+  }
+
+  private static long filledCells(CsvRecord row) {
+    return row.getFields().stream().filter(cell -> !cell.isBlank()).count();
+  }
+
+  /** Returns the separator of most lines. A comma between digits may be a decimal mark. */
+  private static char separatorOf(String sample) {
+    Stream<Character> separators =
+        sample
+            .lines()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .map(line -> line.strip().replaceAll("\"[^\"]*\"|(?<=\\d),(?=\\d)", ""))
+            .map(line ->
+                line.contains(",")
+                    ? ','
+                    : line.contains("\t") ? '\t' : line.contains(";") ? ';' : ',');
+    return mostCommon(separators, ',');
+  }
+
+  /**
+   * Returns the line of the header, or 0. It is the first row that is as wide as the table, if it
+   * has no digit. The narrower rows above it are titles.
+   */
+  private static long headerLine(List<CsvRecord> rows) {
+    long width = mostCommon(rows.stream().map(CommaSeparatedText::filledCells), 1L);
+    return Stream.concat(
+            rows.stream().filter(row -> filledCells(row) >= width).limit(1), rows.stream().limit(1))
+        .filter(row -> String.join("", row.getFields()).chars().noneMatch(Character::isDigit))
+        .mapToLong(CsvRecord::getStartingLineNumber)
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static <T> T mostCommon(Stream<T> values, T otherwise) {
+    Map<T, Long> counts = values.collect(groupingBy(value -> value, TreeMap::new, counting()));
+    return counts.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .orElse(otherwise);
+  }
+
+  private String keyCell(String file, CsvRecord row, char separator) {
+    boolean hasOpenQuote = row.getFields().stream().anyMatch(cell -> cell.contains("\n"));
+    if (row.getFieldCount() < column || hasOpenQuote) {
+      throw new MalformedTraceException(
+          file,
+          row.getStartingLineNumber(),
+          String.join("" + separator, row.getFields()).lines().findFirst().orElse(""),
+          hasOpenQuote
+              ? "a closing quote in this line"
+              : "values separated by commas, the key as number " + column);
     }
-    values.add(value.toString());
-    return values;
+    return row.getField(column - 1).trim();
   }
 
   /**

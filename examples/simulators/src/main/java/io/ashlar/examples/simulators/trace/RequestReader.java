@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.function.LongConsumer;
 
 /** Reads the requests in a file of one format. */
-sealed interface RequestReader permits TextFormat, BinaryWords, OracleRecords {
+sealed interface RequestReader permits TextFormat, CommaSeparatedText, BinaryWords, OracleRecords {
 
   /**
    * Reads a stream to its end without holding more than one buffer in memory.

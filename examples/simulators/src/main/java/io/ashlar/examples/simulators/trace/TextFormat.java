@@ -5,8 +5,7 @@ import java.io.InputStream;
 import java.util.function.LongConsumer;
 
 /** A text format with one request, or one run of requests, per line. Blank lines are skipped. */
-sealed interface TextFormat extends RequestReader
-    permits ArcText, LirsText, AddressText, CommaSeparatedText {
+sealed interface TextFormat extends RequestReader permits ArcText, LirsText, AddressText {
 
   /** Returns the expected form of a line, for error messages. */
   String shape();
@@ -20,19 +19,11 @@ sealed interface TextFormat extends RequestReader
    */
   void parse(String line, LongConsumer request);
 
-  /** Returns whether the first non-blank line is a header instead of a request. */
-  default boolean isHeader(String firstLine) {
-    return false;
-  }
-
   @Override
   default void read(String file, InputStream in, LongConsumer request) throws IOException {
     LineReader lines = new LineReader(file, in);
-    boolean first = true;
     for (String line = lines.next(); line != null; line = lines.next()) {
-      boolean header = first && !line.isEmpty() && isHeader(line);
-      first &= line.isEmpty();
-      if (!line.isEmpty() && !header) {
+      if (!line.isEmpty()) {
         try {
           parse(line, request);
         } catch (IllegalArgumentException e) {

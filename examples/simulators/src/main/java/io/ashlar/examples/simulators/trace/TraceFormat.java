@@ -42,10 +42,10 @@ public final class TraceFormat {
   }
 
   /**
-   * Returns the format of comma-separated values with one request per line. A key that is not an
-   * integer is replaced with its 64-bit hash. Lines that start with {@code #} are skipped, and so
-   * is a first line without any digit, which is assumed to be a header. A value in quotes may
-   * contain commas.
+   * Returns the format of a table with one request per line, whose values are separated by commas,
+   * semicolons or tabs. A key that is not an integer is replaced with its 64-bit hash. Empty rows
+   * and lines that start with {@code #} are skipped, and so are a header without any digit and the
+   * titles above it. A value in quotes may contain separators.
    *
    * @param column the column that contains the key, starting at 1
    * @return the format

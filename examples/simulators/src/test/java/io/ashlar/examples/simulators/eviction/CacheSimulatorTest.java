@@ -241,4 +241,13 @@ class CacheSimulatorTest {
         .setErr(new PrintWriter(err))
         .execute(arguments);
   }
+
+  @Test
+  void csvMarksANameThatLooksLikeAFormulaAsText() throws IOException {
+    Path file = Files.writeString(folder.resolve("=1+1"), "1\n2\n1\n");
+
+    run("--policies=lru", "--sizes=1", "--csv", "--format=lirs", file.toString());
+
+    assertThat(out.toString()).contains("\n'=1+1,3,1,");
+  }
 }

@@ -107,12 +107,12 @@ class TraceFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"17;0;x", "17\t0\tx", "\"17,0"})
-  void rejectsOtherDelimitersAndOpenQuotes(String line) throws IOException {
+  @ValueSource(strings = {"\"17,0", "1,\"a\n2,b\n"})
+  void rejectsOpenQuotes(String line) throws IOException {
     Path file = Files.writeString(folder.resolve("a.csv"), line);
 
     assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(1)).toArray(10))
-        .hasMessageContaining("expected values separated by commas");
+        .hasMessageContaining("expected a closing quote");
   }
 
   @Test
@@ -139,5 +139,20 @@ class TraceFormatTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("format=" + name + ", must be arc, ");
     assertThatThrownBy(() -> TraceFormat.csv(0)).hasMessage("column=0, must be >= 1");
+  }
+
+  /** Each | ends a line. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key;time|1;1,5|2;2,5|1;3,5",
+        "1\t1,5|2\t2,5|1\t3,5",
+        "Requests of May 2,,|,,|key,size,agent|1,9,a;b|,,|2,9,a;b|1,9,a;b",
+        "sep=;|\"key\";\"note\"|1;\"a, b\"|2;c|1;d"
+      })
+  void readsATableAsSpreadsheetsSaveIt(String saved) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), saved.replace("|", "\r\n"));
+
+    assertThat(Trace.of(file, TraceFormat.csv(1)).toArray(10)).containsExactly(1, 2, 1);
   }
 }
