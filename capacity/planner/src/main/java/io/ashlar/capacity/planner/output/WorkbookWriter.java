@@ -261,8 +261,11 @@ public final class WorkbookWriter {
       sheet.value(row, 4, value.entry().source());
     } else {
       int month = plan.reportedMonth(name);
+      boolean usesLaterMonth =
+          value.entry().formula().references().stream()
+              .anyMatch(used -> plan.reportedMonth(used) > 0);
       String formula =
-          month > 0
+          month > 0 || usesLaterMonth
               ? monthCells(name, month, month)
               : SheetFormula.translate(
                   value.entry().formula(), value.shown().factor(), new Cells(Cells.NAMED));

@@ -60,7 +60,7 @@ public record Entry(
         value.formula(),
         value.unit(),
         note,
-        source,
+        "set for this run, instead of the model's value",
         isContext,
         allowed,
         value.range(),

@@ -176,9 +176,15 @@ public final class Plan {
     return isGrowing() ? (int) Math.rint(heading.timeline().bills()) : 1;
   }
 
-  /** {@return the index of the month for which an entry's value and range are reported} */
+  /**
+   * {@return the index of the month for which an entry's value and range are reported} That is the
+   * last one for the total cost, and for the one-time costs that it contains.
+   */
   public int reportedMonth(String name) {
-    return name.equals(Costs.TOTAL) && isGrowing(name) ? months() - 1 : 0;
+    boolean isInTotal =
+        name.equals(Costs.TOTAL)
+            || (heading.costs().contains(name) && value(name).quantity().dimension().isAmount());
+    return isInTotal && isGrowing(name) ? months() - 1 : 0;
   }
 
   /** {@return an entry's value in base units in a month from 0, with all inputs at their median} */
@@ -396,10 +402,11 @@ public final class Plan {
                 throw error(value(name).entry(), "the value is infinite in month " + (month + 1));
               }
             }));
-    if (isGrowing(Costs.TOTAL)) {
-      Value total = value(Costs.TOTAL);
-      Quantity sum = total.quantity().with(inMonth(Costs.TOTAL, months() - 1));
-      values.put(Costs.TOTAL, valueOf(total.entry(), sum));
+    for (String name : growing) {
+      if (reportedMonth(name) > 0) {
+        Quantity reported = value(name).quantity().with(inMonth(name, reportedMonth(name)));
+        values.put(name, valueOf(value(name).entry(), reported));
+      }
     }
   }
 

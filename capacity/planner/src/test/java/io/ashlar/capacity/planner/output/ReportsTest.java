@@ -23,6 +23,26 @@ class ReportsTest {
   private static final CapacityModel MODEL = CapacityModel.named("microblog");
 
   @Test
+  void oneTimeCostThatGrowsHasOneAmountAndAnOverriddenInputLosesItsSource() {
+    CapacityModel model =
+        CapacityModel.parse(
+            "m.yaml",
+            """
+            ownership: 2 months
+            inputs:
+              servers: {value: 10, growth: 100 %/month, source: the inventory}
+            results: {spare: servers / 10}
+            costs: {hardware: servers * 37 USD, power: 1 USD/month}
+            month: 730 h
+            """);
+
+    assertThat(model.toText()).contains("740", "742").doesNotContain("370");
+    assertThat(model.with("servers", "5").toJson())
+        .contains("set for this run")
+        .doesNotContain("the inventory");
+  }
+
+  @Test
   void showsEachValueInEachReport() {
     String html = MODEL.toHtml();
     MODEL
