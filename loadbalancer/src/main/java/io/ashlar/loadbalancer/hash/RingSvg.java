@@ -33,6 +33,7 @@ public final class RingSvg {
   /** With more members, there is no room for ids below the bars. */
   private static final int MAX_IDS = 12;
 
+  private static final int CHARACTER_WIDTH = 7;
   private static final int MAX_STEPS = 6;
 
   /** Degrees between two colors: the golden angle, so neighbors differ. */
@@ -208,8 +209,10 @@ public final class RingSvg {
     return "hsl(" + (int) (index * HUE % 360) + ",62%," + lightness + "%)";
   }
 
-  private static String shortened(String id) {
-    return id.length() <= 6 ? id : id.substring(0, 5) + "\u2026";
+  /** Keeps the end of an id, because addresses share their beginning. */
+  private String shortened(String id) {
+    int fitting = Math.max(6, PLOT / members.size() / CHARACTER_WIDTH);
+    return id.length() <= fitting ? id : "\u2026" + id.substring(id.length() - fitting + 1);
   }
 
   private static String number(double value) {

@@ -28,6 +28,23 @@ class AdminServerTest {
   }
 
   @Test
+  void pictureOfTheRingOmitsADrainedServer() throws IOException {
+    String yaml =
+        """
+        listen: 127.0.0.1:0
+        admin: 127.0.0.1:0
+        clusters: {shop: {policy: ring, key: path, endpoints: ['127.0.0.1:1', '127.0.0.1:2 drain']}}
+        routes: [{cluster: shop}]
+        """;
+    try (Origin origin = Origin.of(OK);
+        ReverseProxy proxy =
+            ReverseProxy.start(
+                ProxyConfig.parse("lb", yaml.replace(":1'", ":" + origin.port() + "'")))) {
+      assertThat(get(proxy, "/ring?cluster=shop")).contains("members: 1;");
+    }
+  }
+
+  @Test
   void showsMetricsAndStatus() throws IOException {
     try (Origin origin = Origin.of(OK);
         ReverseProxy proxy = Proxies.with("", "    policy: ring\n    key: path\n", origin);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
@@ -237,8 +238,12 @@ public final class AdminServer implements AutoCloseable {
     }
     List<KeyOwner<Member>> owners =
         found.balancer().snapshot().members().stream()
+            .filter(m -> m.health() == HealthState.HEALTHY && m.endpoint().weight() > 0)
             .map(m -> new KeyOwner<>(m.endpoint().id(), m.endpoint().weight(), m))
             .toList();
+    if (owners.isEmpty()) {
+      return new Response(404, TEXT, "no server is in rotation\n");
+    }
     String svg = RingSvg.render("Keys of " + cluster, HashRing.of(owners, HashRing.DEFAULT_POINTS));
     return new Response(200, "image/svg+xml", svg);
   }
