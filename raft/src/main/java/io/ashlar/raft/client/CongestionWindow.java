@@ -1,51 +1,34 @@
 package io.ashlar.raft.client;
 
+import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.SessionCommand;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Limits a session's commands in flight, so that its backlog waits in the client.
  *
- * <p>An entry cannot be withdrawn from the log, where it delays the commands of every client. As in
- * TCP Vegas, the sign of a queue is a round trip that takes much longer than the <i>base</i>, which
- * is the quickest one, and stands for the cost of the network and the disks.
+ * <p>An entry cannot be withdrawn from the log, where it delays the commands of every client. A
+ * long round trip does not prove such a queue, because distance and slow disks cause one too, and
+ * those need a large window. The leader therefore marks the reply to a command that has waited long
+ * for its state machine, like TCP's explicit congestion notification (RFC 3168).
  *
  * <ul>
  *   <li>The window starts at its maximum, because a burst must not wait for a slow start.
- *   <li>A slow reply shrinks the window to a size that would have taken a quarter of the tolerated
- *       time. That keeps the group busy, and drains the queue far enough to correct a base that was
- *       measured behind another client's backlog.
+ *   <li>A marked reply shrinks it to the size that would just have avoided the mark, which keeps
+ *       the group busy. As in FAST TCP, every client adds the same minimum to that, so the shares
+ *       of busy clients converge.
  *   <li>Every other reply widens it by one, which doubles it in each round trip.
  * </ul>
- *
- * <p>If a disk turns slow, the base must rise. It must not follow another client's backlog, or busy
- * clients would keep raising each other's base. A slow round trip therefore becomes the base in
- * only two cases. It is a sudden step without recent congestion, whereas a queue grows gradually.
- * Or the window has shrunk to one command, and several round trips in a row were still slow.
  *
  * <p>Confined to the event loop.
  */
 final class CongestionWindow {
-  private static final long TOLERATED_QUEUEING_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Even without a queue, a command can wait for the fsync before its own. */
-  private static final double TOLERATED_FACTOR = 2.25;
-
-  private static final int STEP_FACTOR = 10;
-  private static final int MAX_SLOW_PROBES = 5;
-  private static final int MIN_SIZE_WITH_A_NEW_BASE = 16;
+  private static final int MIN_SIZE = 4;
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private int size = SessionCommand.WINDOW;
 
-  /** The base, or -1 before the first reply. */
-  private long baseNanos = -1;
-
-  private long previousNanos;
-
-  /** The number of consecutive slow round trips with a window of one. */
-  private int slowProbes;
-
-  /** Returns how many attempts may be in flight, which is at least one. */
+  /** Returns how many attempts may be in flight. */
   int size() {
     return size;
   }
@@ -53,25 +36,28 @@ final class CongestionWindow {
   /**
    * Records a successful attempt.
    *
+   * @param queueingNanos the wait that the leader has reported, or 0 if the reply is not marked
    * @param inFlight how many attempts were in flight when it was sent, including itself
    */
-  void onSuccess(long roundTripNanos, int inFlight) {
-    if (baseNanos < 0 || roundTripNanos < baseNanos) {
-      baseNanos = roundTripNanos;
-    }
-    long toleratedNanos =
-        Math.max(baseNanos + TOLERATED_QUEUEING_NANOS, (long) (TOLERATED_FACTOR * baseNanos));
-    boolean isStep = size == SessionCommand.WINDOW && roundTripNanos > STEP_FACTOR * previousNanos;
-    previousNanos = roundTripNanos;
-    if (roundTripNanos <= toleratedNanos) {
-      slowProbes = 0;
-      size = Math.min(size + 1, SessionCommand.WINDOW);
-    } else if (isStep || (size == 1 && inFlight == 1 && ++slowProbes >= MAX_SLOW_PROBES)) {
-      slowProbes = 0;
-      baseNanos = roundTripNanos;
-      size = Math.max(size, MIN_SIZE_WITH_A_NEW_BASE);
+  void onSuccess(long roundTripNanos, long queueingNanos, int inFlight) {
+    if (queueingNanos == 0) {
+      size++;
     } else {
-      size = 1 + (int) (inFlight * (toleratedNanos / 4) / roundTripNanos);
+      long transitNanos = Math.max(0, roundTripNanos - queueingNanos);
+      double share =
+          (double) (transitNanos + Reply.MAX_QUEUEING_NANOS) / (transitNanos + queueingNanos);
+      size = MIN_SIZE + (int) (inFlight * share);
+    }
+    size = Math.min(size, SessionCommand.WINDOW);
+  }
+
+  /**
+   * Opens the window completely if the backlog that has shrunk it is long gone. An overloaded
+   * client is idle for a moment too, whenever it has shed its backlog.
+   */
+  void onIdle(long idleNanos) {
+    if (idleNanos > MAX_IDLE_NANOS) {
+      size = SessionCommand.WINDOW;
     }
   }
 }

@@ -71,6 +71,8 @@ final class Session {
   /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
   private long latestLatencyNanos;
 
+  private long succeededAt;
+
   Session(Route route, LongSupplier ticker, long windowBytes, Runnable pause) {
     this.ticker = ticker;
     this.route = route;
@@ -81,6 +83,7 @@ final class Session {
   void add(ClientCall call) {
     if (attemptsInFlight == 0 && unsent.isEmpty() && !mustResend) {
       latestLatencyNanos = 0;
+      window.onIdle(ticker.getAsLong() - succeededAt);
     }
     if (call.priority == Priority.RENEWAL) {
       unsent.addFirst(call);
@@ -150,16 +153,13 @@ final class Session {
   private void openSession() {
     if (!isOpening) {
       isOpening = true;
-      long sentAt = ticker.getAsLong();
-      route.send(
-          Request.Kind.SESSION, SessionCommand.OPEN.encode(), reply -> opened(reply, sentAt));
+      route.send(Request.Kind.SESSION, SessionCommand.OPEN.encode(), this::opened);
     }
   }
 
-  private void opened(Reply reply, long sentAt) {
+  private void opened(Reply reply) {
     isOpening = false;
     if (reply.status() == Reply.Status.OK) {
-      window.onSuccess(ticker.getAsLong() - sentAt, /* inFlight= */ 1);
       id = reply.index();
       lastSequence = 0;
       lastSucceeded = 0;
@@ -187,9 +187,9 @@ final class Session {
             // A former leader's late reply says nothing about the current backlog.
             if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
               lastSucceeded = call.sequence;
-              long now = ticker.getAsLong();
-              latestLatencyNanos = now - call.startNanos;
-              window.onSuccess(now - sentAt, inFlight);
+              succeededAt = ticker.getAsLong();
+              latestLatencyNanos = succeededAt - call.startNanos;
+              window.onSuccess(succeededAt - sentAt, reply.queueingNanos(), inFlight);
             }
             received(call, sentInRound, reply);
           }

@@ -5,12 +5,14 @@ import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
+import io.ashlar.raft.wire.SessionCommand;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class Applier {
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
   private final ReplicatedState state;
+  private final LongSupplier ticker;
   private final Polls polls = new Polls();
   private final Executor stateThread;
   private final Executor loop;
@@ -105,6 +108,7 @@ final class Applier {
    */
   Applier(
       ReplicatedState state,
+      LongSupplier ticker,
       Executor stateThread,
       Executor loop,
       Consumer<SnapshotMark> onApplied,
@@ -113,6 +117,7 @@ final class Applier {
       EngineObserver observer) {
     this.observer = observer;
     this.state = state;
+    this.ticker = ticker;
     this.stateThread = stateThread;
     this.loop = loop;
     this.onApplied = onApplied;
@@ -232,6 +237,7 @@ final class Applier {
   private final class Batch implements Task {
     private final List<Entry> entries;
     private final List<Proposal> callers;
+    private final long queuedAt = ticker.getAsLong();
 
     Batch(List<Entry> entries, List<Proposal> callers) {
       this.entries = entries;
@@ -261,11 +267,21 @@ final class Applier {
         }
         observer.applied(entry, result.status() == Reply.Status.LOST ? null : result.bytes());
         if (nextCaller < callers.size() && callers.get(nextCaller).index == entry.index()) {
-          respond(callers.get(nextCaller++), entry, result);
+          Proposal caller = callers.get(nextCaller++);
+          respond(caller, entry, markedIfCongested(caller, result));
         }
       }
       Entry last = entries.get(entries.size() - 1);
       advanceAppliedTo(new SnapshotMark(last.index(), last.term()));
+    }
+
+    private Reply markedIfCongested(Proposal caller, Reply result) {
+      long queueingNanos = caller.kind == Request.Kind.SESSION ? ticker.getAsLong() - queuedAt : 0;
+      // The index of the reply that opens a session is its id.
+      return queueingNanos > Reply.MAX_QUEUEING_NANOS
+              && SessionCommand.decode(caller.command).session() != SessionCommand.NO_SESSION
+          ? result.congested(queueingNanos)
+          : result;
     }
 
     @Override

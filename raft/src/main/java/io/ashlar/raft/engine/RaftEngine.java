@@ -177,6 +177,7 @@ final class RaftEngine implements Network.Inputs {
     applier =
         new Applier(
             state,
+            settings.ticker(),
             threads.executor("state"),
             loop,
             this::onApplied,

@@ -2,12 +2,14 @@ package io.ashlar.raft.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * The outcome of one attempt at a {@link Request}.
  *
  * @param status what has happened
  * @param index the index of a committed entry, or the basis for a {@link Change}; otherwise {@link
- *     #NO_INDEX}
+ *     #NO_INDEX}. A negative one is a {@linkplain #congested mark}
  * @param bytes the result, or the reason in UTF-8
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -35,6 +37,9 @@ public record Reply(Status status, long index, byte[] bytes) {
   /** The index of a reply that refers to no log entry. */
   public static final long NO_INDEX = 0;
 
+  /** A longer wait for the state machine is {@linkplain #congested reported} to the client. */
+  public static final long MAX_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /** Takes the place of a large result for which a member has no memory at the moment. */
   public static final Reply WITHHELD =
       of(Status.UNKNOWN, "too many results are waiting to be sent");
@@ -54,6 +59,19 @@ public record Reply(Status status, long index, byte[] bytes) {
   /** Returns a reply without a result. */
   public static Reply of(Status status, String reason) {
     return new Reply(status, NO_INDEX, reason.getBytes(UTF_8));
+  }
+
+  /**
+   * Returns this reply to a session's command, marked with its long wait for the state machine. The
+   * mark replaces the index, which clients do not use, so that older ones ignore it.
+   */
+  public Reply congested(long queueingNanos) {
+    return new Reply(status, -queueingNanos, bytes);
+  }
+
+  /** Returns the wait with which this reply is {@linkplain #congested marked}, or 0. */
+  public long queueingNanos() {
+    return Math.max(0, -index);
   }
 
   /** Returns the bytes as a string. */

@@ -163,7 +163,7 @@ class SessionTest implements Route {
   @Test
   void onlyARenewalOvertakesTheBacklog() {
     start(10);
-    succeedAt(1, SECONDS.toNanos(1), SECONDS.toNanos(5));
+    sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
     ClientCall release = newCall();
     release.priority = ClientCall.Priority.RELEASE;
     ClientCall renewal = newCall();
@@ -175,6 +175,17 @@ class SessionTest implements Route {
     assertThat(renewal.sequence).isEqualTo(11);
     assertThat(release.sequence).as("the number of a command that was not sent").isZero();
     assertThat(release.result).isNotDone();
+  }
+
+  @Test
+  void burstAfterAPauseGetsTheWholeWindowAgain() {
+    start(1);
+    sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
+    now = SECONDS.toNanos(3);
+
+    Stream.generate(this::newCall).limit(SessionCommand.WINDOW).forEach(this::submit);
+
+    assertThat(sent).hasSize(SessionCommand.WINDOW);
   }
 
   @Test

@@ -17,6 +17,7 @@ class ApplierTest {
       StateMachine stateMachine, Executor stateThread, List<String> events) {
     return new Applier(
         new ReplicatedState(stateMachine, 0),
+        () -> 0,
         stateThread,
         Runnable::run,
         last -> events.add("all applied"),

@@ -92,6 +92,9 @@ class OutcomeTest {
     Map<String, Integer> reached = sweep(load -> new Overloads(load).overload(), plan);
 
     System.out.println(plan.seeds() + " overloads: " + reached);
+    if (plan.seeds() >= 12) {
+      assertThat(reached).containsKeys("a heavy overload", "a light overload");
+    }
   }
 
   @Test
@@ -101,6 +104,14 @@ class OutcomeTest {
     Map<String, Integer> reached = sweep(load -> new Overloads(load).burst(), plan);
 
     System.out.println(plan.seeds() + " bursts: " + reached);
+    if (plan.seeds() >= 12) {
+      assertThat(reached).containsKeys("equal costs", "mixed costs");
+    }
+  }
+
+  @Test
+  void noBusyClientStarvesAnother() {
+    sweep(load -> new Overloads(load).keepBusy(), Sweeps.seeds(Tier.select(1, 8, 300)));
   }
 
   @Test

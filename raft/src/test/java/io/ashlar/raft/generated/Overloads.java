@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /** Gives a group with {@link SlowCommands} more work than it can do, or nearly as much. */
 final class Overloads {
@@ -78,6 +79,32 @@ final class Overloads {
     load.requireSuccesses();
   }
 
+  /** Keeps a backlog that fits the timeout, with up to eight clients whose callers never pause. */
+  void keepBusy() {
+    int clients = 2 + random.nextInt(7);
+    group.commandMillis = troubles.any(List.of(20, 50));
+    long workMillis = DEFAULT_TIMEOUT.toMillis() * random.nextInt(30, 81) / 100;
+    long end = group.now() + 60_000;
+    List<Client> busy =
+        Stream.generate(() -> troubles.callers.addOutside(DEFAULT_TIMEOUT))
+            .limit(clients)
+            .map(caller -> new Client(caller, DEFAULT_TIMEOUT))
+            .toList();
+    for (long left = workMillis / group.commandMillis / clients; left > 0; left--) {
+      busy.forEach(client -> callUntil(client, end));
+      // A simulated batch shows no progress until its end, so a huge one would look like a stall.
+      group.run(clients * group.commandMillis / 2);
+    }
+    group.run(end - group.now());
+    load.requireSuccesses();
+  }
+
+  private void callUntil(Client client, long end) {
+    if (group.now() < end) {
+      load.call(client).thenRun(() -> callUntil(client, end));
+    }
+  }
+
   /** Makes every fsync two seconds slower, under a client whose callers never pause. */
   void slowDownDisks() {
     Client client = anyClient(DEFAULT_TIMEOUT);
@@ -95,7 +122,7 @@ final class Overloads {
       group.run(1_000);
       group.running().forEach(member -> member.thread("disk").delayMillis += 2_000 / steps);
     }
-    group.run(45_000);
+    group.run(10_000);
 
     long before = load.countSuccesses();
     group.run(20_000);
@@ -104,6 +131,7 @@ final class Overloads {
 
     // One full window in each round trip is the maximum.
     assertThat(perSecond).isGreaterThanOrEqualTo(SessionCommand.WINDOW / 2 / 2);
+    load.requireSuccesses();
   }
 
   private void addClients(Duration time) {
