@@ -2,9 +2,9 @@ package io.ashlar.storage.btree.mvcc;
 
 import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.page.Cell;
+import io.ashlar.storage.btree.page.PageLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * nothing if they ascend. Not thread-safe.
  */
 final class RecentWrites {
-  private static final Comparator<Cell> BY_KEY = Comparator.comparing(Cell::key, Keys.ORDER);
-
-  /** So few entries are searched without an index. */
+  /** So few entries are searched and sorted directly. */
   private static final int FEW = 8;
 
   /** It is comparable, so that a hash map stays fast even if many keys have the same hash. */
   private static final class Key implements Comparable<Key> {
+    /** Mixes the bits of a checksum, whose patterns would otherwise fill a few buckets. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final byte[] bytes;
     private final int hash;
 
@@ -31,7 +32,7 @@ final class RecentWrites {
       this.bytes = bytes;
       CRC32C checksum = new CRC32C(); // Arrays.hashCode has many collisions among encoded numbers.
       checksum.update(bytes);
-      hash = (int) checksum.getValue();
+      hash = (int) (checksum.getValue() * GOLDEN_RATIO >>> Integer.SIZE);
     }
 
     @Override
@@ -95,7 +96,11 @@ final class RecentWrites {
       return;
     }
     dropIndex();
-    cells.sort(BY_KEY); // It is stable, so the last entry of a key comes last.
+    if (cells.size() > FEW) {
+      sortByAbbreviatedKeys();
+    }
+    // The sort is stable, so the last entry of a key comes last.
+    cells.sort((left, right) -> Arrays.compareUnsigned(left.key(), right.key()));
     int kept = 0;
     for (int i = 0; i < cells.size(); i++) {
       if (i + 1 == cells.size() || !Arrays.equals(cells.get(i).key(), cells.get(i + 1).key())) {
@@ -104,6 +109,27 @@ final class RecentWrites {
     }
     cells.subList(kept, cells.size()).clear();
     isSorted = true;
+  }
+
+  /**
+   * Sorts the entries by four bytes after their common prefix, and keeps the order of equal ones.
+   * This sorts numbers in one array, and leaves little for the sort that must visit each key.
+   */
+  private void sortByAbbreviatedKeys() {
+    Cell[] unsorted = cells.toArray(Cell[]::new);
+    int prefix = Integer.MAX_VALUE;
+    for (Cell cell : unsorted) {
+      prefix = Math.min(prefix, PageLayout.commonPrefix(unsorted[0].key(), cell.key()));
+    }
+    long[] order = new long[unsorted.length];
+    for (int i = 0; i < order.length; i++) {
+      int signed = PageLayout.abbreviate(unsorted[i].key(), prefix) ^ Integer.MIN_VALUE;
+      order[i] = (long) signed << Integer.SIZE | i;
+    }
+    Arrays.sort(order);
+    for (int i = 0; i < order.length; i++) {
+      cells.set(i, unsorted[(int) order[i]]);
+    }
   }
 
   void clear() {

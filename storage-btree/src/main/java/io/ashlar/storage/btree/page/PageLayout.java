@@ -163,7 +163,8 @@ public final class PageLayout {
     return (int) ((stored - Integer.toUnsignedLong(abbreviated)) >>> 63);
   }
 
-  private static int abbreviate(byte[] key, int from) {
+  /** Returns four bytes of a key, padded with zeros, which sort as an unsigned number. */
+  public static int abbreviate(byte[] key, int from) {
     if (key.length - from >= ABBREVIATED_BYTES) {
       return (int) INT.get(key, from);
     }
