@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree;
 
+import static io.ashlar.storage.log.StorageCodec.bytes;
 import static io.ashlar.storage.log.StorageCodec.doubles;
 import static io.ashlar.storage.log.StorageCodec.longs;
 import static io.ashlar.storage.log.StorageCodec.recordKeys;
@@ -119,6 +120,25 @@ class TreeTest {
       assertThat(old.at(before).get("tea")).isEqualTo(100L);
       assertThatIllegalArgumentException().isThrownBy(() -> converted.at(before));
     }
+  }
+
+  @Test
+  void treeWithoutANoteKeepsAcceptingAnyCodecs() {
+    store.tree("meta", bytes(), bytes()).put(strings().encode("version"), longs().encode(1L));
+    Tree<String, Long> numbers = store.tree("meta", strings(), longs());
+    Tree<String, String> texts = store.tree("meta", strings(), strings());
+
+    numbers.put("version", 2L);
+    for (long version = 3; version <= 4; version++) {
+      long next = version;
+      store.useTransaction(tx -> {
+        numbers.in(tx).put("version", next);
+        texts.in(tx).put("owner", "ann");
+      });
+    }
+
+    assertThat(numbers.get("version")).isEqualTo(4);
+    assertThat(texts.get("owner")).isEqualTo("ann");
   }
 
   @Test

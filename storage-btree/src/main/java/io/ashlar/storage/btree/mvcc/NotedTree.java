@@ -6,9 +6,11 @@ import io.ashlar.storage.btree.cow.KeyRange;
 import io.ashlar.storage.btree.cow.Keys;
 import io.ashlar.storage.btree.cow.LeafCursor;
 import io.ashlar.storage.btree.cow.PageTree;
+import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.log.codec.NotedEntries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,14 +45,24 @@ record NotedTree(PageTree tree, WriteSet writes) implements NotedEntries {
 
   @Override
   public boolean hasEntries(String name) {
+    return hasEntry(name, Cell::isDeletion);
+  }
+
+  @Override
+  public boolean keepsValues(String name) {
+    return hasEntry(name, write -> true);
+  }
+
+  private boolean hasEntry(String name, Predicate<Cell> removes) {
     LeafCursor cursor = new LeafCursor(tree, rangeOf(name));
     cursor.seekToFirst();
     while (cursor.isValid()) {
       byte[] key = cursor.key(/* skipped= */ 0);
       KeyRange deleted = writes.deleted.find(key);
+      Cell write = writes.find(key);
       if (deleted != null) {
         cursor.seek(deleted.to());
-      } else if (writes.entries().containsKey(key)) {
+      } else if (write != null && removes.test(write)) {
         cursor.next();
       } else {
         return true;

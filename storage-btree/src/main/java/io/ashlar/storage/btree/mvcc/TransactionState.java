@@ -130,7 +130,7 @@ public final class TransactionState implements ReadState {
 
   @Override
   public void requireReadable(CodecUse codecs) {
-    writingCodecs.requireCompatible(codecs);
+    writingCodecs.requireCompatible(codecs, snapshot.tree);
     if (!engine.notes.isKnownReadable(codecs, snapshot.number)) {
       engine.notes.requireReadable(codecs, snapshot.number, new NotedTree(committed(), writes));
     }
@@ -138,7 +138,7 @@ public final class TransactionState implements ReadState {
 
   /** Sets an entry. The arrays belong to this transaction from now on. */
   public void put(CodecUse codecs, byte[] key, byte[] value) {
-    writingCodecs.add(codecs);
+    writingCodecs.add(codecs, committed());
     write(Cell.of(key, value));
   }
 

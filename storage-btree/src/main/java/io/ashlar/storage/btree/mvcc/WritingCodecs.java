@@ -1,5 +1,6 @@
 package io.ashlar.storage.btree.mvcc;
 
+import io.ashlar.storage.btree.cow.PageTree;
 import io.ashlar.storage.btree.page.Cell;
 import io.ashlar.storage.log.codec.CodecNotes;
 import io.ashlar.storage.log.codec.CodecUse;
@@ -21,11 +22,11 @@ final class WritingCodecs {
   }
 
   /** Registers the codecs of the next put. */
-  void add(CodecUse writer) {
+  void add(CodecUse writer, PageTree snapshot) {
     CodecUse earlier = byTree.putIfAbsent(writer.name(), writer);
     if (earlier != null && earlier != writer) {
       if (hasPuts(earlier)) {
-        writer.requireCompatible(earlier);
+        requireCompatible(writer, snapshot);
       } else {
         byTree.put(writer.name(), writer);
       }
@@ -33,9 +34,13 @@ final class WritingCodecs {
   }
 
   /** Throws an exception if codecs would misread what the transaction has put. */
-  void requireCompatible(CodecUse reader) {
+  void requireCompatible(CodecUse reader, PageTree snapshot) {
     CodecUse writer = byTree.get(reader.name());
-    if (writer != null && writer != reader && hasPuts(writer)) {
+    if (writer != null
+        && writer != reader
+        && reader.contradicts(writer)
+        && hasPuts(writer)
+        && !CodecNotes.isUnchecked(reader, new NotedTree(snapshot, writes))) {
       reader.requireCompatible(writer);
     }
   }

@@ -433,6 +433,23 @@ class TypedViewModelTest {
   }
 
   @Test
+  void batchCanMixCodecsOnlyInAViewWithEntriesButWithoutANote() {
+    try (LsmStore store = open("store")) {
+      TypedStore<String, Long> numbers = store.typed("a", strings(), StorageCodec.longs());
+      TypedStore<String, String> texts = store.typed("a", strings(), strings());
+      WriteBatch mixed = new WriteBatch().put(numbers, "version", 1L).put(texts, "owner", "ann");
+      assertThatIllegalArgumentException().isThrownBy(() -> store.write(mixed));
+
+      store
+          .typed("a", StorageCodec.bytes(), StorageCodec.bytes())
+          .put(new byte[] {'x'}, new byte[0]);
+      store.write(mixed);
+
+      assertThat(texts.get("owner")).isEqualTo("ann");
+    }
+  }
+
+  @Test
   void entriesEndWithTheirSnapshot() {
     try (LsmStore store = open("store")) {
       view(store, "a").put(new Key("ann", 1), "value");

@@ -14,7 +14,8 @@ import java.util.function.Function;
  *
  * <p>With its first entry, a tree or view remembers which of these codecs wrote it, and rejects
  * another one for as long as it has entries. {@link #bytes} and your own codecs are not remembered,
- * and may read any entries. {@link #strings} and {@link #recordValues} count as one.
+ * and may read any entries. Call {@code clear()} before they refill an LSM view in another
+ * encoding. {@link #strings} and {@link #recordValues} count as one.
  *
  * <pre>{@code
  * record MessageKey(String inbox, Instant sentAt, long id) {}
@@ -69,8 +70,9 @@ public interface StorageCodec<T> {
    * bytes, which differs from {@link String#compareTo} and {@link java.util.UUID#compareTo}. The
    * other types sort in their natural order.
    *
-   * <p>Once keys are stored, you can rename components, but not reorder them, add or remove one, or
-   * change a type. The tree or view then throws an {@link IllegalArgumentException}.
+   * <p>Once keys are stored, you can give components names that no other component has had, but not
+   * reorder them, add or remove one, or change a type. The tree or view then throws an {@link
+   * IllegalArgumentException}.
    *
    * @param type the record. A Kotlin data class needs {@code @JvmRecord}. In a named module, its
    *     package must be open

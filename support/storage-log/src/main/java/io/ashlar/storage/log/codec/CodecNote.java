@@ -58,7 +58,7 @@ record CodecNote(Meaning keys, Meaning values) {
   private static void requireNone(String name, String part, @Nullable String contradiction) {
     if (contradiction != null) {
       throw new IllegalArgumentException(
-          "the %s of '%s' were written %s. To change a codec, read the entries with the old one, and copy them under a new name"
+          "the %s of '%s' were written %s. To change a codec, read the entries with the old one, and copy them under a new name. To discard them, call clear() with the old codecs or bytes()"
               .formatted(part, name, contradiction));
     }
   }

@@ -72,12 +72,17 @@ public final class CodecNotes {
         if (position >= lastChange) {
           use.readableAfter = lastChange;
         }
-      } else if (entries.hasEntries(use.name())) {
+      } else if (entries.keepsValues(use.name())) {
         use.note.requireCompatible(use.name(), stored);
       }
     } catch (CorruptionException e) {
       // A read of the corrupt entries reports it.
     }
+  }
+
+  /** Returns whether a name has entries but no note, so that any codecs may use it. */
+  public static boolean isUnchecked(CodecUse use, NotedEntries entries) {
+    return storedNote(use, entries).equals(CodecNote.NONE) && entries.hasEntries(use.name());
   }
 
   private static CodecNote storedNote(CodecUse use, NotedEntries entries) {
@@ -105,7 +110,10 @@ public final class CodecNotes {
       BiConsumer<byte[], byte @Nullable []> changes) {
     Map<String, CodecUse> firstWriters = new HashMap<>();
     for (CodecUse writer : writers) {
-      writer.requireCompatible(firstWriters.computeIfAbsent(writer.name(), name -> writer));
+      CodecUse first = firstWriters.putIfAbsent(writer.name(), writer);
+      if (first != null && !isUnchecked(writer, entries)) {
+        writer.requireCompatible(first);
+      }
     }
     Map<String, CodecNote> changed = new HashMap<>();
     for (CodecUse writer : writers) {
@@ -133,7 +141,9 @@ public final class CodecNotes {
     CodecNote stored = storedNote(writer, entries);
     if (stored.equals(writer.note)) {
       assumeRecorded(writer, position);
-    } else if (entries.hasEntries(name)) {
+    } else if (stored.equals(CodecNote.NONE)
+        ? entries.hasEntries(name)
+        : entries.keepsValues(name)) {
       writer.note.requireCompatible(name, stored);
       CodecNote extended = stored.withNamesOf(writer.note);
       if (!extended.equals(stored)) {

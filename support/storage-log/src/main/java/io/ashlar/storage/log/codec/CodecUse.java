@@ -29,4 +29,9 @@ public final class CodecUse {
   public void requireCompatible(CodecUse writer) {
     note.requireCompatible(name, writer.note);
   }
+
+  /** Returns whether these codecs would misread the other's entries. */
+  public boolean contradicts(CodecUse writer) {
+    return note.contradicts(writer.note);
+  }
 }

@@ -11,6 +11,11 @@ public interface NotedEntries {
   /** Returns the ids of the next notes at or above an id, in ascending order. */
   List<byte[]> noteIds(byte[] from, int limit);
 
-  /** Returns whether a tree or view has entries, apart from those that the caller is replacing. */
+  /** Returns whether a tree or view has entries that the caller is not deleting. */
   boolean hasEntries(String name);
+
+  /** Returns whether it has entries that the caller is neither deleting nor known to overwrite. */
+  default boolean keepsValues(String name) {
+    return hasEntries(name);
+  }
 }

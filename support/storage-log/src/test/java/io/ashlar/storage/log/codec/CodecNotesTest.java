@@ -106,6 +106,20 @@ class CodecNotesTest implements NotedEntries {
   }
 
   @Test
+  void oneWriteCanMixCodecsOnlyAmongEntriesWithoutANote() {
+    List<CodecUse> mixed =
+        List.of(notes.use("a", strings(), longs()), notes.use("a", strings(), strings()));
+    assertThat(mixed.get(0).contradicts(mixed.get(1))).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> notes.record(mixed, position, this, stored::put));
+
+    namesWithEntries.add("a");
+    notes.record(mixed, position, this, stored::put);
+
+    assertThat(stored).isEmpty();
+  }
+
+  @Test
   void checkHoldsFromTheLastChangeOfANoteToTheNext() {
     write("a", strings(), longs());
     write("a", strings(), longs());
