@@ -32,7 +32,7 @@ final class RecentWrites {
       this.bytes = bytes;
       CRC32C checksum = new CRC32C(); // Arrays.hashCode has many collisions among encoded numbers.
       checksum.update(bytes);
-      hash = (int) (checksum.getValue() * GOLDEN_RATIO >>> Integer.SIZE);
+      hash = (int) ((checksum.getValue() * GOLDEN_RATIO) >>> Integer.SIZE);
     }
 
     @Override
@@ -124,7 +124,7 @@ final class RecentWrites {
     long[] order = new long[unsorted.length];
     for (int i = 0; i < order.length; i++) {
       int signed = PageLayout.abbreviate(unsorted[i].key(), prefix) ^ Integer.MIN_VALUE;
-      order[i] = (long) signed << Integer.SIZE | i;
+      order[i] = ((long) signed << Integer.SIZE) | i;
     }
     Arrays.sort(order);
     for (int i = 0; i < order.length; i++) {
