@@ -35,7 +35,7 @@ public final class RpcServerBuilder {
   private final List<Codec> codecs = new ArrayList<>(List.of(CompactCodec.ofDefaults()));
   private final List<ServerInterceptor> interceptors = new ArrayList<>();
   private String name = "default";
-  private InetSocketAddress address = new InetSocketAddress(0);
+  private @Nullable InetSocketAddress address;
   private @Nullable Transport transport;
   private @Nullable Executor executor;
   private boolean nonBlocking;
@@ -85,9 +85,10 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the port, at all local addresses. Default: a free one.
+   * Listens on a port of all network interfaces. By default, the server listens on a free port of
+   * the loopback interface, which only callers on this machine can reach.
    *
-   * @param port from 0 to 65,535
+   * @param port up to 65,535, or 0 for a free one
    * @return this builder
    */
   public RpcServerBuilder port(int port) {
@@ -95,7 +96,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets the address. Default: all local addresses, a free port.
+   * Sets the address. Default: a free port of the loopback interface.
    *
    * @param address a local address
    * @return this builder

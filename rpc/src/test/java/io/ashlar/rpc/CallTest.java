@@ -557,7 +557,7 @@ class CallTest {
 
   @Test
   void bothSidesDescribeThemselves() {
-    RpcServer server = server(RpcServer.builder());
+    RpcServer server = server(RpcServer.builder().port(0));
     RpcClient client = client(server, RpcClient.builder());
     client.service(Echo.class).text("a");
     assertThatThrownBy(() -> client.service(Echo.class).fails("x"));

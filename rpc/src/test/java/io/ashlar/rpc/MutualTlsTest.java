@@ -47,8 +47,7 @@ class MutualTlsTest {
     Path authority = Files.writeString(folder.resolve("ca.crt"), issuer.getRootCertificatePEM());
     // snippet: tls
     Tls tls = Tls.ofIdentity(certificate, key).withTrust(authority);
-    TcpTransport transport =
-        TcpTransport.builder().tls(tls.withClientAuth(Tls.ClientAuth.REQUIRED)).build();
+    TcpTransport transport = TcpTransport.builder().tls(tls).build();
     // end
     try (transport;
         RpcServer server =
@@ -59,6 +58,13 @@ class MutualTlsTest {
         RpcClient client =
             RpcClient.builder().transport(transport).address("localhost", server.port()).build()) {
       assertThat(client.service(Identity.class).whoAmI()).isEqualTo("CN=node");
+      RpcClient anonymous =
+          resources.connect(
+              server, patient().tls(Tls.ofDefaults().withTrust(authority)).failFast());
+      assertThatThrownBy(anonymous.service(Identity.class)::whoAmI)
+          .isInstanceOfSatisfying(
+              RpcException.class,
+              rejected -> assertThat(rejected.code()).isEqualTo(StatusCode.UNAVAILABLE));
     }
   }
 

@@ -41,7 +41,7 @@ final class DeclaredException {
   private static final int NO_VALUE = -1;
 
   final Class<?> type;
-  private final List<Field> fields = new ArrayList<>();
+  final List<Field> fields = new ArrayList<>();
   private final Format<@Nullable Object[]> format;
   private final List<Creator> creators = new ArrayList<>();
 
@@ -124,7 +124,7 @@ final class DeclaredException {
     return isCause ? FIRST_FIELD + fields.size() : NO_VALUE;
   }
 
-  private static boolean isState(Field field) {
+  static boolean isState(Field field) {
     return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
         && !field.isSynthetic();
   }

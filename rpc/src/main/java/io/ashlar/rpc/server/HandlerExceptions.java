@@ -1,6 +1,7 @@
 package io.ashlar.rpc.server;
 
 import io.ashlar.network.codec.CompactCodec;
+import io.ashlar.network.codec.Format;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.DeadlineExceededException;
@@ -10,6 +11,7 @@ import io.ashlar.resilience.ResilienceException;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
+import io.ashlar.rpc.call.HiddenFields;
 import io.ashlar.rpc.call.MethodFormats;
 import java.lang.reflect.Type;
 import java.util.concurrent.CancellationException;
@@ -20,6 +22,15 @@ import org.slf4j.LoggerFactory;
 /** Turns the exceptions of handlers into the failures that their callers see. */
 final class HandlerExceptions {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerExceptions.class);
+
+  private static final ClassValue<Format<Object>> DETAIL_FORMATS =
+      new ClassValue<>() {
+        @Override
+        protected Format<Object> computeValue(Class<?> type) {
+          HiddenFields.requireNoneInDetail(type);
+          return CompactCodec.ofDefaults().format((Type) type);
+        }
+      };
   private static final int MAX_CAUSES = 16;
 
   private HandlerExceptions() {}
@@ -88,8 +99,7 @@ final class HandlerExceptions {
    */
   private static byte @Nullable [] encoded(Object detail) {
     try {
-      return Failure.describedValue(
-          CompactCodec.ofDefaults().format((Type) detail.getClass()), detail);
+      return Failure.describedValue(DETAIL_FORMATS.get(detail.getClass()), detail);
     } catch (RuntimeException e) {
       LOG.error("the detail of an RpcException cannot be sent: {}", detail.getClass(), e);
       return null;

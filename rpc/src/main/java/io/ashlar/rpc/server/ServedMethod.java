@@ -2,6 +2,7 @@ package io.ashlar.rpc.server;
 
 import io.ashlar.network.codec.Codec;
 import io.ashlar.rpc.call.CallStats;
+import io.ashlar.rpc.call.HiddenFields;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
 import java.lang.reflect.InaccessibleObjectException;
@@ -48,7 +49,9 @@ public final class ServedMethod {
     this.formats = new @Nullable MethodFormats[maxId + 1];
     for (Codec codec : codecs) {
       try {
-        formats[codec.id()] = MethodFormats.of(signature, codec);
+        MethodFormats offered = MethodFormats.of(signature, codec);
+        HiddenFields.requireNone(signature, codec);
+        formats[codec.id()] = offered;
       } catch (IllegalArgumentException e) {
         problems.put(codec.id(), e);
       }

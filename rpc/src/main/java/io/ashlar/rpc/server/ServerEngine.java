@@ -14,6 +14,7 @@ import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.CallStats;
 import io.ashlar.rpc.wire.Preface;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -86,7 +87,12 @@ public final class ServerEngine {
     this.preface = Preface.of(settings.maxMessageBytes(), settings.maxCalls());
     this.drainNanos = settings.drainTime().toNanos();
     try {
-      this.listener = transport.listen(settings.listenAddress(), new Connections());
+      this.listener =
+          transport.listen(
+              Objects.requireNonNullElse(
+                  settings.listenAddress(),
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+              new Connections());
     } catch (RuntimeException e) {
       closeOwned();
       throw e;

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param methods by their names
  * @param authenticator null if all callers are admitted
+ * @param listenAddress null for a free port of the loopback interface
  * @param transport null for one that the server owns
  * @param executor null for threads that the server owns
  */
@@ -28,7 +29,7 @@ public record ServerSettings(
     Map<String, ServedMethod> methods,
     List<Codec> codecs,
     @Nullable Authenticator authenticator,
-    InetSocketAddress listenAddress,
+    @Nullable InetSocketAddress listenAddress,
     @Nullable Transport transport,
     @Nullable Executor executor,
     boolean nonBlocking,

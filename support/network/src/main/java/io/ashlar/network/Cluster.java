@@ -1,7 +1,10 @@
 package io.ashlar.network;
 
 import io.ashlar.network.name.Names;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster {
   private static final String CLIENT = "#client";
+  private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
   private final String name;
   private final String self;
@@ -166,8 +171,8 @@ public final class Cluster {
 
   /**
    * {@return this cluster with the local address at which this node accepts connections} Default:
-   * the port of this member on all interfaces, or only on loopback if its host is a loopback
-   * address.
+   * the port of this member, on its own address and on loopback if its host is an IP address of
+   * this machine, only on loopback if it is a loopback address, and otherwise on all interfaces.
    *
    * @param address for example {@code 0.0.0.0:7000}
    */
@@ -303,9 +308,38 @@ public final class Cluster {
     }
     InetSocketAddress local = listenAddress == null ? own : listenAddress;
     String host = local.getHostString();
-    return listenAddress != null || host.matches("(?i)localhost|127\\.[\\d.]+|::1")
+    return listenAddress != null
+            || host.matches("(?i)localhost|127\\.[\\d.]+|::1")
+            || isLocalIp(host)
         ? new InetSocketAddress(host, local.getPort())
         : new InetSocketAddress(local.getPort());
+  }
+
+  /**
+   * {@return the {@link #listenAddress}, followed by loopback if that address is the member's own
+   * IP address by default} Administrators and probes on this machine connect over loopback.
+   *
+   * @throws IllegalStateException if this node is a client
+   */
+  public List<InetSocketAddress> listenAddresses() {
+    InetSocketAddress first = listenAddress();
+    InetAddress host = first.getAddress();
+    return listenAddress != null
+            || host == null
+            || host.isAnyLocalAddress()
+            || host.isLoopbackAddress()
+        ? List.of(first)
+        : List.of(first, new InetSocketAddress(InetAddress.getLoopbackAddress(), first.getPort()));
+  }
+
+  /** A name may later resolve to another address, and behind NAT an address is not local. */
+  private static boolean isLocalIp(String host) {
+    try {
+      return (host.contains(":") || IPV4.matcher(host).matches())
+          && NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 
   /** {@return the directory of this node, if it has one} */

@@ -51,13 +51,15 @@ public final class Tls {
   private final @Nullable Credentials identity;
   private final @Nullable Credentials trust;
   private final @Nullable SSLContext context;
-  private final ClientAuth clientAuth;
+
+  /** Null unless the application has chosen a mode. */
+  private final @Nullable ClientAuth clientAuth;
 
   private Tls(
       @Nullable Credentials identity,
       @Nullable Credentials trust,
       @Nullable SSLContext context,
-      ClientAuth clientAuth) {
+      @Nullable ClientAuth clientAuth) {
     this.identity = identity;
     this.trust = trust;
     this.context = context;
@@ -66,7 +68,7 @@ public final class Tls {
 
   /** {@return the options of a client without a certificate, which trusts the JDK's authorities} */
   public static Tls ofDefaults() {
-    return new Tls(null, null, null, ClientAuth.NONE);
+    return new Tls(null, null, null, null);
   }
 
   /**
@@ -80,7 +82,7 @@ public final class Tls {
         new Credentials.PemFiles(
             Objects.requireNonNull(certificates, "certificates"),
             Objects.requireNonNull(privateKey, "privateKey"));
-    return new Tls(files, null, null, ClientAuth.NONE);
+    return new Tls(files, null, null, null);
   }
 
   /**
@@ -91,7 +93,7 @@ public final class Tls {
    */
   public static Tls ofIdentity(KeyStore keyStore, char[] password) {
     Objects.requireNonNull(keyStore, "keyStore");
-    return new Tls(new Credentials.Store(keyStore, password.clone()), null, null, ClientAuth.NONE);
+    return new Tls(new Credentials.Store(keyStore, password.clone()), null, null, null);
   }
 
   /**
@@ -101,7 +103,7 @@ public final class Tls {
    * @param context initialized
    */
   public static Tls ofContext(SSLContext context) {
-    return new Tls(null, null, Objects.requireNonNull(context, "context"), ClientAuth.NONE);
+    return new Tls(null, null, Objects.requireNonNull(context, "context"), null);
   }
 
   /**
@@ -134,8 +136,10 @@ public final class Tls {
   }
 
   /**
-   * {@return a copy with the given client authentication mode} Default: {@link ClientAuth#NONE}. A
-   * server with another mode also needs {@link #withTrust(Path)}, or a context.
+   * {@return a copy with the given client authentication mode} Default: {@link ClientAuth#REQUIRED}
+   * if these options have both an identity and {@linkplain #withTrust(Path) authorities}, and
+   * otherwise {@link ClientAuth#NONE}. A server that requests certificates needs such authorities,
+   * or a context.
    *
    * @param clientAuth {@link ClientAuth#REQUIRED} for mutual TLS
    */
@@ -145,7 +149,8 @@ public final class Tls {
 
   /** {@return whether a server requests certificates from its clients} */
   public ClientAuth clientAuth() {
-    return clientAuth;
+    ClientAuth implied = identity != null && trust != null ? ClientAuth.REQUIRED : ClientAuth.NONE;
+    return Objects.requireNonNullElse(clientAuth, implied);
   }
 
   /** {@return the PEM file of this side's certificate chain, or null if there is no such file} */
@@ -164,7 +169,7 @@ public final class Tls {
       return;
     } else if (identity == null) {
       throw new IllegalStateException("a server needs a certificate: Tls.ofIdentity");
-    } else if (clientAuth != ClientAuth.NONE && trust == null) {
+    } else if (clientAuth() != ClientAuth.NONE && trust == null) {
       throw new IllegalStateException(
           "a server that authenticates clients would accept any certificate from a public authority: name your own authority with Tls.withTrust");
     }
@@ -233,7 +238,7 @@ public final class Tls {
   }
 
   private List<@Nullable Object> values() {
-    return Arrays.<@Nullable Object>asList(identity, trust, context, clientAuth);
+    return Arrays.<@Nullable Object>asList(identity, trust, context, clientAuth());
   }
 
   @Override
@@ -249,6 +254,6 @@ public final class Tls {
   @Override
   public String toString() {
     String source = context != null ? "SSLContext" : "identity=" + identity + ", trust=" + trust;
-    return "Tls[" + source + ", clientAuth=" + clientAuth + "]";
+    return "Tls[" + source + ", clientAuth=" + clientAuth() + "]";
   }
 }

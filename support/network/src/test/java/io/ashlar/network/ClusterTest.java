@@ -2,8 +2,17 @@ package io.ashlar.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.ashlar.network.name.Names;
+import io.ashlar.network.peer.Peers;
+import io.ashlar.testkit.process.FreePorts;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +41,32 @@ class ClusterTest {
     assertThat(Addresses.format(remote.withListenAddress("127.0.0.2:8").listenAddress()))
         .isEqualTo("127.0.0.2:8");
     assertThatThrownBy(Cluster.ofClient("a=host:7")::listenAddress).hasMessageContaining("client");
+  }
+
+  @Test
+  void memberWithALocalIpAddressListensOnlyThereAndOnLoopback() throws IOException {
+    InetAddress own =
+        NetworkInterface.networkInterfaces()
+            .flatMap(NetworkInterface::inetAddresses)
+            .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+            .findFirst()
+            .orElseGet(() -> abort("this machine has only a loopback interface"));
+    int port = FreePorts.next();
+    String address = own.getHostAddress() + ":" + port;
+    Cluster cluster = Cluster.of("a", "a=" + address);
+
+    try (Peers peers = Peers.open(cluster);
+        Socket local = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      assertThat(local.isConnected()).isTrue();
+      assertThat(peers.describe()).contains("listens at " + address + " and ");
+    }
+    assertThat(cluster.withListenAddress(address).listenAddresses()).hasSize(1);
+  }
+
+  @Test
+  void memberBehindNatListensOnAllInterfaces() {
+    assertThat(Cluster.of("a", "a=203.0.113.7:7").listenAddresses())
+        .containsExactly(new InetSocketAddress(7));
   }
 
   @Test

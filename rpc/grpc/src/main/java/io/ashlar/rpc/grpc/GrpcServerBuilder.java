@@ -5,6 +5,7 @@ import io.ashlar.rpc.server.Engines;
 import io.ashlar.rpc.server.ServerEngine;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServerBuilder {
   private final RpcServer server;
   private InetSocketAddress address;
+
+  /** The interface of {@link #port}; null for all, if neither server was given an address. */
+  private @Nullable InetAddress host;
+
   private @Nullable ServerCredentials credentials;
   private boolean reflection;
   private boolean ignoresUnknownFields;
@@ -23,17 +28,19 @@ public final class GrpcServerBuilder {
   GrpcServerBuilder(RpcServer server) {
     this.server = server;
     this.address = new InetSocketAddress(server.address().getAddress(), 0);
+    this.host = Engines.of(server).settings().listenAddress() == null ? null : address.getAddress();
     this.reflection = Engines.of(server).settings().authenticator() == null;
   }
 
   /**
-   * Sets the port. Default: a free one, on the same network interfaces as the RPC server.
+   * Listens on a port of all network interfaces, or of the RPC server's address if that was set.
+   * Default: a free port, on the same network interfaces as the RPC server.
    *
    * @param port from 0 to 65,535
    * @return this builder
    */
   public GrpcServerBuilder port(int port) {
-    return listenAddress(new InetSocketAddress(address.getAddress(), port));
+    return listenAddress(new InetSocketAddress(host, port));
   }
 
   /**
@@ -44,6 +51,7 @@ public final class GrpcServerBuilder {
    */
   public GrpcServerBuilder listenAddress(InetSocketAddress address) {
     this.address = Objects.requireNonNull(address, "address");
+    this.host = address.getAddress();
     return this;
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.network.codec.Decoder;
+import io.ashlar.rpc.call.HiddenFields;
 import io.ashlar.rpc.call.MethodFormats;
 import io.ashlar.rpc.call.MethodSignature;
 import io.ashlar.rpc.grpc.schema.ProtoSchema;
@@ -104,6 +105,7 @@ final class GrpcServices {
 
   private ServerMethodDefinition<ByteInput, ByteInput> define(ServedMethod method) {
     MethodSignature signature = method.signature();
+    HiddenFields.requireNone(signature, codec); // The RPC server may offer it in another codec.
     Descriptors.MethodDescriptor proto = schema.descriptorOf(signature);
     ServedCall.Target target =
         new ServedCall.Target(

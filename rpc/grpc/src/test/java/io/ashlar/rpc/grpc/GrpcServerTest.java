@@ -32,6 +32,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -93,6 +94,18 @@ class GrpcServerTest {
         .until(this::usedBytes, used -> used == 0);
     grpc.close();
     server.close();
+  }
+
+  @Test
+  void onlyANamedPortIsOpenToOtherMachines() {
+    start();
+    try (GrpcServer named = GrpcServer.builder(server).port(0).build();
+        RpcServer confined = builder.listenAddress(new InetSocketAddress("localhost", 0)).build();
+        GrpcServer inherited = GrpcServer.builder(confined).port(0).build()) {
+      assertThat(grpc.address().getAddress().isLoopbackAddress()).isTrue();
+      assertThat(named.address().getAddress().isAnyLocalAddress()).isTrue();
+      assertThat(inherited.address().getAddress().isLoopbackAddress()).isTrue();
+    }
   }
 
   @Test

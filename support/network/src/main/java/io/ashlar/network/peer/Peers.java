@@ -10,6 +10,7 @@ import io.ashlar.network.peer.PeerStatus.Reason;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,7 @@ public final class Peers implements AutoCloseable {
   private final boolean ownsTransport;
   private final Connector connector;
   private final Watchdog watchdog;
-  private final @Nullable Listener listener;
+  private final List<Listener> listeners;
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
   private final AtomicInteger channelIds = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -69,7 +71,7 @@ public final class Peers implements AutoCloseable {
     this.ownsTransport = ownsTransport;
     this.connector =
         cluster.isClient() ? new ClusterClient(settings, transport) : new Mesh(settings, transport);
-    this.listener = connector instanceof Mesh mesh ? listen(transport, cluster, mesh) : null;
+    this.listeners = connector instanceof Mesh mesh ? listen(transport, cluster, mesh) : List.of();
     this.watchdog = new Watchdog(cluster.self(), transport.executor(), settings.timeout());
     // Other transports may run in virtual time.
     if (transport instanceof TcpTransport) {
@@ -315,8 +317,11 @@ public final class Peers implements AutoCloseable {
     StringBuilder text = new StringBuilder(cluster.self() + " of the cluster " + cluster.name());
     if (closed.get()) {
       return text + " is closed";
-    } else if (listener != null) {
-      text.append(" listens at ").append(Addresses.format(listener.address()));
+    } else if (!listeners.isEmpty()) {
+      text.append(
+          listeners.stream()
+              .map(listener -> Addresses.format(listener.address()))
+              .collect(Collectors.joining(" and ", " listens at ", "")));
     }
     status().forEach(member -> text.append("\n  ").append(member));
     return text.toString();
@@ -362,9 +367,7 @@ public final class Peers implements AutoCloseable {
     if (closed.getAndSet(true)) {
       return;
     }
-    if (listener != null) {
-      listener.close();
-    }
+    listeners.forEach(Listener::close);
     boolean reachesLoop = tryExecute(connector::close);
     if (ownsTransport) {
       transport.close();
@@ -379,10 +382,15 @@ public final class Peers implements AutoCloseable {
     return "Peers[" + cluster.self() + " of " + cluster.name() + "]";
   }
 
-  private static Listener listen(Transport transport, Cluster cluster, Mesh mesh) {
+  private static List<Listener> listen(Transport transport, Cluster cluster, Mesh mesh) {
+    List<Listener> opened = new ArrayList<>();
     try {
-      return transport.listen(cluster.listenAddress(), mesh::accept);
+      for (InetSocketAddress address : cluster.listenAddresses()) {
+        opened.add(transport.listen(address, mesh::accept));
+      }
+      return List.copyOf(opened);
     } catch (UncheckedIOException e) {
+      opened.forEach(Listener::close);
       // Native transports throw no BindException, and that type also stands for other mistakes.
       if (!String.valueOf(e.getMessage()).contains("in use")) {
         throw e;

@@ -151,7 +151,10 @@ class TlsPeersTest extends TcpPeersTest {
   @Test
   void memberWithoutACertificateIsRejected() {
     Cluster ofAda = Cluster.of("ada", "ada=" + address("ada"), "bob=" + address("nowhere"));
-    start(ofAda, transport(authority.tls("ada")), builder -> builder);
+    start(
+        ofAda,
+        transport(authority.tls("ada").withClientAuth(Tls.ClientAuth.NONE)),
+        builder -> builder);
 
     awaitState(start("bob", "ada", "bob"), "members need mutual TLS");
   }

@@ -42,7 +42,7 @@ public final class Certificates {
   /** {@return a new transport for peers or for rpc, with mutual TLS} */
   public Transport transport(String name) {
     TcpTransportBuilder builder = TcpTransport.builder().name(name);
-    identity().ifPresent(tls -> builder.tls(tls.withClientAuth(Tls.ClientAuth.REQUIRED)));
+    identity().ifPresent(builder::tls);
     return builder.build();
   }
 

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Other types are rejected when their format is created, and so are arrays of generic types and
  * an {@code Optional} of an {@code Optional}. A bean's static and transient fields are not sent. A
- * field with {@code @JsonIgnore} is sent, and causes a warning. Arrays and beans count as equal if
+ * field with {@code @JsonIgnore} is encoded like any other. Arrays and beans count as equal if
  * their elements and fields are. Null is a value of every type except primitive types and {@code
  * Optional}. A string must not contain half of a surrogate pair. Decoded collections are mutable,
  * and keep the sender's order.

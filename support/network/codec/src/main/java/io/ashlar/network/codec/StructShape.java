@@ -34,7 +34,6 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
   final void link(List<Part> newFields) {
     fields = List.copyOf(newFields);
     Part.requireDistinct(type, fields.stream().map(Part::name).toList());
-    JsonIgnoreWarning.check(type, fields.stream().map(Part::name).toList());
     try {
       prepare();
     } catch (ReflectiveOperationException | InaccessibleObjectException e) {
