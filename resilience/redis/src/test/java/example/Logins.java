@@ -13,7 +13,8 @@ class Logins {
       Limit limit = Limit.slidingLog(Rate.of(3, Duration.ofHours(1)));
       RedisLimiter logins =
           RedisLimiter.builder(redis.connect().async(), "logins", limit)
-              .maxWait(Duration.ofSeconds(5)) // for Redis, before the local limit applies
+              .maxWait(Duration.ofSeconds(5)) // for Redis
+              .rejectWhileUnavailable() // or degraded, with a local share
               .build();
       for (int attempt = 1; attempt <= 4; attempt++) {
         System.out.println(logins.tryAcquire("ann") ? "allowed" : "rejected");

@@ -50,6 +50,7 @@ class ManagedVersionsTest {
                   "api",
                   Limit.tokenBucket(Rate.of(1, Duration.ofHours(1)), 1))
               .maxWait(Duration.ofSeconds(30))
+              .rejectWhileUnavailable()
               .build();
 
       assertThat(List.of(limiter.tryAcquire("ada"), limiter.tryAcquire("ada")))

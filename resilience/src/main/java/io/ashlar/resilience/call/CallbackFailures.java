@@ -1,6 +1,7 @@
 package io.ashlar.resilience.call;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -25,6 +26,27 @@ public final class CallbackFailures {
     long total = count.incrementAndGet();
     if (Long.bitCount(total) == 1) {
       log.warn("{}={}, {}, {} such failures so far", kind, name, what, total, failure);
+    }
+  }
+
+  /**
+   * Closes a result that no caller will receive, if it is closeable. A pending interrupt is put
+   * aside meanwhile, because it could keep a resource from being released.
+   */
+  public void discard(@Nullable Object result) {
+    if (!(result instanceof AutoCloseable resource)) {
+      return;
+    }
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      resource.close();
+    } catch (Throwable failure) {
+      wasInterrupted |= failure instanceof InterruptedException;
+      add("a discarded result could not be closed", failure);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

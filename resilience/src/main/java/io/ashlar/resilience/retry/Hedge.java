@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Only asynchronous calls</b> can be hedged. Start a blocking call on an executor.
  *
  * <p><b>Losing attempts</b> run on, unless the call is {@linkplain Call#cancellable cancellable}.
- * Their results are dropped, so a call should close its own resources.
+ * Their results may be shared with other callers, so they are not closed.
  *
  * <p><b>The delay</b> is, by default, a quantile of the total call latency, measured from the start
  * of the first attempt. If only the winning attempt were measured, the slow attempts would be

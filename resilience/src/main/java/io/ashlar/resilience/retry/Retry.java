@@ -9,9 +9,12 @@ import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -155,6 +158,16 @@ public final class Retry implements Guard {
   /** Makes the attempts after a first one that has failed, and returns the outcome of the call. */
   private <T extends @Nullable Object> AttemptResult<T> retryAfterFirstAttempt(
       Call<T, ?> call, long startNanos, AttemptResult<T> first) {
+    // A later attempt may return the same object, so none is closed before the outcome is known.
+    Set<AutoCloseable> discarded = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    AttemptResult<T> outcome = retry(call, startNanos, first, discarded);
+    discarded.remove(outcome.result());
+    discarded.forEach(failedCallbacks::discard);
+    return outcome;
+  }
+
+  private <T extends @Nullable Object> AttemptResult<T> retry(
+      Call<T, ?> call, long startNanos, AttemptResult<T> first, Set<AutoCloseable> discarded) {
     AttemptResult<T> last = first;
     AttemptResult<T> executed = null;
     long delay = 0;
@@ -162,6 +175,9 @@ public final class Retry implements Guard {
       delay = backOff(attempt, delay, startNanos, last);
       if (delay == GIVES_UP) {
         return giveUp(attempt, last.after(executed));
+      }
+      if (last.result() instanceof AutoCloseable resource) {
+        discarded.add(resource);
       }
       executed = last.maybeExecuted() ? last : executed;
       CallContext.current().forNextAttempt().enter(); // call() restores the caller's context

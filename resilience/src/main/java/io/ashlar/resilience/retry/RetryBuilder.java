@@ -164,8 +164,9 @@ public final class RetryBuilder {
   }
 
   /**
-   * Sets which results are worth another attempt. Default: none. Results that are replaced by those
-   * of another attempt go to {@link #onRetry}, which can close them.
+   * Sets which results are worth another attempt. Default: none. Replaced results go to {@link
+   * #onRetry}. When a blocking call ends, those that are {@link AutoCloseable} are closed, except
+   * for the object that the call returns. Asynchronous results may be shared, so they stay open.
    *
    * @param predicate returns true for such results and accepts null if a call returns it; if it
    *     throws, the call is not retried

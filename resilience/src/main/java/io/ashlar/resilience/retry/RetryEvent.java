@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the retry
  * @param attempt the number of the failed attempt, from 1
  * @param delay the wait before the next one
- * @param result the result that is discarded, for example to close it; null after an exception
+ * @param result the result that is discarded, which is still open; null after an exception
  * @param failure the exception; null if the result was rejected
  */
 public record RetryEvent(

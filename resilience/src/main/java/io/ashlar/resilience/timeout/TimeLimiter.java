@@ -10,6 +10,7 @@ import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.call.Attempt;
 import io.ashlar.resilience.call.CallContext;
+import io.ashlar.resilience.call.CallbackFailures;
 import io.ashlar.resilience.call.Calls;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.ExpiredLimits;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A limit on how long a caller waits for a call.
@@ -46,8 +48,9 @@ import org.jspecify.annotations.Nullable;
  * call in another thread, with the caller's context, and interrupts it when the limit expires.
  * {@link #callAsync} leaves the call's stage alone, because other callers may wait for it; see
  * {@link Call#cancellable}. A call that ignores the interrupt keeps running. To limit how many such
- * calls there are, put a {@code Bulkhead} inside the limiter, or both in a pipeline. The result of
- * such a call is dropped, so a call should close its own resources.
+ * calls there are, put a {@code Bulkhead} inside the limiter, or both in a pipeline. The late
+ * result of a blocking call is closed if it is {@link AutoCloseable}. That of an asynchronous call
+ * may be shared, so it stays open.
  *
  * <p><b>The limit is the call's {@link Deadline}</b> while the call runs. Asynchronous work that
  * the call starts begins no retry or hedge once the limit expires, and goes on without a limit if
@@ -66,6 +69,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class TimeLimiter implements Guard {
+  private static final Logger LOG = LoggerFactory.getLogger(TimeLimiter.class);
+
   private final String name;
   private final Duration limit;
   private final long limitNanos;
@@ -73,6 +78,7 @@ public final class TimeLimiter implements Guard {
   private final ScheduledExecutorService scheduler;
   private final LongSupplier ticker;
   private final LongAdder exceeded = new LongAdder();
+  private final CallbackFailures failedCloses;
 
   TimeLimiter(TimeLimiterBuilder options) {
     this.name = options.name;
@@ -80,8 +86,8 @@ public final class TimeLimiter implements Guard {
     this.limitNanos = options.limit.toNanos();
     this.executor = options.executor;
     this.scheduler = options.scheduler;
-
     this.ticker = options.ticker;
+    this.failedCloses = new CallbackFailures(LOG, "time limiter", name);
   }
 
   /**
@@ -228,17 +234,19 @@ public final class TimeLimiter implements Guard {
       CarriedContext carried = new CarriedContext(context);
       // Set by the worker to begin the call, or by the caller to make sure that it never begins.
       AtomicBoolean claimed = new AtomicBoolean();
-      FutureTask<T> task =
-          new FutureTask<>(() -> {
-            if (!tryClaim(claimed)) {
-              throw new CancellationException();
-            }
-            return carried.call(() -> Calls.make(call));
-          });
+      WorkerTask<T> task =
+          new WorkerTask<>(
+              failedCloses,
+              () -> {
+                if (!tryClaim(claimed)) {
+                  throw new CancellationException();
+                }
+                return carried.call(() -> Calls.make(call));
+              });
       callerContext.enterQueue();
       try {
-        workers.execute(() -> runAndClearInterrupt(task));
-        return task.get(nanos, TimeUnit.NANOSECONDS);
+        workers.execute(task);
+        return task.take(nanos);
       } catch (RejectedExecutionException full) {
         throw new CallRejectedException(
             name, "the executor of time limiter " + name + " is full", 0);
@@ -261,7 +269,7 @@ public final class TimeLimiter implements Guard {
       } finally {
         tryClaim(claimed);
         attempt.end();
-        task.cancel(true);
+        task.abandon();
       }
     }
 
@@ -309,6 +317,7 @@ public final class TimeLimiter implements Guard {
         throw reasonWith(failure);
       }
       if (!tryEndInline(timer, interruptSent, wasInterrupted)) {
+        failedCloses.discard(result);
         throw attempt.reason();
       }
       return result;
@@ -397,16 +406,6 @@ public final class TimeLimiter implements Guard {
           pending.cancel(false);
         }
       }
-    }
-  }
-
-  /**
-   * {@link FutureTask} guarantees that the interrupt of a cancellation has arrived when it returns.
-   */
-  private static void runAndClearInterrupt(FutureTask<?> task) {
-    task.run();
-    if (task.isCancelled()) {
-      Thread.interrupted();
     }
   }
 

@@ -3,6 +3,8 @@ package io.ashlar.resilience.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Call;
 import io.ashlar.resilience.CallAbandonedException;
 import io.ashlar.resilience.VirtualTime;
@@ -41,6 +43,31 @@ class RetryTest {
       }
       return "result";
     };
+  }
+
+  @Test
+  void closesEachDiscardedResultOnceAfterOnRetryButNeverTheReturnedOne() {
+    List<String> events = new ArrayList<>();
+    AutoCloseable returned = () -> events.add("closed the returned one");
+    AutoCloseable discarded =
+        () -> {
+          events.add("closed");
+          throw new IOException("a failure to close does not reach the caller");
+        };
+    Iterator<AutoCloseable> results = List.of(returned, discarded, discarded, returned).iterator();
+    Retry retry =
+        builder()
+            .maxAttempts(4)
+            .retryIfResult(result -> true)
+            .onRetry(event -> events.add("retry"))
+            .build();
+
+    try (LogCapture log = LogCapture.of(Retry.class).level(Level.WARN).quiet()) {
+      assertThat(retry.<AutoCloseable, RuntimeException>call(results::next)).isSameAs(returned);
+      log.awaitMessage("could not be closed");
+    }
+
+    assertThat(events).containsExactly("retry", "retry", "retry", "closed");
   }
 
   @Test

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +30,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,36 @@ class TimeLimiterTest {
       new Thread(task).start();
       Awaitility.await().atMost(BOUND).until(() -> began.getCount() == 0);
     };
+  }
+
+  /** The limits are so short that results arrive before, at and after them. */
+  @Test
+  void eachResultIsEitherReturnedOrClosedOnceWithoutAnInterrupt() {
+    for (int micros = 1; micros < 600; micros += 2) {
+      TimeLimiterBuilder builder = TimeLimiter.builder(Duration.ofNanos(1_000L * micros));
+      TimeLimiter limiter = (micros % 3 == 0 ? builder.inCallerThread() : builder).build();
+      boolean waitsForTheInterrupt = micros % 5 == 0;
+      Queue<String> fates = new ConcurrentLinkedQueue<>();
+      AutoCloseable resource = () -> fates.add(Thread.interrupted() ? "interrupted" : "closed");
+      try {
+        limiter.call(() -> {
+          while (waitsForTheInterrupt && !Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+          }
+          return resource;
+        });
+        assertThat(fates).isEmpty();
+      } catch (TimeLimitExceededException late) {
+        Awaitility.await()
+            .pollInSameThread()
+            .pollInterval(Duration.ofNanos(100_000))
+            .atMost(BOUND)
+            .until(() -> !fates.isEmpty());
+        assertThat(fates).containsExactly("closed");
+      } catch (CallRejectedException neverBegun) {
+        assertThat(fates).isEmpty();
+      }
+    }
   }
 
   @Test

@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * RedisLimiter limiter =
- *     RedisLimiter.builder(redis.async(), "api", Limit.tokenBucket(Rate.perSecond(100), 20)).build();
+ *     RedisLimiter.builder(redis.async(), "api", Limit.tokenBucket(Rate.perSecond(100), 20))
+ *         .rejectWhileUnavailable()
+ *         .build();
  * Guard tenant = limiter.forKey("tenant 7");
  * int left = tenant.call(() -> stock.query(item));
  * }</pre>
@@ -38,16 +40,18 @@ import org.slf4j.LoggerFactory;
  * During a rolling deployment, a key can therefore get the sum of both limits.
  *
  * <p><b>While Redis is unavailable</b>, each process enforces a {@linkplain
- * RedisLimiterBuilder#degraded local limit}. A circuit breaker detects that Redis is unavailable,
- * so that callers do not wait for it each time, and detects when it has recovered.
+ * RedisLimiterBuilder#degraded local limit} or {@linkplain
+ * RedisLimiterBuilder#rejectWhileUnavailable rejects all requests}. A circuit breaker detects that
+ * Redis is unavailable, so that callers do not wait for it each time, and detects when it has
+ * recovered.
  *
  * <p><b>Time</b> comes from the Redis server's clock. If that clock moves backward, as it may after
  * a failover, no key gets more than its limit, and no key is rejected for longer than it takes to
  * refill a bucket or window.
  *
  * <p>Thread-safe. Methods block until Redis responds or the {@linkplain RedisLimiterBuilder#maxWait
- * longest wait} ends. After an interrupt, the local limit decides, and the interrupt flag stays
- * set. The caller's deadline does not shorten the wait.
+ * longest wait} ends. After an interrupt, the request is decided as if Redis were unavailable, and
+ * the interrupt flag stays set. The caller's deadline does not shorten the wait.
  */
 public final class RedisLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLimiter.class);
@@ -67,7 +71,10 @@ public final class RedisLimiter {
   private final String[] onePermitArguments;
   private final Script script;
   private final CircuitBreaker breaker;
-  private final KeyedLimiter localLimiter;
+
+  /** Null if requests are rejected while Redis is unavailable. */
+  private final @Nullable KeyedLimiter localLimiter;
+
   private final LongAdder rejected = new LongAdder();
   private final LongAdder localDecisions = new LongAdder();
   private final LongAdder failures = new LongAdder();
@@ -77,7 +84,7 @@ public final class RedisLimiter {
       ScriptArguments arguments,
       Script script,
       CircuitBreaker breaker,
-      KeyedLimiter localLimiter) {
+      @Nullable KeyedLimiter localLimiter) {
     this.name = name;
     // Colons in the name are escaped. Otherwise the key "login:ann" of the limiter "api" would
     // collide with the key "ann" of the limiter "api:login".
@@ -165,10 +172,12 @@ public final class RedisLimiter {
     long waitNanos = response;
     if (waitNanos < 0) {
       localDecisions.increment();
-      waitNanos = localLimiter.request(key, permits, localLimiter.now());
+      waitNanos =
+          localLimiter == null
+              ? RateLimiter.NEVER
+              : localLimiter.request(key, permits, localLimiter.now());
       if (waitNanos == RateLimiter.NEVER) {
-        // The request exceeds the local limit's capacity, but Redis may grant it once it has
-        // recovered.
+        // This process can never grant the request, but Redis may once it has recovered.
         waitNanos = Math.max(breaker.retryAfterNanos(), 1);
       }
     }
@@ -260,7 +269,7 @@ public final class RedisLimiter {
   }
 
   /**
-   * {@return the total number of requests that fell back to the local limit because Redis did not
+   * {@return the total number of requests that this process decided alone because Redis did not
    * respond}
    */
   public long decidedLocally() {

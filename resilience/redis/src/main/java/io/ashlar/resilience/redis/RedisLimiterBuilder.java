@@ -4,13 +4,15 @@ import io.ashlar.resilience.breaker.CircuitBreaker;
 import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.limiter.KeyedLimiter;
 import io.ashlar.resilience.limiter.Limit;
-import io.ashlar.resilience.limiter.Rate;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link RedisLimiter}. Not thread-safe. */
+/**
+ * Builds a {@link RedisLimiter}. It needs either {@link #degraded} or {@link
+ * #rejectWhileUnavailable}. Not thread-safe.
+ */
 public final class RedisLimiterBuilder {
   private final RedisScriptingAsyncCommands<String, String> redis;
   private final String name;
@@ -18,6 +20,7 @@ public final class RedisLimiterBuilder {
   private Duration maxWait = Duration.ofMillis(100);
   private @Nullable CircuitBreaker breaker;
   private @Nullable KeyedLimiter degraded;
+  private boolean rejectsWhileUnavailable;
 
   RedisLimiterBuilder(RedisScriptingAsyncCommands<String, String> redis, String name, Limit limit) {
     this.redis = Objects.requireNonNull(redis, "redis");
@@ -26,7 +29,8 @@ public final class RedisLimiterBuilder {
   }
 
   /**
-   * Sets how long to wait for Redis before the local limit decides. Default: 100 milliseconds.
+   * Sets how long to wait for Redis before it counts as unavailable for a request. Default: 100
+   * milliseconds.
    *
    * @param maxWait from 1 millisecond to 1 minute
    * @return this builder
@@ -51,9 +55,8 @@ public final class RedisLimiterBuilder {
   }
 
   /**
-   * Sets the limit that this process enforces while Redis is unavailable. Default: the same limit
-   * for each process. Ten processes then allow ten times the limit in total, so configure a tenth
-   * of the limit if that is too much.
+   * Sets the limit that this process enforces while Redis is unavailable. Pass its share, for
+   * example a tenth of the limit for ten processes. It does not know what Redis has granted before.
    *
    * @param local the limit
    * @return this builder
@@ -63,16 +66,14 @@ public final class RedisLimiterBuilder {
     return this;
   }
 
-  /** Returns a token bucket that enforces the limit within this process, for each key. */
-  private Limit localLimit() {
-    if (!limit.isSlidingLog()) {
-      return limit;
-    }
-    // Approximate the window with a bucket. Within one window, a bucket grants its burst plus its
-    // refill, so each of them gets about half of the window's permits.
-    Rate rate = limit.rate();
-    long half = rate.permits() / 2;
-    return Limit.tokenBucket(Rate.of(Math.max(rate.permits() - half, 1), rate.period()), half + 1);
+  /**
+   * Rejects all requests while Redis is unavailable, so that the limit is never exceeded.
+   *
+   * @return this builder
+   */
+  public RedisLimiterBuilder rejectWhileUnavailable() {
+    this.rejectsWhileUnavailable = true;
+    return this;
   }
 
   /**
@@ -81,9 +82,17 @@ public final class RedisLimiterBuilder {
    * @return a new limiter
    * @throws IllegalArgumentException if Redis cannot enforce the limit: only token buckets that
    *     refill within 142 years and sliding logs are supported
+   * @throws IllegalStateException unless exactly one of {@link #degraded} and {@link
+   *     #rejectWhileUnavailable} was called
    */
   public RedisLimiter build() {
     ScriptArguments arguments = ScriptArguments.of(limit);
+    if ((degraded != null) == rejectsWhileUnavailable) {
+      throw new IllegalStateException(
+          "the limiter "
+              + name
+              + " needs one rule for the time in which Redis is unavailable: call either degraded with this process's share of the limit, or rejectWhileUnavailable");
+    }
     CircuitBreaker redisBreaker =
         breaker != null
             ? breaker
@@ -93,9 +102,7 @@ public final class RedisLimiterBuilder {
                 .probes(1)
                 .openWait(Duration.ofSeconds(1), 2, Duration.ofSeconds(10))
                 .build();
-    KeyedLimiter local =
-        degraded != null ? degraded : KeyedLimiter.builder(localLimit()).name(name).build();
     return new RedisLimiter(
-        name, arguments, new Script(redis, maxWait, arguments.file()), redisBreaker, local);
+        name, arguments, new Script(redis, maxWait, arguments.file()), redisBreaker, degraded);
   }
 }

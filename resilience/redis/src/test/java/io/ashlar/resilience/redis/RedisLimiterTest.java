@@ -3,6 +3,7 @@ package io.ashlar.resilience.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.resilience.Guard;
 import io.ashlar.resilience.breaker.CircuitBreaker;
@@ -64,11 +65,13 @@ class RedisLimiterTest {
 
   private static RedisLimiterBuilder bucket(String name, long burst) {
     return RedisLimiter.builder(connection.async(), name, Limit.tokenBucket(Rate.of(1, DAY), burst))
+        .rejectWhileUnavailable()
         .maxWait(PATIENCE);
   }
 
   private static RedisLimiterBuilder window(String name, long permits) {
     return RedisLimiter.builder(connection.async(), name, Limit.slidingLog(Rate.of(permits, DAY)))
+        .rejectWhileUnavailable()
         .maxWait(PATIENCE);
   }
 
@@ -149,10 +152,12 @@ class RedisLimiterTest {
     Duration minute = Duration.ofMinutes(1);
     RedisLimiter bucket =
         RedisLimiter.builder(connection.async(), "back", Limit.tokenBucket(Rate.of(10, minute), 10))
+            .rejectWhileUnavailable()
             .maxWait(PATIENCE)
             .build();
     RedisLimiter window =
         RedisLimiter.builder(connection.async(), "back w", Limit.slidingLog(Rate.of(10, minute)))
+            .rejectWhileUnavailable()
             .maxWait(PATIENCE)
             .build();
     bucket.request("key", 10);
@@ -181,6 +186,7 @@ class RedisLimiterTest {
     RedisLimiter after =
         RedisLimiter.builder(
                 connection.async(), "raised", Limit.tokenBucket(Rate.perSecond(100), 100))
+            .rejectWhileUnavailable()
             .maxWait(PATIENCE)
             .build();
 
@@ -197,6 +203,7 @@ class RedisLimiterTest {
 
     RedisLimiter after =
         RedisLimiter.builder(connection.async(), "shorter", Limit.slidingLog(Rate.perSecond(5)))
+            .rejectWhileUnavailable()
             .maxWait(PATIENCE)
             .build();
 
@@ -241,6 +248,7 @@ class RedisLimiterTest {
       RedisLimiter limiter =
           RedisLimiter.builder(
                   client.connect().async(), "limiter", Limit.tokenBucket(Rate.of(1, DAY), 3))
+              .degraded(KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, DAY), 3)).build())
               .maxWait(Duration.ofMillis(200))
               .build();
       Guard guard = limiter.forKey("key");
@@ -266,6 +274,25 @@ class RedisLimiterTest {
     }
   }
 
+  @Test
+  void outageGrantsNothingUnlessTheUserHasChosenALocalShare() {
+    Limit limit = Limit.slidingLog(Rate.of(3, DAY));
+    try (RedisServer mortal = RedisServer.startOrSkip();
+        RedisClient client = RedisClient.create(mortal.uri())) {
+      RedisLimiterBuilder builder = RedisLimiter.builder(client.connect().async(), "logins", limit);
+      assertThatIllegalStateException()
+          .isThrownBy(builder::build)
+          .withMessageContainingAll("degraded", "rejectWhileUnavailable");
+      RedisLimiter logins = builder.rejectWhileUnavailable().build();
+
+      mortal.kill();
+
+      assertThat(count(logins, "ann", 8)).isZero();
+      assertThat(logins.request("ann", 1)).isPositive().isLessThan(RateLimiter.NEVER);
+      assertThat(logins.decidedLocally()).isEqualTo(9);
+    }
+  }
+
   /** The client buffers commands during an outage, although the local limit has decided them. */
   @Test
   @Tag("long")
@@ -275,6 +302,7 @@ class RedisLimiterTest {
       StatefulRedisConnection<String, String> redis = client.connect();
       RedisLimiter limiter =
           RedisLimiter.builder(redis.async(), "limiter", Limit.tokenBucket(Rate.of(1, DAY), 3))
+              .degraded(KeyedLimiter.builder(Limit.tokenBucket(Rate.of(1, DAY), 3)).build())
               .build();
       mortal.kill();
       Awaitility.await().atMost(PATIENCE).until(() -> !redis.isOpen());
@@ -306,6 +334,7 @@ class RedisLimiterTest {
             bucket("rolling", 5).build(),
             window("rolling", 20).build(),
             RedisLimiter.builder(connection.async(), "rolling", Limit.slidingLog(Rate.perMinute(8)))
+                .rejectWhileUnavailable()
                 .maxWait(PATIENCE)
                 .build());
     int[] granted = new int[versions.size()];
@@ -363,7 +392,11 @@ class RedisLimiterTest {
 
   @Test
   void keepsTheFlagOfAnInterruptedThread() {
-    RedisLimiter limiter = bucket("interrupt", 5).build();
+    Limit limit = Limit.tokenBucket(Rate.of(1, DAY), 5);
+    RedisLimiter limiter =
+        RedisLimiter.builder(connection.async(), "interrupt", limit)
+            .degraded(KeyedLimiter.builder(limit).build())
+            .build();
 
     Thread.currentThread().interrupt();
     boolean granted = limiter.tryAcquire("key");
@@ -402,6 +435,7 @@ class RedisLimiterTest {
       var commands = client.connect().async();
       RedisLimiter limiter =
           RedisLimiter.builder(commands, "limiter", Limit.tokenBucket(Rate.of(1, DAY), 1))
+              .rejectWhileUnavailable()
               .maxWait(PATIENCE)
               .build();
       FlashSale sale = FlashSale.of(commands, "}{", PATIENCE);
