@@ -39,9 +39,9 @@ import org.slf4j.event.KeyValuePair;
  * <p>The trace comes from the MDC, as Micrometer Tracing, OpenTelemetry or an inbox sets it.
  *
  * <p>A value is masked if its key contains a listed word, such as {@code password}, {@code secret}
- * or {@code token}. This applies to the MDC, to key-value pairs and to the maps inside them. Text
- * is never searched, so a secret in a message, an exception or the result of {@code toString()} is
- * written as it is.
+ * or {@code token}. This applies to the MDC, to key-value pairs, and to the maps and records inside
+ * them and among a message's arguments, at any depth. Other text is never searched, so a secret in
+ * an exception or in the {@code toString()} of another class is written as it is.
  *
  * <p>Thread-safe once it is started. Needs {@code ch.qos.logback:logback-classic}.
  */
@@ -113,7 +113,7 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("@timestamp", TIME.format(event.getInstant()));
     fields.put("log.level", event.getLevel().toString());
-    fields.put("message", sanitize(event.getFormattedMessage()));
+    fields.put("message", sanitize(messageOf(event)));
     fields.put("ecs.version", ECS_VERSION);
     fields.put("service.name", service);
     fields.put("log.logger", event.getLoggerName());
@@ -128,6 +128,15 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     StringBuilder line = new StringBuilder(512);
     JsonFormat.append(line, fields);
     return line.append('\n').toString().getBytes(UTF_8);
+  }
+
+  private @Nullable String messageOf(ILoggingEvent event) {
+    String message = event.getFormattedMessage();
+    try {
+      return message == null ? null : SecretFinder.mask(message, event.getArgumentArray(), secrets);
+    } catch (Throwable e) { // Logging must not fail the caller.
+      return event.getMessage() + " [an argument threw " + e.getClass() + "]";
+    }
   }
 
   private void addContext(Map<String, @Nullable Object> fields, ILoggingEvent event) {

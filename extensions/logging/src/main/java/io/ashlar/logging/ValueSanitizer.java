@@ -112,7 +112,8 @@ final class ValueSanitizer {
   }
 
   private String text(@Nullable Object value) {
-    String text = truncate(String.valueOf(Objects.toString(value)));
+    String text =
+        truncate(SecretFinder.mask(String.valueOf(Objects.toString(value)), value, secrets));
     length += text.length();
     return text;
   }

@@ -42,6 +42,22 @@ class JsonLineEncoderTest {
   }
 
   @Test
+  void recordIsMaskedInItsOwnTextAndAmongTheArgumentsOfAMessage() {
+    record Card(String iban, String token) {
+      @Override
+      public String toString() {
+        return "card " + token;
+      }
+    }
+    Object[] arguments = {new Card("hidden on purpose", "tok_1"), Map.of("pwd", "hunter2")};
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger("a"), Level.INFO, "{} of {}", null, arguments);
+
+    assertThat(Logs.JSON.readTree(encoder.encode(event)).get("message").asString())
+        .isEqualTo("card *** of {pwd=***}");
+  }
+
+  @Test
   void textIsNotSearched() {
     assertThat(encode("password=hunter2", null).get("message").asString())
         .isEqualTo("password=hunter2");

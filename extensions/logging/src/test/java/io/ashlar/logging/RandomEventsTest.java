@@ -12,8 +12,11 @@ import io.ashlar.testkit.random.Weight;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,7 +103,7 @@ class RandomEventsTest {
     assertThat(sampled)
         .containsAll(SECRET_KEYS)
         .containsAll(PLAIN_KEYS)
-        .contains("MDC", "list", "array", "nested secret");
+        .contains("MDC", "record", "list", "array", "nested secret");
   }
 
   private Value map(RandomGenerator random, int depth) {
@@ -122,6 +125,7 @@ class RandomEventsTest {
     @Weight(3)
     SCALAR,
     MAP,
+    RECORD,
     LIST,
     ARRAY
   }
@@ -134,6 +138,9 @@ class RandomEventsTest {
       return new Value(scalar, scalar);
     } else if (shape == Shape.MAP) {
       return map(random, depth);
+    } else if (shape == Shape.RECORD) {
+      sampled.add("record");
+      return printed(random, random.nextInt(12));
     }
     List<Value> elements =
         Stream.generate(() -> value(random, depth + 1)).limit(random.nextInt(3)).toList();
@@ -142,6 +149,24 @@ class RandomEventsTest {
     return new Value(
         shape == Shape.LIST ? logged : logged.toArray(),
         elements.stream().map(Value::expected).toList());
+  }
+
+  private record Login(String user, String password, Object more) {}
+
+  /** Returns a record with secrets at some depth, and its expected text. */
+  private static Value printed(RandomGenerator random, int depth) {
+    Value inner = depth == 0 ? new Value("end", "end") : printed(random, depth - 1);
+    String secret = "a" + "b".repeat(random.nextInt(3));
+    List<BiFunction<Object, String, Object>> containers =
+        List.of(
+            (value, token) -> value,
+            (value, token) -> List.of(value),
+            (value, token) -> Optional.of(value),
+            (value, token) -> new TreeMap<>(Map.of("next", value, "token", token)));
+    var container = containers.get(random.nextInt(containers.size()));
+    return new Value(
+        new Login("ab", secret, container.apply(inner.logged(), secret)),
+        new Login("ab", "***", container.apply(inner.expected(), "***")).toString());
   }
 
   private static String text(RandomGenerator random) {

@@ -1,0 +1,128 @@
+package io.ashlar.logging;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Masks secrets in text that was printed from records and maps. It finds them in the objects, at
+ * any depth, and then replaces their values in the text.
+ *
+ * <p>A record stays a string, because its own {@code toString()} may hide fields on purpose, and
+ * because a log store rejects a field whose type has changed. Not thread-safe.
+ */
+final class SecretFinder {
+  private record Secret(String key, String value) {}
+
+  private final Secrets secrets;
+  private final List<Secret> found = new ArrayList<>();
+  private final Deque<Object> pending = new ArrayDeque<>();
+  private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private SecretFinder(Secrets secrets) {
+    this.secrets = secrets;
+  }
+
+  /** Returns a text without the secrets in the value that it was printed from. */
+  static String mask(String text, @Nullable Object source, Secrets secrets) {
+    if (!hasParts(source)) {
+      return text;
+    }
+    SecretFinder finder = new SecretFinder(secrets);
+    finder.enqueue(source);
+    while (!finder.pending.isEmpty()) {
+      finder.search(finder.pending.pop());
+    }
+    // Longer values come first, because one secret can contain another.
+    finder.found.sort(Comparator.comparingInt(secret -> -secret.value.length()));
+    String masked = text;
+    for (Secret secret : finder.found) {
+      String label = text.contains(secret.key + "=" + secret.value) ? secret.key + "=" : "";
+      masked = masked.replace(label + secret.value, label + Secrets.MASK);
+    }
+    return masked;
+  }
+
+  private static boolean hasParts(@Nullable Object value) {
+    return value instanceof Record
+        || value instanceof Map
+        || value instanceof Map.Entry
+        || value instanceof Collection
+        || value instanceof Optional
+        || value instanceof Object[];
+  }
+
+  private void enqueue(@Nullable Object value) {
+    if (value != null && hasParts(value) && visited.add(value)) {
+      pending.push(value);
+    }
+  }
+
+  private void search(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      map.forEach(this::searchField);
+    } else if (value instanceof Collection<?> elements) {
+      elements.forEach(this::enqueue);
+    } else if (value instanceof Object[] elements) {
+      Arrays.asList(elements).forEach(this::enqueue);
+    } else if (value instanceof Optional<?> optional) {
+      enqueue(optional.orElse(null));
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      searchField(entry.getKey(), entry.getValue());
+    } else {
+      searchRecord(value);
+    }
+  }
+
+  private void searchRecord(Object record) {
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      try {
+        Field field = record.getClass().getDeclaredField(component.getName());
+        field.setAccessible(true);
+        searchField(component.getName(), field.get(record));
+      } catch (ReflectiveOperationException | InaccessibleObjectException closedModule) {
+        Class<?> type = component.getType();
+        if (secrets.isSecret(component.getName(), null) || mayHaveParts(type)) {
+          add(record.getClass().getSimpleName(), record);
+          return;
+        }
+      }
+    }
+  }
+
+  private static boolean mayHaveParts(Class<?> type) {
+    return type.isRecord()
+        || type == Optional.class
+        || !(type.isEnum() || Modifier.isFinal(type.getModifiers()));
+  }
+
+  private void searchField(@Nullable Object key, @Nullable Object value) {
+    enqueue(key);
+    if (value != null && !hasParts(key) && secrets.isSecret(String.valueOf(key), value)) {
+      add(String.valueOf(key), value);
+    } else {
+      enqueue(value);
+    }
+  }
+
+  private void add(String key, Object value) {
+    String text = String.valueOf(value);
+    if (!text.isEmpty()) {
+      found.add(new Secret(key, text));
+    }
+  }
+}
