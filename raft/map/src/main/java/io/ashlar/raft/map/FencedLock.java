@@ -35,13 +35,15 @@ public final class FencedLock {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final String name;
-  private final LockLease leases;
+  private final Duration timeToLive;
+  private final LockLeases leases;
   private final Caller caller;
 
-  FencedLock(String name, LockLease leases) {
+  FencedLock(String name, Duration timeToLive, LockLeases leases, Caller caller) {
     this.name = name;
+    this.timeToLive = timeToLive;
     this.leases = leases;
-    this.caller = leases.caller();
+    this.caller = caller;
   }
 
   /**
@@ -120,6 +122,10 @@ public final class FencedLock {
    */
   private final class Attempt {
     final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+
+    /** Completed when neither this request nor its hold needs the lease any more. */
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
     private final long waitNanos;
     private final long timeoutNanos = caller.timeLeftNanos();
     private final long startNanos = caller.settings().ticker().getAsLong();
@@ -134,8 +140,20 @@ public final class FencedLock {
           () ->
               result.completeExceptionally(
                   new IllegalStateException(caller.settings().name() + " is closed")));
-      caller.schedule(() -> leases.use(this::request), 0);
+      caller.schedule(this::joinLease, 0);
       return result;
+    }
+
+    private void joinLease() {
+      LockLease shared = leases.join(timeToLive);
+      Object unused = finished.thenRun(() -> caller.schedule(() -> leases.leave(timeToLive), 0));
+      Object unusedToo =
+          result.whenComplete((hold, failure) -> {
+            if (failure != null || hold.isEmpty()) {
+              finished.complete(true);
+            }
+          });
+      shared.use((lease, failure) -> request(shared, lease, failure));
     }
 
     /**
@@ -153,11 +171,11 @@ public final class FencedLock {
               });
     }
 
-    void request(@Nullable Lease lease, @Nullable Throwable leaseFailure) {
+    void request(LockLease shared, @Nullable Lease lease, @Nullable Throwable leaseFailure) {
       if (lease == null) {
         result.completeExceptionally(Caller.causeOf(Objects.requireNonNull(leaseFailure)));
       } else if (!result.isDone()) {
-        long requestNumber = leases.nextRequest();
+        long requestNumber = shared.nextRequest();
         MapFormat.Command kind =
             waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
         Object unused =
@@ -225,8 +243,11 @@ public final class FencedLock {
     }
 
     private void grant(Lease lease, long requestNumber, long token) {
-      result.complete(
-          Optional.of(new Hold(caller, lease, token, () -> unlock(lease, requestNumber))));
+      Supplier<CompletableFuture<byte[]>> unlock =
+          () ->
+              unlock(lease, requestNumber).whenComplete((done, failure) -> finished.complete(true));
+      Object unused = lease.end().acceptEither(finished, done -> finished.complete(true));
+      result.complete(Optional.of(new Hold(caller, lease, token, unlock)));
     }
 
     /** Withdraws a request or releases its lock, retrying for as long as the lease is alive. */

@@ -74,7 +74,17 @@ public final class Lease implements AutoCloseable {
 
   private void scheduleRenewal() {
     // Renew when a third of the time to live has passed.
-    caller.schedule(this::renew, Math.max(1, leftNanos() - 2 * timeToLive.toNanos() / 3));
+    long nanos = Math.max(1, leftNanos() - 2 * timeToLive.toNanos() / 3);
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    caller.completeOnTimeout(due, true, nanos);
+    // The end of the lease removes the timer, which could otherwise wait for months.
+    Object unused =
+        end.acceptEither(
+            due,
+            either -> {
+              due.complete(false);
+              caller.schedule(this::renew, 0);
+            });
   }
 
   private void renew() {

@@ -1,8 +1,8 @@
 package io.ashlar.raft.map;
 
-import io.ashlar.raft.client.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * demand, and again after it was lost. Confined to the event loop.
  */
 final class LockLease {
-  private final Caller caller;
   private final Supplier<CompletableFuture<Lease>> grants;
 
   /**
@@ -25,13 +24,8 @@ final class LockLease {
   private volatile @Nullable Lease lease;
   private long lastRequest;
 
-  LockLease(Caller caller, Supplier<CompletableFuture<Lease>> grants) {
-    this.caller = caller;
+  LockLease(Supplier<CompletableFuture<Lease>> grants) {
     this.grants = grants;
-  }
-
-  Caller caller() {
-    return caller;
   }
 
   long nextRequest() {
@@ -56,6 +50,14 @@ final class LockLease {
                 waiting.clear();
                 callbacks.forEach(next -> next.accept(granted, failure));
               });
+    }
+  }
+
+  /** Revokes the lease, or does so when it has been granted. */
+  void close() {
+    Optional.ofNullable(lease).ifPresent(Lease::close);
+    if (!waiting.isEmpty()) {
+      waiting.add((granted, failure) -> Optional.ofNullable(granted).ifPresent(Lease::close));
     }
   }
 

@@ -5,13 +5,12 @@ import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.Fields;
 import io.ashlar.raft.wire.Request;
+import io.ashlar.resilience.CallAbandonedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class MapClient implements ReplicatedMap {
   private final Caller caller;
   private final Runnable onClose;
-  private final Map<Duration, LockLease> lockLeases = new ConcurrentHashMap<>();
+  private final LockLeases lockLeases;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   MapClient(RaftClient client, Runnable onClose) {
     this.caller = Caller.of(Objects.requireNonNull(client, "client"));
     this.onClose = onClose;
+    this.lockLeases = new LockLeases(time -> grant(time, caller.settings().timeoutNanos()));
   }
 
   private IllegalStateException closedException() {
@@ -209,16 +209,27 @@ final class MapClient implements ReplicatedMap {
 
   @Override
   public Lease lease(Duration timeToLive) {
-    return caller.await(() -> grant(Lease.requireTimeToLive(timeToLive), caller.timeLeftNanos()));
+    CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    try {
+      return caller.await(() -> {
+        CompletableFuture<Lease> granted =
+            grant(Lease.requireTimeToLive(timeToLive), caller.timeLeftNanos());
+        Object unused = granted.thenAcceptBoth(abandoned, (lease, done) -> lease.close());
+        return granted.copy(); // An interrupt cancels this future, but the grant goes on.
+      });
+    } catch (CallAbandonedException e) {
+      abandoned.complete(true);
+      throw e;
+    }
   }
 
   @Override
   public FencedLock lock(String name, Duration timeToLive) {
-    LockLease shared =
-        lockLeases.computeIfAbsent(
-            Lease.requireTimeToLive(timeToLive),
-            time -> new LockLease(caller, () -> grant(time, caller.settings().timeoutNanos())));
-    return new FencedLock(MapFormat.requireUnicode(name, "name"), shared);
+    return new FencedLock(
+        MapFormat.requireUnicode(name, "name"),
+        Lease.requireTimeToLive(timeToLive),
+        lockLeases,
+        caller);
   }
 
   @Override
@@ -241,7 +252,7 @@ final class MapClient implements ReplicatedMap {
   @Override
   public boolean revokeLease(long id) {
     long result = MapFormat.number(callAndWait(Request.Kind.SESSION, MapFormat.Command.REVOKE, id));
-    lockLeases.values().forEach(lease -> lease.onRevoked(id));
+    lockLeases.onRevoked(id);
     return result != MapFormat.NO_REQUEST;
   }
 

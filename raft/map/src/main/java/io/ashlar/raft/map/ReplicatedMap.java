@@ -233,7 +233,8 @@ public interface ReplicatedMap extends AutoCloseable {
   }
 
   /**
-   * {@return a lock that is not taken yet} Locks with the same time to live share one lease.
+   * {@return a lock that is not taken yet} Locks with the same time to live share one lease, and up
+   * to four leases are kept while no lock needs them.
    *
    * @param name all clients with the same name share the lock
    * @param timeToLive how long the lock stays held after its holder stops renewing the lease, from

@@ -2,6 +2,8 @@ package io.ashlar.raft.map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftNode;
@@ -39,6 +41,23 @@ class AbandonedWaitsTest {
 
       map.put("config/color", new byte[1]);
       assertThat(watch.nextAsync().join()).hasSize(1);
+    }
+  }
+
+  @Test
+  void interruptedRequestForALeaseLeavesNoneBehind() {
+    Cluster alone = Cluster.of("alone", "alone=localhost:" + FreePorts.next());
+    try (RaftNode node =
+            RaftNode.builder(alone).inMemory().stateMachine(new MapStateMachine()).build();
+        ReplicatedMap map = ReplicatedMap.of(node.client())) {
+      for (int i = 0; i < 10; i++) {
+        Thread.currentThread().interrupt();
+        catchThrowable(() -> map.lease(Duration.ofDays(1)).close()); // A fast grant still returns.
+        assertThat(Thread.interrupted()).isTrue();
+      }
+      map.put("after the grants", new byte[1]);
+
+      await().atMost(Duration.ofSeconds(30)).until(() -> map.leases().isEmpty());
     }
   }
 }

@@ -3,8 +3,12 @@ package io.ashlar.raft.map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.raft.MembershipChange;
 import io.ashlar.raft.RaftException;
+import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.wire.Fields;
+import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +56,32 @@ class LockTest {
     assertThat(group.simulation.node(leader).executor().shutdownNow())
         .isNotEmpty()
         .noneMatch(task -> task instanceof Delayed timer && timer.getDelay(TimeUnit.MINUTES) > 10);
+  }
+
+  @Test
+  void releasedLocksLeaveFewLeasesAndAHeldOneKeepsItsOwn() {
+    ReplicatedMap map = group.map(group.leader());
+    FencedLock first = map.lock("first", Duration.ofDays(100));
+    group.result(first.acquire()).close();
+    FencedLock.Hold held = group.result(map.lock("held").acquire());
+
+    for (int seconds = 11; seconds < 60; seconds++) {
+      group.result(map.lock("released", Duration.ofSeconds(seconds)).acquire()).close();
+      map.lock("held", Duration.ofMinutes(seconds)).acquire().cancel(false);
+    }
+    group.run(1_000);
+
+    assertThat(leaseCount()).isEqualTo(1 + 4);
+    assertThat(held.isHeld()).isTrue();
+    assertThat(group.result(first.acquire()).isHeld()).isTrue();
+  }
+
+  private int leaseCount() {
+    Caller caller = Caller.of(group.node(group.leader()).client());
+    byte[] query = MapFormat.encode(MapFormat.Query.LEASES, "", 0, 0);
+    ByteInput in =
+        Fields.input(group.result(caller.call(Request.Kind.QUERY, query, caller.timeLeftNanos())));
+    return Fields.readAll(in, () -> LeaseStatus.read(in)).size();
   }
 
   /** Releases are never shed, so one for each shed request would keep a group overloaded. */
