@@ -11,9 +11,10 @@ import org.springframework.stereotype.Component;
  * Marks a component whose interfaces are served by the application's rpc server. It can also mark a
  * {@code Bean} method. The server is configured by {@code ashlar.rpc.server}.
  *
- * <p>By default, the server listens on all interfaces and admits every caller. Neither {@code
- * server.address} nor Spring Security's filter chain applies to it. Require client certificates, or
- * set an authenticator in an {@code RpcCustomizer}.
+ * <p>The server listens on its own {@code address}, or else on {@code server.address}. Without
+ * either, it listens on all interfaces if its {@code port} is set, and otherwise on loopback.
+ * Spring Security's filter chain does not apply to it. Require client certificates, or set an
+ * authenticator in an {@code RpcCustomizer}.
  */
 @Component
 @Documented

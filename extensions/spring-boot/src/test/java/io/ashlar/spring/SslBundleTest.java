@@ -3,6 +3,7 @@ package io.ashlar.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.rpc.RpcException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,10 @@ class SslBundleTest {
               "spring.ssl.bundle.jks.own." + kind + ".location=" + store.toUri(),
               "spring.ssl.bundle.jks.own." + kind + ".password=secret");
     }
+    secure =
+        secure.withPropertyValues(
+            "spring.ssl.bundle.jks.anonymous.truststore.location=" + store.toUri(),
+            "spring.ssl.bundle.jks.anonymous.truststore.password=secret");
     ApplicationContextRunner client =
         secure.withPropertyValues(
             "ashlar.rpc.clients.a.services=" + RpcTest.Prices.class.getName(),
@@ -49,8 +54,10 @@ class SslBundleTest {
         .withUserConfiguration(RpcTest.Free.class)
         .withPropertyValues(
             "ashlar.rpc.server.port=0",
+            "ashlar.rpc.server.address=localhost",
             "ashlar.rpc.server.ssl-bundle=own",
-            "ashlar.rpc.server.client-auth=required")
+            "spring.ssl.bundle.jks.own.options.enabled-protocols=TLSv1.3",
+            "spring.ssl.bundle.jks.own.options.ciphers=TLS_AES_256_GCM_SHA384")
         .run(server -> {
           String address =
               "ashlar.rpc.clients.a.addresses=localhost:"
@@ -58,6 +65,18 @@ class SslBundleTest {
           client
               .withPropertyValues(address, "ashlar.rpc.clients.a.ssl-bundle=own")
               .run(trusted -> assertThat(trusted.getBean(RpcTest.Prices.class).of("tea")).isZero());
+          for (String mismatch :
+              List.of(
+                  "ashlar.rpc.clients.a.ssl-bundle=anonymous",
+                  "spring.ssl.bundle.jks.own.options.enabled-protocols=TLSv1.2",
+                  "spring.ssl.bundle.jks.own.options.ciphers=TLS_AES_128_GCM_SHA256")) {
+            client
+                .withPropertyValues(address, "ashlar.rpc.clients.a.ssl-bundle=own", mismatch)
+                .run(rejected ->
+                    assertThatThrownBy(
+                            () -> rejected.getBean(RpcTest.Prices.class).of("tea"), mismatch)
+                        .isInstanceOf(RpcException.class));
+          }
           client
               .withPropertyValues(address)
               .run(plain ->

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -51,6 +52,7 @@ class AshlarCacheAutoConfiguration {
       ObjectProvider<CacheSerializer> serializer,
       ObjectProvider<SslBundles> bundles,
       ResourceLoader resources,
+      ListableBeanFactory beans,
       Environment environment) {
     String spec = environment.getProperty("spring.cache.caffeine.spec");
     if (spec != null) {
@@ -74,6 +76,7 @@ class AshlarCacheAutoConfiguration {
     return new AshlarCacheManager(
         properties,
         environment,
+        beans,
         bundles.getIfAvailable(DefaultSslBundleRegistry::new),
         serializer.getIfAvailable(() -> new JavaSerializer(resources.getClassLoader())));
   }

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -33,6 +34,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
 
   private final CacheProperties properties;
   private final Environment environment;
+  private final ListableBeanFactory beans;
   private final SslBundles bundles;
   private final CacheSerializer serializer;
   private final Map<String, CacheAdapter> caches = new ConcurrentHashMap<>();
@@ -49,6 +51,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   AshlarCacheManager(
       CacheProperties properties,
       Environment environment,
+      ListableBeanFactory beans,
       SslBundles bundles,
       CacheSerializer serializer) {
     if (properties.transactionAware()
@@ -59,6 +62,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
           "transaction-aware", true, "needs the dependency spring-boot-starter-cache");
     }
     this.environment = environment;
+    this.beans = beans;
     this.bundles = bundles;
     this.properties = properties;
     this.serializer = serializer;
@@ -178,7 +182,7 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
     }
     SharedCaches shared =
         Objects.requireNonNullElseGet(
-            redis, () -> new SharedCaches(properties, environment, bundles));
+            redis, () -> new SharedCaches(properties, environment, beans, bundles));
     redis = shared;
     return shared.create(options, serializer);
   }

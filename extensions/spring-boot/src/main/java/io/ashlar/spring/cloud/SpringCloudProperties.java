@@ -2,8 +2,8 @@ package io.ashlar.spring.cloud;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
-import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.spring.config.HealthSettings;
+import io.ashlar.spring.config.KeylessPolicies;
 import io.ashlar.spring.config.Section;
 import java.util.Map;
 import java.util.Set;
@@ -77,7 +77,7 @@ record SpringCloudProperties(
     section.set(
         "policy",
         service.policy() == null ? policy : service.policy(),
-        name -> builder.policy(Policies.named(name)));
+        name -> builder.policy(KeylessPolicies.named(name)));
     service.health().orElse(health).applyTo(builder, section.child("health"));
     return builder;
   }

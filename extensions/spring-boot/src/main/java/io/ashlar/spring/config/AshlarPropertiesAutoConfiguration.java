@@ -1,5 +1,6 @@
 package io.ashlar.spring.config;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -30,7 +32,8 @@ class AshlarPropertiesAutoConfiguration {
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("ashlar");
 
   @Bean
-  static StartupCheck ashlarStartupCheck(ListableBeanFactory beans, Environment environment) {
+  static StartupCheck ashlarStartupCheck(
+      ConfigurableListableBeanFactory beans, Environment environment) {
     return new StartupCheck(beans, environment);
   }
 
@@ -39,14 +42,18 @@ class AshlarPropertiesAutoConfiguration {
    * lazy factory method hides the bean's actual class until then.
    */
   static final class StartupCheck implements SmartInitializingSingleton, BeanPostProcessor {
-    private final ListableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
     private final List<Part> unserved;
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
-    StartupCheck(ListableBeanFactory beans, Environment environment) {
+    private final List<Part> enabled;
+    private volatile boolean hasStarted;
+
+    StartupCheck(ConfigurableListableBeanFactory beans, Environment environment) {
       this.beans = beans;
       this.environment = environment;
+      enabled = Stream.of(Part.values()).filter(part -> !part.isDisabled(environment)).toList();
       unserved =
           Stream.of(Part.values()).filter(part -> part.isUnserved(environment, beans)).toList();
     }
@@ -55,6 +62,10 @@ class AshlarPropertiesAutoConfiguration {
     public Object postProcessBeforeInitialization(Object bean, String name) {
       if (!checked.contains(bean.getClass())) {
         unserved.forEach(part -> part.requireUnused(name, bean.getClass()));
+        Method factory = hasStarted ? LazyBeans.factoryOf(name, beans) : null;
+        if (factory != null) {
+          enabled.forEach(part -> part.requireVisible(name, factory, bean.getClass()));
+        }
         checked.add(bean.getClass());
       }
       return bean;
@@ -64,6 +75,16 @@ class AshlarPropertiesAutoConfiguration {
     public void afterSingletonsInstantiated() {
       check(environment, prefixes(beans));
       unserved.forEach(part -> part.requireUnused(beans));
+      // Nothing else may ever ask for a service or a listener, so its creation comes too late.
+      for (String name : beans.getBeanDefinitionNames()) {
+        Method factory = LazyBeans.factoryOf(name, beans);
+        if (factory != null) {
+          for (Class<?> actual : LazyBeans.classesCreatedBy(factory)) {
+            enabled.forEach(part -> part.requireVisible(name, factory, actual));
+          }
+        }
+      }
+      hasStarted = true;
     }
   }
 

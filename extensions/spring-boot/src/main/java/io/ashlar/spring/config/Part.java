@@ -1,6 +1,7 @@
 package io.ashlar.spring.config;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +89,26 @@ public enum Part {
     if (annotationType().filter(found -> isAnnotated(type, found)).isPresent()) {
       reject(bean);
     }
+  }
+
+  /**
+   * Fails if a bean's actual class has this part's annotation, but its declared type hides that.
+   * Servers and inboxes find their beans once, at the start, whereas guards see each new bean.
+   */
+  void requireVisible(String bean, Method factory, Class<?> actual) {
+    if (this == GUARDS) {
+      return;
+    }
+    annotationType()
+        .filter(found ->
+            isAnnotated(actual, found)
+                && !isAnnotated(factory.getReturnType(), found)
+                && !AnnotatedElementUtils.hasAnnotation(factory, found))
+        .ifPresent(found -> {
+          throw new IllegalStateException(
+              "@%s of %s would have no effect, because the lazy bean %s is declared with another type. Declare %s as the return type of its @Bean method, or add @Lazy(false)"
+                  .formatted(annotation, actual.getName(), bean, actual.getSimpleName()));
+        });
   }
 
   private void reject(String bean) {

@@ -2,11 +2,11 @@ package io.ashlar.spring.http;
 
 import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
-import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.resilience.Guard;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
 import io.ashlar.spring.config.HealthSettings;
+import io.ashlar.spring.config.KeylessPolicies;
 import io.ashlar.spring.config.Section;
 import io.ashlar.spring.guard.Guards;
 import java.net.URI;
@@ -116,7 +116,8 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
         LoadBalancer.builder()
             .name(name)
             .source(endpoints.source(name, section, service.addresses(), service.dns()));
-    section.set("policy", service.policy(), policy -> builder.policy(Policies.named(policy)));
+    section.set(
+        "policy", service.policy(), policy -> builder.policy(KeylessPolicies.named(policy)));
     service.health().applyTo(builder, section.child("health"));
     customizers.forEach(customizer -> customizer.customize(name, builder));
     return new Route(service, guard, withoutRetry, section.build(builder::build));

@@ -1,6 +1,8 @@
 package io.ashlar.spring.rpc;
 
 import io.ashlar.network.Tls;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -20,17 +22,21 @@ record Bundles(BeanFactory beans) {
    * @throws IllegalArgumentException if there is no such bundle
    */
   Tls tls(String name) {
-    return Tls.ofContext(find(name).createSslContext());
+    SslBundle bundle = find(name);
+    return Tls.ofContext(RestrictedSslContext.of(bundle.createSslContext(), bundle.getOptions()));
   }
 
   /**
-   * {@return the certificates of a bundle that also authenticates clients}
+   * {@return the certificates of a server's bundle}
    *
    * @param name the name of the bundle
-   * @throws IllegalArgumentException if there is no such bundle, or it has no truststore
+   * @param chosen null to demand certificates if the bundle has a truststore
+   * @throws IllegalArgumentException if there is no such bundle, or it needs a truststore
    */
-  Tls mutualTls(String name) {
-    if (find(name).getStores().getTrustStore() == null) {
+  Tls serverTls(String name, Tls.@Nullable ClientAuth chosen) {
+    if (find(name).getStores().getTrustStore() != null) {
+      return tls(name).withClientAuth(Objects.requireNonNullElse(chosen, Tls.ClientAuth.REQUIRED));
+    } else if (chosen != null && chosen != Tls.ClientAuth.NONE) {
       throw new IllegalArgumentException(
           "the bundle "
               + name

@@ -1,12 +1,12 @@
 package io.ashlar.spring.rpc;
 
-import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import io.ashlar.resilience.retry.Retry;
 import io.ashlar.rpc.RpcClient;
 import io.ashlar.rpc.RpcClientBuilder;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.config.Endpoints;
+import io.ashlar.spring.config.KeylessPolicies;
 import io.ashlar.spring.config.Section;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class RpcClients implements HealthCheck, AutoCloseable {
         "policy",
         client.policy(),
         policyName -> {
-          PolicyFactory policy = Policies.named(policyName);
+          PolicyFactory policy = KeylessPolicies.named(policyName);
           builder.balancing(balancer -> balancer.policy(policy));
         });
     section.set(

@@ -22,17 +22,19 @@ record RpcProperties(@DefaultValue Server server, @DefaultValue Map<String, Clie
    * The properties of the server.
    *
    * @param enabled Whether the server listens.
-   * @param port Port, or 0 for a free one, which is published as local.rpc.port.
-   * @param address Local address. Default: all.
+   * @param port Port, or 0 for a free one, which is published as local.rpc.port. Default: 9090.
+   * @param address Local address. Default: server.address, or else all if the port is set, and
+   *     otherwise loopback.
    * @param drainTime Time that running calls get at a shutdown. Default: 10 seconds.
    * @param maxCalls Maximum number of concurrent calls on a connection. Default: 1,000.
    * @param maxMessageSize Maximum size of a request. Default: 4 MB.
    * @param sslBundle Name of the bundle below spring.ssl.bundle with the server's certificate.
-   * @param clientAuth Whether clients need a certificate that the bundle trusts. Default: none.
+   * @param clientAuth Whether clients need a certificate that the bundle trusts. Default: required
+   *     if the bundle has a truststore, and otherwise none.
    */
   record Server(
       @DefaultValue("true") boolean enabled,
-      @DefaultValue("9090") int port,
+      @Nullable Integer port,
       @Nullable InetAddress address,
       @Nullable Duration drainTime,
       @Nullable Integer maxCalls,

@@ -1,12 +1,12 @@
 package io.ashlar.spring.rpc;
 
-import io.ashlar.network.Tls;
 import io.ashlar.rpc.RpcServer;
 import io.ashlar.rpc.RpcServerBuilder;
 import io.ashlar.spring.HealthCheck;
 import io.ashlar.spring.RpcService;
 import io.ashlar.spring.config.Section;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.MapPropertySource;
@@ -30,6 +31,7 @@ import org.springframework.util.ClassUtils;
 final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RpcServerLifecycle.class);
   private static final Section SECTION = new Section("ashlar.rpc.server");
+  private static final int DEFAULT_PORT = 9090;
 
   /** The phase of Boot's WebServerGracefulShutdownLifecycle, which version 4 has moved. */
   private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 1024;
@@ -62,24 +64,14 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
       return;
     }
     RpcServerBuilder builder = RpcServer.builder();
-    SECTION.set(
-        "port",
-        properties.port(),
-        port -> builder.listenAddress(new InetSocketAddress(properties.address(), port)));
+    SECTION.set("port", port(), port -> builder.listenAddress(new InetSocketAddress(host(), port)));
     if (properties.clientAuth() != null && properties.sslBundle() == null) {
       throw SECTION.invalid("client-auth", properties.clientAuth(), "needs ssl-bundle");
     }
-    Tls.ClientAuth clientAuth =
-        Objects.requireNonNullElse(properties.clientAuth(), Tls.ClientAuth.NONE);
-    Bundles bundles = new Bundles(context);
     SECTION.set(
         "ssl-bundle",
         properties.sslBundle(),
-        bundle ->
-            builder.tls(
-                clientAuth == Tls.ClientAuth.NONE
-                    ? bundles.tls(bundle)
-                    : bundles.mutualTls(bundle).withClientAuth(clientAuth)));
+        bundle -> builder.tls(new Bundles(context).serverTls(bundle, properties.clientAuth())));
     SECTION.set("drain-time", properties.drainTime(), builder::drainTime);
     SECTION.set("max-calls", properties.maxCalls(), builder::maxCalls);
     SECTION.set(
@@ -107,11 +99,25 @@ final class RpcServerLifecycle implements SmartLifecycle, HealthCheck {
     LOG.info("rpc server listens on {}", started.address());
   }
 
+  private int port() {
+    return Objects.requireNonNullElse(properties.port(), DEFAULT_PORT);
+  }
+
+  /** Returns the interface to listen on, or null for all, which only a named port opens. */
+  private @Nullable InetAddress host() {
+    if (properties.address() != null) {
+      return properties.address();
+    }
+    return Binder.get(context.getEnvironment())
+        .bind("server.address", InetAddress.class)
+        .orElse(properties.port() == null ? InetAddress.getLoopbackAddress() : null);
+  }
+
   private RpcServer listen(RpcServerBuilder builder) {
     try {
       return builder.build();
     } catch (UncheckedIOException e) {
-      throw SECTION.invalid("port", properties.port(), "cannot listen there: " + e.getCause());
+      throw SECTION.invalid("port", port(), "cannot listen there: " + e.getCause());
     }
   }
 
