@@ -22,7 +22,8 @@ module io.ashlar.resilience {
   exports io.ashlar.resilience.timeout;
   exports io.ashlar.resilience.call to
       io.ashlar.loadbalancer,
-      io.ashlar.resilience.redis;
+      io.ashlar.resilience.redis,
+      io.ashlar.rpc;
   exports io.ashlar.resilience.concurrent to
       io.ashlar.coordination,
       io.ashlar.kv,

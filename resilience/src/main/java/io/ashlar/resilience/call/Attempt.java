@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public final class Attempt {
   private final long limitNanos;
 
   /** Creates the exception that stops the call at its limit. Null if the limit stops no call. */
-  private final @Nullable Supplier<ResilienceException> timeout;
+  private final @Nullable Function<Attempt, ResilienceException> timeout;
 
   /** Null while the call runs, and then {@link #ENDED} or the exception that stopped it. */
   private final AtomicReference<@Nullable Object> state = new AtomicReference<>();
@@ -41,11 +41,14 @@ public final class Attempt {
   /** The thread that was interrupted to stop the call, if the call runs in its caller's thread. */
   private volatile @Nullable Thread interrupted;
 
+  /** Whether the call has sent a request that must not be repeated. */
+  private volatile boolean forbidsRetry;
+
   private Attempt(
       CallContext context,
       Deadline limit,
       long limitNanos,
-      @Nullable Supplier<ResilienceException> timeout) {
+      @Nullable Function<Attempt, ResilienceException> timeout) {
     this.outer = context.attempt();
     this.limit = limit;
     this.limitNanos = limitNanos;
@@ -61,7 +64,7 @@ public final class Attempt {
       CallContext context,
       long limitNanos,
       LongSupplier ticker,
-      Supplier<ResilienceException> timeout) {
+      Function<Attempt, ResilienceException> timeout) {
     return new Attempt(
         context, Deadline.at(ticker.getAsLong() + limitNanos, ticker), limitNanos, timeout);
   }
@@ -85,6 +88,21 @@ public final class Attempt {
    */
   public boolean end() {
     return state.compareAndSet(null, ENDED);
+  }
+
+  /**
+   * Records that the call is sending a request that is not idempotent, so that the timeout of this
+   * attempt, or of an enclosing one, is not retried.
+   */
+  public void forbidRetry() {
+    for (Attempt each = this; each != null; each = each.outer) {
+      each.forbidsRetry = true;
+    }
+  }
+
+  /** Returns false after {@link #forbidRetry}. */
+  public boolean allowsRetry() {
+    return !forbidsRetry;
   }
 
   /** Returns whether the call has ended without being stopped. */
@@ -120,7 +138,7 @@ public final class Attempt {
     return waiting.get() > 0
         ? new CallAbandonedException(
             "the time limit expired while the call waited for a permit", null)
-        : Objects.requireNonNull(timeout).get();
+        : Objects.requireNonNull(timeout).apply(this);
   }
 
   /** Interrupts the thread that makes the call, after the attempt was stopped. */

@@ -46,10 +46,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A call is <b>not retried by default</b> if its exception indicates that a retry is unsafe, as
  * an rpc client's own timeout does for a method that is not idempotent: see {@link
- * io.ashlar.resilience.FailureKind}. Nor is a call that has exceeded a pipeline's deadline. <b>A
- * time limiter's timeout is retried</b>, because the limiter knows nothing about the call. A retry
- * around a time limiter therefore runs a hanging rpc method again even if that method is not
- * idempotent.
+ * io.ashlar.resilience.FailureKind}. Nor is a call that has exceeded a pipeline's deadline. A time
+ * limiter's timeout is retried, unless its call has sent such a request.
  *
  * <p>A load balancer inside sends each retry to an endpoint that the call has not tried yet.
  *

@@ -25,7 +25,7 @@ public final class TimeLimitExceededException extends ResilienceException {
   /** The limit. */
   private final Duration limit;
 
-  /** False if the limit was for all attempts together. */
+  /** False if the limit was for all attempts together, or the call must not be repeated. */
   private final boolean retryable;
 
   /**
@@ -38,7 +38,7 @@ public final class TimeLimitExceededException extends ResilienceException {
     this(name, limit, /* retryable= */ true, /* failure= */ null);
   }
 
-  private TimeLimitExceededException(
+  TimeLimitExceededException(
       String name, Duration limit, boolean retryable, @Nullable Throwable failure) {
     super(
         ExpiredLimits.describe("time limit " + name + " exceeded, limit=" + limit, failure),
@@ -92,8 +92,8 @@ public final class TimeLimitExceededException extends ResilienceException {
   }
 
   /**
-   * Returns true for a time limiter, and false for a pipeline's deadline, which covers all
-   * attempts.
+   * Returns true for a time limiter, unless its call has sent an rpc request that is not
+   * idempotent. Returns false for a pipeline's deadline, which covers all attempts.
    */
   @Override
   public boolean isRetryable() {

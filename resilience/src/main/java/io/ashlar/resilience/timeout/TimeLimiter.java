@@ -184,7 +184,12 @@ public final class TimeLimiter implements Guard {
       }
       attempt =
           Attempt.ofTimeLimiter(
-              callerContext, limitNanos, ticker, () -> new TimeLimitExceededException(name, limit));
+              callerContext,
+              limitNanos,
+              ticker,
+              expired ->
+                  new TimeLimitExceededException(
+                      name, limit, expired.allowsRetry(), /* failure= */ null));
       context = callerContext.with(attempt);
     }
 

@@ -6,6 +6,7 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.codec.Decoder;
 import io.ashlar.resilience.Outcome;
+import io.ashlar.resilience.call.CallContext;
 import io.ashlar.rpc.ClientInterceptor;
 import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.RpcException;
@@ -101,6 +102,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** The handler that makes this call, or null. Cancelling the handler cancels the call. */
   private final @Nullable CallScope parent;
 
+  /** The caller's time limit, whose expiry must not be retried once this call is sent; or null. */
+  private final io.ashlar.resilience.call.@Nullable Attempt enclosingLimit;
+
   /** This attempt as its interceptors have seen it, or null. */
   private @Nullable InterceptedCall intercepted;
 
@@ -145,6 +149,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.attempt = 1;
     this.tried = null;
     this.parent = parent;
+    this.enclosingLimit = method.isIdempotent() ? null : CallContext.current().attempt();
   }
 
   /** Creates another attempt of a call, with the same deadline. */
@@ -159,6 +164,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     this.attempt = intercepted.attempt();
     this.tried = tried;
     this.parent = first.parent;
+    this.enclosingLimit = first.enclosingLimit;
     this.intercepted = intercepted;
   }
 
@@ -333,6 +339,9 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
 
   /** Marks the call as sent. Returns false if it has ended, and so must not be written. */
   final boolean tryMarkSent() {
+    if (enclosingLimit != null && !hasEnded()) {
+      enclosingLimit.forbidRetry();
+    }
     return STATE.compareAndSet(this, State.UNSENT, State.SENT);
   }
 
