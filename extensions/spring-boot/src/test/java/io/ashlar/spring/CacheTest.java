@@ -274,7 +274,7 @@ class CacheTest {
             AshlarCacheManager manager = first.getBean(AshlarCacheManager.class);
             Cache cache = manager.getCache("items");
             assertThatThrownBy(() -> cache.get(new Object()))
-                .hasMessageContaining("needs a toString()");
+                .hasMessageContaining("cannot be converted to a unique string");
             assertThatThrownBy(() -> cache.put("a", new Object()))
                 .hasMessageContaining("make it Serializable");
             assertThatThrownBy(() -> cache.putIfAbsent("a", 1))
@@ -373,7 +373,7 @@ class CacheTest {
                 .map(Keys::text))
         .doesNotHaveDuplicates();
     assertThatThrownBy(() -> Keys.text(new SimpleKey(List.of(new Object()), 2026)))
-        .hasMessageContaining("needs a toString()");
+        .hasMessageContaining("cannot be converted to a unique string");
   }
 
   @Test
@@ -402,6 +402,34 @@ class CacheTest {
                   Thread.currentThread()
                       .equals(refreshed.<Object>get("tea", Thread::currentThread)));
         });
+  }
+
+  @Test
+  void methodWithoutSyncIsRefreshedOnceItsValueIsOld() {
+    runner
+        .withPropertyValues(
+            "ashlar.cache.caches.items.refresh-after-write=1ms",
+            "ashlar.cache.caches.futures.refresh-after-write=1h")
+        .run(context -> {
+          Items items = context.getBean(Items.class);
+          items.ask("tea").join();
+          items.ask("tea").join();
+          assertThat(items.loads()).isOne();
+
+          await().until(() -> items.find("tea") != null && items.loads() > 3);
+        });
+  }
+
+  @Test
+  void keyIsNotIdentifiedByTheStringOfAnApplicationsClass() {
+    class Customer {
+      @Override
+      public String toString() {
+        return "Ann Lee";
+      }
+    }
+
+    assertThatThrownBy(() -> Keys.text(new Customer())).hasMessageContaining("#user.id");
   }
 
   @Test

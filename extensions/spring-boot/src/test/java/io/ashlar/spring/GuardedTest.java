@@ -508,7 +508,7 @@ class GuardedTest {
           assertThat(client.find(new String[] {"ada"})).isEqualTo("found");
           assertThat(client.find(new String[] {"ada"})).isEqualTo("later");
           assertThatThrownBy(() -> client.find(new Object()))
-              .hasMessageContaining("needs a toString()");
+              .hasMessageContaining("cannot be converted to a unique string");
         });
   }
 }

@@ -31,8 +31,8 @@ record CacheProperties(
    * @param maximumSize Maximum number of entries in this process. Default: 10,000.
    * @param expireAfterWrite Time to live of an entry. Default: unlimited, or one hour in Redis.
    * @param expireAfterAccess Time after which an unused entry expires. Not for shared caches.
-   * @param refreshAfterWrite Age at which a method with sync reloads its entry in one of its
-   *     callers. Not for shared caches.
+   * @param refreshAfterWrite Age at which a method reloads its entry in one of its callers. Not for
+   *     shared caches.
    * @param jitter Share by which times to live are shortened at random, from 0 to 1.
    * @param cacheNulls Whether null results are cached. Default: true.
    * @param shared Whether the values are kept in Redis, with copies in this process.

@@ -6,6 +6,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoadException;
 import io.ashlar.spring.cache.CacheProperties.Settings;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NullAway") // loaders may return null
 final class LocalCacheAdapter extends CacheAdapter {
   private final Cache<Object, Object> cache;
+
+  /**
+   * The keys that were written within the refresh time, or null without one. A method without
+   * {@code sync} passes no loader, so it can be asked for a refresh only through a miss.
+   */
+  private final @Nullable Cache<Object, Boolean> fresh;
 
   LocalCacheAdapter(CacheOptions options) {
     super(options);
@@ -30,6 +37,13 @@ final class LocalCacheAdapter extends CacheAdapter {
       options.apply("jitter", Settings::jitter, builder::jitter);
     }
     cache = options.section().build(builder::build);
+    fresh =
+        options.isSet(Settings::refreshAfterWrite)
+            ? options
+                .builder()
+                .expireAfterWrite(options.get(Settings::refreshAfterWrite, Duration.ZERO))
+                .build()
+            : null;
   }
 
   @Override
@@ -39,12 +53,26 @@ final class LocalCacheAdapter extends CacheAdapter {
 
   @Override
   protected @Nullable Object lookup(Object key) {
-    return cache.getIfPresent(key);
+    Object stored = cache.getIfPresent(key);
+    // Only the caller that marks the key reloads it, while the others get the old value.
+    boolean mustReload =
+        stored != null
+            && fresh != null
+            && fresh.getIfPresent(key) == null
+            && fresh.asMap().putIfAbsent(key, true) == null;
+    return mustReload ? null : stored;
+  }
+
+  private <T extends @Nullable Object> T written(Object key, T stored) {
+    if (fresh != null) {
+      fresh.put(key, true);
+    }
+    return stored;
   }
 
   @Override
   @Nullable Object load(Object key, Callable<@Nullable Object> loader) {
-    return cache.get(key, any -> loader.call());
+    return cache.get(key, any -> written(key, loader.call()));
   }
 
   @Override
@@ -52,7 +80,7 @@ final class LocalCacheAdapter extends CacheAdapter {
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
     return cache
         .async()
-        .get(key, any -> loader.get().thenApply(this::stored))
+        .get(key, any -> loader.get().thenApply(value -> written(key, stored(value))))
         .exceptionallyCompose(failure -> failedFuture(withoutWrappers(failure)))
         .thenApply(stored -> (T) fromStoreValue(stored));
   }
@@ -68,14 +96,16 @@ final class LocalCacheAdapter extends CacheAdapter {
     if (stored == null) {
       cache.invalidate(key);
     } else {
-      cache.put(key, stored);
+      cache.put(key, written(key, stored));
     }
   }
 
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     Object stored = stored(value);
-    return stored == null ? get(key) : toValueWrapper(cache.asMap().putIfAbsent(key, stored));
+    return stored == null
+        ? get(key)
+        : toValueWrapper(cache.asMap().putIfAbsent(key, written(key, stored)));
   }
 
   @Override

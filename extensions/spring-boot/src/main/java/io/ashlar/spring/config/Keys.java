@@ -23,11 +23,17 @@ import org.springframework.util.ObjectUtils;
 
 /** Turns the keys of rate limits and shared caches into strings. */
 public final class Keys {
-  private static final ClassValue<Boolean> HAS_TO_STRING =
+  /**
+   * Whether the strings of a class identify its values. An application's {@code toString} may show
+   * only a name, which different users share.
+   */
+  private static final ClassValue<Boolean> HAS_UNIQUE_STRINGS =
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-          return ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
+          return type.getName()
+                  .matches("(java|sun)\\..*|org\\.springframework\\.data\\.domain\\..*")
+              && ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class;
         }
       };
 
@@ -41,7 +47,8 @@ public final class Keys {
    * with a tilde and their type, so that 1 differs from "1".
    *
    * @param key the key, or null
-   * @throws IllegalArgumentException if the key's class does not override {@code toString}
+   * @throws IllegalArgumentException if the key or one of its parts is not a record, an enum, a
+   *     collection or a value of the JDK
    */
   public static String text(@Nullable Object key) {
     String text = describe(key);
@@ -81,11 +88,11 @@ public final class Keys {
       byte[] content = new byte[buffer.remaining()];
       buffer.get(buffer.position(), content);
       return "~java.nio.ByteBuffer:" + HexFormat.of().formatHex(content);
-    } else if (!HAS_TO_STRING.get(key.getClass())) {
+    } else if (!HAS_UNIQUE_STRINGS.get(key.getClass())) {
       throw new IllegalArgumentException(
           "the key "
               + key.getClass().getName()
-              + " needs a toString(), or an expression such as #user.id");
+              + " cannot be converted to a unique string: use a record, or an expression such as #user.id");
     }
     return "~"
         + key.getClass().getName()
