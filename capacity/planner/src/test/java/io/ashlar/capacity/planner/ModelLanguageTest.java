@@ -55,7 +55,7 @@ class ModelLanguageTest {
         "ceil(900 requests/s / 100/s/server)          | 9 servers",
         "2 people                                     | 2 people",
         "6 USD/month * 12 months                      | 72.00 USD",
-        "730 USD/month / 730                          | 1.00 USD/month",
+        "731 USD/month / 731                          | 1.00 USD/month",
         "5 GB * 2 USD/GB                              | 10.00 USD",
         "4 vCPU * 3x                                  | 12 vCPUs",
         "3x                                           | 3x",

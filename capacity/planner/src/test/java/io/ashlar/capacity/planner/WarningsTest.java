@@ -43,9 +43,11 @@ class WarningsTest {
         "20 %            | 100 - a",
         "0.2             | a * 100 in %"
       })
-  void findsUnitsThatAreConvertedByHand(String input, String formula) {
-    assertThat(warnings("month: 730 h\ninputs:\n  a: " + input + "\nresults:\n  b: " + formula))
-        .anyMatch(warning -> warning.contains("by hand"));
+  void rejectsUnitsThatAreConvertedByHand(String input, String formula) {
+    assertThatExceptionOfType(InputFileException.class)
+        .isThrownBy(
+            () -> warnings("month: 730 h\ninputs:\n  a: " + input + "\nresults:\n  b: " + formula))
+        .withMessageContaining("by hand");
   }
 
   @ParameterizedTest

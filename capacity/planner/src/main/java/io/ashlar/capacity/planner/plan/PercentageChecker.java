@@ -43,7 +43,7 @@ final class PercentageChecker {
     if (!(part instanceof Operation sum) || !isSum(sum)) {
       return false;
     }
-    // The textbook's 100 - share is a unit conversion, which has a warning of its own.
+    // The textbook's 100 - share is a unit conversion, which has an error message of its own.
     boolean isComplement = sum.left() instanceof Literal && valueOf(sum.left()) == 100;
     return (isPercentage(sum.right()) && isCount(sum.left(), isComplement ? 100 : 1))
         || (isPercentage(sum.left()) && isCount(sum.right(), 1));

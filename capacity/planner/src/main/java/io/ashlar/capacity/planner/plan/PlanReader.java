@@ -109,7 +109,7 @@ public final class PlanReader {
         costs.isEmpty() ? List.of(Costs.TOTAL) : List.of(Costs.MONTHLY, Costs.TOTAL));
     Plan computed = new Plan(untitled, units, entries, Plan.Sampling.DEFAULT);
     PercentageChecker.rejectMistakes(computed);
-    UnitConversionChecker.rejectCertainMistakes(computed);
+    UnitConversionChecker.rejectMistakes(computed);
     if (!costs.isEmpty()) {
       addTotals(computed, costs, ownership, period, limits.containsKey(Costs.TOTAL));
       computed = new Plan(untitled, units, entries, Plan.Sampling.DEFAULT);
@@ -459,7 +459,7 @@ public final class PlanReader {
     Set<String> rules = new HashSet<>();
     if (value != null) {
       for (YamlValue rule : value.list()) {
-        requireKnown("rule", rule.text(), List.of(Warnings.DOUBLE_CONVERSION), rule);
+        requireKnown("rule", rule.text(), List.of(UnitConversionChecker.DOUBLE_CONVERSION), rule);
         rules.add(rule.text());
       }
     }

@@ -23,6 +23,9 @@ import java.util.function.UnaryOperator;
  * it converts the unit of one of the other factors.
  */
 final class UnitConversionChecker {
+  /** An entry with {@code allow: double-conversion} may use the constants of unit conversions. */
+  static final String DOUBLE_CONVERSION = "double-conversion";
+
   /** The seconds in a day, 30 days and a year. Next to a time, they can only be conversions. */
   private static final Set<Double> DEFINITE_TIME_FACTORS =
       Set.of(86_400.0, 2_592_000.0, 31_536_000.0);
@@ -43,7 +46,7 @@ final class UnitConversionChecker {
   record Conversion(double constant, String operand, String unit) {
     String describe() {
       return ("%s converts the unit of %s (%s) by hand, but units are converted automatically:"
-              + " remove it and choose the unit with `in`, or give the number a unit of its own")
+              + " remove it and choose the unit with `in`. If the number means something else, give it a unit of its own, or add `allow: double-conversion`")
           .formatted(NumberFormatter.number(constant), operand, unit);
     }
   }
@@ -51,25 +54,23 @@ final class UnitConversionChecker {
   /** A factor of a product; the exponent is 1 or -1. */
   private record Factor(Expression expression, int exponent) {}
 
-  UnitConversionChecker(Plan plan) {
+  private UnitConversionChecker(Plan plan) {
     this.plan = plan;
   }
 
-  /** Rejects the conversions that cannot be anything else. The others are {@link Warnings}. */
-  static void rejectCertainMistakes(Plan plan) {
+  /** Rejects each conversion that its entry does not allow. */
+  static void rejectMistakes(Plan plan) {
     UnitConversionChecker conversions = new UnitConversionChecker(plan);
     for (Value value : plan.values().values()) {
       Optional<Conversion> found = conversions.in(value.entry());
-      if (found.isPresent()
-          && DEFINITE_TIME_FACTORS.contains(found.get().constant())
-          && !value.entry().allowed().contains(Warnings.DOUBLE_CONVERSION)) {
+      if (found.isPresent() && !value.entry().allowed().contains(DOUBLE_CONVERSION)) {
         throw plan.error(value.entry(), found.get().describe());
       }
     }
   }
 
   /** {@return the first conversion in an entry's formula} */
-  Optional<Conversion> in(Entry entry) {
+  private Optional<Conversion> in(Entry entry) {
     Unit shown = entry.unit();
     if (shown != null && shown.isPercent() && entry.formula() instanceof Operation) {
       for (Factor factor : factors(entry.formula())) {

@@ -5,11 +5,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds inputs that nothing uses, and units that a formula converts by hand. */
+/** Finds inputs that nothing uses. */
 public final class Warnings {
-  /** An entry with {@code allow: double-conversion} may use the constants of unit conversions. */
-  static final String DOUBLE_CONVERSION = "double-conversion";
-
   private Warnings() {}
 
   /** {@return the warnings in file order, each as {@code file:line: message}} */
@@ -19,7 +16,6 @@ public final class Warnings {
       used.addAll(value.entry().operands());
       used.add(value.entry().growth());
     }
-    UnitConversionChecker conversions = new UnitConversionChecker(plan);
     List<String> warnings = new ArrayList<>();
     for (Value value : plan.values().values()) {
       Entry entry = value.entry();
@@ -28,9 +24,6 @@ public final class Warnings {
         warnings.add(
             "%sno result uses %s: use it, delete it, or mark it with `context: true`"
                 .formatted(place, entry.name()));
-      }
-      if (!entry.allowed().contains(DOUBLE_CONVERSION)) {
-        conversions.in(entry).ifPresent(found -> warnings.add(place + found.describe()));
       }
     }
     return List.copyOf(warnings);
