@@ -216,11 +216,25 @@ final class JCache<K, V> implements Cache<K, V> {
   }
 
   private boolean setInCache(JCacheEntryStore<K, V>.Slot slot, V value, long startNanos) {
-    boolean stored = slot.set(value);
+    V copy;
+    try {
+      copy = slots.copy(value);
+    } catch (RuntimeException e) {
+      dropIfWritten(slot);
+      throw e;
+    }
+    boolean stored = slot.set(copy);
     if (stored) {
       statistics.recordPut(startNanos);
     }
     return stored;
+  }
+
+  /**
+   * Removes a value that the writer has replaced in the store, but that cannot be replaced here.
+   */
+  private boolean dropIfWritten(JCacheEntryStore<K, V>.Slot slot) {
+    return settings.isWriteThrough() && slot.remove();
   }
 
   /** Calls the writer and then removes the entry. Returns whether there was one. */
@@ -267,8 +281,15 @@ final class JCache<K, V> implements Cache<K, V> {
         entries.keySet(),
         () -> {
           CacheException failure = loaderWriter.writeAll(entries);
-          entries.forEach(
-              (key, value) -> slots.withLock(key, slot -> setInCache(slot, value, startNanos)));
+          Iterator<Map.Entry<K, V>> pending = entries.entrySet().iterator();
+          try {
+            while (pending.hasNext()) {
+              Map.Entry<K, V> next = pending.next();
+              slots.withLock(next.getKey(), slot -> setInCache(slot, next.getValue(), startNanos));
+            }
+          } finally {
+            pending.forEachRemaining(left -> slots.withLock(left.getKey(), this::dropIfWritten));
+          }
           return failure;
         });
   }

@@ -340,22 +340,21 @@ final class JCacheEntryStore<K, V> {
     void setLoaded(V value, LoadRegistry.Load<K> load) {
       if (locked && load.maySet(key)) {
         loads.setBy(load, key);
-        store(value);
+        store(copy(value));
         if (!load.maySet(key)) {
           runInEventOrder(() -> entries.invalidate(key)); // a concurrent clear superseded the load
         }
       }
     }
 
-    /** Sets the value. Returns false if it expires immediately. */
-    boolean set(V value) {
+    /** Sets a value that the caller has copied. Returns false if it expires immediately. */
+    boolean set(V copied) {
       supersedeLoadsOf(key);
-      return store(value);
+      return store(copied);
     }
 
-    private boolean store(V value) {
+    private boolean store(V copied) {
       ExpiringValue<V> old = stored;
-      V copied = copy(value);
       if (old == null) {
         Duration lifetime = expirations.afterCreation();
         if (hasExpired(lifetime)) {

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.net.URI;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,7 +68,8 @@ class ReadAndWriteThroughTest {
 
     @Override
     public void writeAll(Collection<Cache.Entry<? extends String, ?>> entries) {
-      throw new UnsupportedOperationException();
+      entries.forEach(this::write);
+      entries.clear();
     }
 
     @Override
@@ -101,6 +105,21 @@ class ReadAndWriteThroughTest {
   @AfterEach
   void close() {
     manager.close();
+  }
+
+  @Test
+  void writtenValueThatCannotBeCopiedLeavesNoOldValueBehind() {
+    Cache<String, Object> cache = manager.createCache("c", configuration);
+    List.of("a", "b", "c").forEach(key -> cache.put(key, "old"));
+    Map<String, Object> batch = new TreeMap<>(Map.of("b", new Object(), "c", "new"));
+
+    assertThatThrownBy(() -> cache.put("a", new Object()))
+        .hasRootCauseInstanceOf(NotSerializableException.class);
+    assertThatThrownBy(() -> cache.putAll(batch))
+        .hasRootCauseInstanceOf(NotSerializableException.class);
+
+    assertThat(cache.iterator().hasNext()).isFalse();
+    assertThat(cache.get("c")).isEqualTo("new");
   }
 
   /** The writer's read loads the value, which once stayed cached after its deletion. */
