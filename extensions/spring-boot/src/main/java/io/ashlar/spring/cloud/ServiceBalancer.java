@@ -6,6 +6,7 @@ import io.ashlar.loadbalancer.LoadBalancer;
 import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
+import io.ashlar.spring.config.KeylessPolicies;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -62,7 +63,7 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
 
   ServiceBalancer(
       LoadBalancerBuilder builder, ObjectProvider<ServiceInstanceListSupplier> suppliers) {
-    this.balancer = builder.source(feed).build();
+    this.balancer = KeylessPolicies.build(builder.source(feed));
     this.supplier =
         SingletonSupplier.of(() -> suppliers.getIfAvailable(NoopServiceInstanceListSupplier::new));
     LOG.info("Ashlar balances the service {} by {}", balancer.name(), balancer.policy());

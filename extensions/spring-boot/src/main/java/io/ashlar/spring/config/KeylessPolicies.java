@@ -1,5 +1,7 @@
 package io.ashlar.spring.config;
 
+import io.ashlar.loadbalancer.LoadBalancer;
+import io.ashlar.loadbalancer.LoadBalancerBuilder;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.loadbalancer.policy.PolicyFactory;
 import java.util.Set;
@@ -18,20 +20,31 @@ public final class KeylessPolicies {
    * @throws IllegalArgumentException if there is no such policy, or it needs a key
    */
   public static PolicyFactory named(String name) {
-    requireKeyless(name);
+    if (HASHING.contains(name)) {
+      throw needsAKey(name);
+    }
     return Policies.named(name);
   }
 
   /**
-   * Rejects a hashing policy.
+   * {@return a new balancer}
    *
-   * @param name the name of a policy
+   * @param builder a builder whose policy a customizer may have set
+   * @throws IllegalArgumentException if the policy needs a key
    */
-  public static void requireKeyless(String name) {
+  public static LoadBalancer build(LoadBalancerBuilder builder) {
+    LoadBalancer balancer = builder.build();
+    String name = balancer.policy();
     if (HASHING.contains(name)) {
-      throw new IllegalArgumentException(
-          name
-              + " hashes a key, but these calls have none, so it would choose at random: use another policy, such as peak-ewma");
+      balancer.close();
+      throw needsAKey(name);
     }
+    return balancer;
+  }
+
+  private static IllegalArgumentException needsAKey(String policy) {
+    return new IllegalArgumentException(
+        policy
+            + " hashes a key, but these calls have none, so it would choose at random: use another policy, such as peak-ewma");
   }
 }

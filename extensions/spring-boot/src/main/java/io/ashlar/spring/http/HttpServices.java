@@ -120,7 +120,8 @@ public final class HttpServices implements HealthCheck, AutoCloseable {
         "policy", service.policy(), policy -> builder.policy(KeylessPolicies.named(policy)));
     service.health().applyTo(builder, section.child("health"));
     customizers.forEach(customizer -> customizer.customize(name, builder));
-    return new Route(service, guard, withoutRetry, section.build(builder::build));
+    return new Route(
+        service, guard, withoutRetry, section.build(() -> KeylessPolicies.build(builder)));
   }
 
   /**

@@ -205,6 +205,16 @@ class PlugInTest {
         .run(context -> assertThat(balancer(context, "shop").policy()).isEqualTo("random"));
   }
 
+  @Test
+  void customizerCannotSetAHashingPolicy() {
+    BalancerCustomizer customizer = (service, builder) -> builder.policy(Policies.named("maglev"));
+    switched
+        .withBean(BalancerCustomizer.class, () -> customizer)
+        .run(context ->
+            assertThatThrownBy(() -> balancer(context, "shop"))
+                .hasMessageContaining("maglev hashes a key"));
+  }
+
   @LoadBalancerClients(defaultConfiguration = OwnBalancer.class)
   static class WithOwnBalancer {}
 
