@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -121,7 +122,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             .filter(part -> !part.isLast)
             .map(part -> part.entries.get(part.entries.size() - 1).key())
             .min(Arrays::compareUnsigned);
-    SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
+    NavigableMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
     NavigableSet<byte[]> unreadable = new TreeSet<>(Arrays::compareUnsigned);
     for (Part part : parts) {
       for (Entries.Entry entry : part.entries) {
