@@ -456,7 +456,8 @@ class RedisLimiterTest {
         var following =
             MasterReplica.connect(redis, StringCodec.UTF8, RedisURI.create(group.uri()))) {
       Limit limit = Limit.slidingLog(Rate.of(3, Duration.ofHours(1)));
-      RedisLimiter limiter = RedisLimiter.builder(following.async(), "logins", limit).build();
+      RedisLimiter limiter =
+          RedisLimiter.builder(following.async(), "logins", limit).rejectWhileUnavailable().build();
       var promoted = redis.connect(RedisURI.create(group.replica().uri())).sync();
 
       group.failOverDuring(number -> limiter.tryAcquire("user" + number));
