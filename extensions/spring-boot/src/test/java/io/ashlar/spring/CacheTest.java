@@ -250,6 +250,26 @@ class CacheTest {
   }
 
   @Test
+  void clearingInTheBackgroundSurvivesAStop() {
+    try (RedisServer redis = RedisServer.startOrSkip()) {
+      var instance =
+          runner.withPropertyValues(
+              "ashlar.cache.defaults.shared=true",
+              "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.redis.uris=" + redis.uri());
+      instance.run(context -> {
+        Cache cache = context.getBean(CacheManager.class).getCache("futures");
+        cache.put("gin", "tonic");
+        assertThat(cache.retrieve("gin").join()).isNotNull();
+        cache.clear();
+      });
+
+      instance.run(context ->
+          assertThat(context.getBean(CacheManager.class).getCache("futures").get("gin")).isNull());
+    }
+  }
+
+  @Test
   void instancesShareValuesInRedisAndWorkWithoutIt() {
     try (RedisServer redis = RedisServer.startOrSkip()) {
       ApplicationContextRunner shared =

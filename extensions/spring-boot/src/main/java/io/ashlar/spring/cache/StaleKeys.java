@@ -22,16 +22,15 @@ final class StaleKeys implements AutoCloseable {
   /** The key in {@link #tokens} that marks the whole cache as stale. */
   private static final Object ALL = new Object();
 
-  /** Runs each task after one second, on a new daemon thread. */
+  private static final Executor NEW_THREAD =
+      task -> {
+        Thread thread = new Thread(task, "ashlar-cache-repair");
+        thread.setDaemon(true);
+        thread.start();
+      };
+
   private static final Executor RETRY_EXECUTOR =
-      CompletableFuture.delayedExecutor(
-          1,
-          TimeUnit.SECONDS,
-          task -> {
-            Thread thread = new Thread(task, "ashlar-cache-repair");
-            thread.setDaemon(true);
-            thread.start();
-          });
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, NEW_THREAD);
 
   private final TieredCache<String, Object> cache;
 
@@ -54,21 +53,30 @@ final class StaleKeys implements AutoCloseable {
 
   void add(String key) {
     tokens.put(tokens.size() < MAX_KEYS ? key : ALL, new Object());
-    schedule();
+    schedule(RETRY_EXECUTOR);
   }
 
+  /** Marks the whole cache as stale, and starts to clear it unless a repair is already pending. */
   void addAll() {
     tokens.put(ALL, new Object());
-    schedule();
+    schedule(NEW_THREAD);
   }
 
-  private void schedule() {
+  private void schedule(Executor executor) {
     if (!isClosed && !tokens.isEmpty() && isScheduled.compareAndSet(false, true)) {
-      RETRY_EXECUTOR.execute(this::repair);
+      executor.execute(() -> {
+        boolean hasSucceeded = false;
+        try {
+          hasSucceeded = tryRepair();
+        } finally {
+          isScheduled.set(false);
+          schedule(hasSucceeded ? NEW_THREAD : RETRY_EXECUTOR);
+        }
+      });
     }
   }
 
-  private void repair() {
+  private boolean tryRepair() {
     try {
       tokens.forEach((key, token) -> {
         if (key instanceof String singleKey) {
@@ -78,16 +86,16 @@ final class StaleKeys implements AutoCloseable {
         }
         tokens.remove(key, token);
       });
-    } catch (RemoteStoreException
-        | IllegalStateException e) { // Redis still fails, or the cache was closed.
-    } finally {
-      isScheduled.set(false);
-      schedule();
+      return true;
+    } catch (RemoteStoreException | IllegalStateException e) {
+      return false; // Redis still fails, or the cache was closed.
     }
   }
 
+  /** Makes a last attempt, because no other instance knows that these keys are stale. */
   @Override
   public void close() {
     isClosed = true;
+    boolean unused = tryRepair();
   }
 }
