@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,10 @@ import java.util.stream.Stream;
 record CommaSeparatedText(int column) implements RequestReader {
   private static final int SAMPLE_BYTES = 1 << 14;
   private static final int MAX_ROW_CHARACTERS = 1 << 16;
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
+
+  /** A value between semicolons that is a number with a decimal comma. */
+  private static final Pattern DECIMAL = Pattern.compile("(?<![^;])-?\\d+,\\d+(?![^;])");
 
   @Override
   public void read(String file, InputStream in, LongConsumer request) throws IOException {
@@ -36,10 +41,16 @@ record CommaSeparatedText(int column) implements RequestReader {
     if (sample.indexOf(0) >= 0) {
       throw new MalformedTraceException(file, 0, "zero bytes, as in UTF-16", "text in UTF-8");
     }
-    char separator = separatorOf(sample);
+    String wholeLines =
+        head.length < SAMPLE_BYTES || !sample.contains("\n")
+            ? sample
+            : sample.substring(0, sample.lastIndexOf('\n'));
+    char separator = separatorOf(file, wholeLines);
     long line = 0;
     try {
-      long headerLine = headerLine(rows(new ByteArrayInputStream(head), separator).toList());
+      long headerLine =
+          headerLine(
+              rows(new ByteArrayInputStream(head, 0, wholeLines.length()), separator).toList());
       // The final line break reveals an unclosed quote in the last line.
       List<InputStream> parts =
           List.of(new ByteArrayInputStream(head), in, new ByteArrayInputStream(new byte[] {'\n'}));
@@ -77,32 +88,64 @@ record CommaSeparatedText(int column) implements RequestReader {
     return row.getFields().stream().filter(cell -> !cell.isBlank()).count();
   }
 
-  /** Returns the separator of most lines. A comma between digits may be a decimal mark. */
-  private static char separatorOf(String sample) {
-    Stream<Character> separators =
+  /** Returns the separator that most lines have equally often. A tab is never taken for text. */
+  private static char separatorOf(String file, String sample) {
+    List<String> lines =
         sample
             .lines()
             .filter(line -> !line.isBlank() && !line.startsWith("#"))
-            .map(line -> line.strip().replaceAll("\"[^\"]*\"|(?<=\\d),(?=\\d)", ""))
-            .map(line ->
-                line.contains(",")
-                    ? ','
-                    : line.contains("\t") ? '\t' : line.contains(";") ? ';' : ',');
-    return mostCommon(separators, ',');
+            .map(line -> line.strip().replaceAll("\"[^\"]*\"", ""))
+            .toList();
+    long commas = regularLines(lines, ',');
+    long semicolons = regularLines(lines, ';');
+    if (regularLines(lines, '\t') >= Math.max(1, Math.max(commas, semicolons))) {
+      return '\t';
+    } else if (semicolons == 0 || semicolons < commas) {
+      return ',';
+    } else if (semicolons == commas
+        && lines.stream().anyMatch(line -> DECIMAL.matcher(line).replaceAll("").contains(","))) {
+      throw new MalformedTraceException(
+          file, 0, "commas and semicolons", "a header that shows which of them separates values");
+    }
+    return ';';
+  }
+
+  /** Returns how many lines contain the separator, and agree on how often. */
+  private static long regularLines(List<String> lines, char separator) {
+    List<Long> counts =
+        lines.stream()
+            .map(line -> line.chars().filter(character -> character == separator).count())
+            .filter(count -> count > 0)
+            .toList();
+    return Collections.frequency(counts, mostCommon(counts.stream(), 0L));
   }
 
   /**
-   * Returns the line of the header, or 0. It is the first row that is as wide as the table, if it
-   * has no digit. The narrower rows above it are titles.
+   * Returns the last line of the titles and the header, or 0. If the keys are integers, these are
+   * the rows above the first one. Otherwise the header is the first row that is as wide as the
+   * table, if it alone has no digit, or else a first row without a digit.
    */
-  private static long headerLine(List<CsvRecord> rows) {
+  private long headerLine(List<CsvRecord> rows) {
+    int leading = (int) rows.stream().takeWhile(row -> !hasIntegerKey(row)).count();
+    List<CsvRecord> rest = rows.subList(leading, rows.size());
+    if (leading > 0 && rest.size() >= leading && rest.stream().allMatch(this::hasIntegerKey)) {
+      return rows.get(leading - 1).getStartingLineNumber();
+    }
     long width = mostCommon(rows.stream().map(CommaSeparatedText::filledCells), 1L);
-    return Stream.concat(
-            rows.stream().filter(row -> filledCells(row) >= width).limit(1), rows.stream().limit(1))
-        .filter(row -> String.join("", row.getFields()).chars().noneMatch(Character::isDigit))
-        .mapToLong(CsvRecord::getStartingLineNumber)
-        .findFirst()
-        .orElse(0);
+    List<CsvRecord> wide = rows.stream().filter(row -> filledCells(row) >= width).limit(2).toList();
+    if (wide.size() == 2 && !hasDigit(wide.get(0)) && hasDigit(wide.get(1))) {
+      return wide.get(0).getStartingLineNumber();
+    }
+    return rows.isEmpty() || hasDigit(rows.get(0)) ? 0 : rows.get(0).getStartingLineNumber();
+  }
+
+  private boolean hasIntegerKey(CsvRecord row) {
+    return row.getFieldCount() >= column
+        && INTEGER.matcher(row.getField(column - 1).trim()).matches();
+  }
+
+  private static boolean hasDigit(CsvRecord row) {
+    return String.join("", row.getFields()).chars().anyMatch(Character::isDigit);
   }
 
   private static <T> T mostCommon(Stream<T> values, T otherwise) {
@@ -132,7 +175,7 @@ record CommaSeparatedText(int column) implements RequestReader {
    * unlikely even among millions of keys.
    */
   private static long key(String text) {
-    if (text.matches("-?[0-9]{1,18}")) {
+    if (INTEGER.matcher(text).matches()) {
       return Long.parseLong(text);
     }
     long hash = 0xcbf29ce484222325L;

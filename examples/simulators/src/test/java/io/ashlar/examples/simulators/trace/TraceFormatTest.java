@@ -116,6 +116,21 @@ class TraceFormatTest {
   }
 
   @Test
+  void rejectsATableWithTwoPlausibleSeparators() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "1;Smith, John\n1;Doe, Jane\n");
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(1)).toArray(10))
+        .hasMessageContaining("expected a header");
+  }
+
+  @Test
+  void narrowRowsOfATableWithoutDigitsAreNotTitles() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "key,\nbob,\ncat,x\ndan,y\neve,z\n");
+
+    assertThat(Trace.of(file, TraceFormat.csv(1)).toArray(10)).hasSize(4);
+  }
+
+  @Test
   void keepsNoMoreRequestsThanAllowed() throws IOException {
     Path file = Files.writeString(folder.resolve("loop.trace"), "1\n2\n3\n");
 
@@ -146,6 +161,11 @@ class TraceFormatTest {
   @ValueSource(
       strings = {
         "key;time|1;1,5|2;2,5|1;3,5",
+        "key;name|1;Smith, John|2;Doe, Jane|1;Roe, Ann",
+        "1;1,5|2;2,5|1;3,5",
+        "1\tMozilla (KHTML, like Gecko)|2\tOpera, old|1\tLynx, older",
+        "My trace|key|1|2|1",
+        "Trace 2026,|key,p99|1,7|2,7|1,7",
         "1\t1,5|2\t2,5|1\t3,5",
         "Requests of May 2,,|,,|key,size,agent|1,9,a;b|,,|2,9,a;b|1,9,a;b",
         "sep=;|\"key\";\"note\"|1;\"a, b\"|2;c|1;d"
