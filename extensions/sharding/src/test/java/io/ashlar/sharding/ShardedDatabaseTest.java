@@ -23,10 +23,14 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -142,22 +146,21 @@ class ShardedDatabaseTest {
     }
   }
 
-  /** Like PgBouncer in transaction mode, this pool gives all its clients the same session. */
-  @Test
-  void migrationRejectsConnectionsThatShareASession() throws SQLException {
-    try (Connection session = pools.get(1).getConnection()) {
-      Connection shared =
-          proxy(
-              Connection.class,
-              (self, method, arguments) ->
-                  method.getName().equals("close") ? null : method.invoke(session, arguments));
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, false", "2, true", "3, true"})
+  void migrationRejectsConnectionsThatShareSessions(int count, boolean takesTurns)
+      throws SQLException {
+    try (Connection first = pools.get(1).getConnection();
+        Connection second = pools.get(1).getConnection();
+        Connection third = pools.get(1).getConnection()) {
+      Deque<Connection> free = new ArrayDeque<>(List.of(first, second, third).subList(0, count));
       AtomicBoolean isSharing = new AtomicBoolean();
       DataSource pooler =
           proxy(
               DataSource.class,
               (self, method, arguments) ->
                   isSharing.get() && method.getName().equals("getConnection")
-                      ? shared
+                      ? pooled(free, takesTurns ? free::addLast : free::addFirst)
                       : method.invoke(pools.get(1), arguments));
       try (ShardedDatabase pooled = builder(List.of(pools.get(0), pooler)).build()) {
         isSharing.set(true);
@@ -167,6 +170,33 @@ class ShardedDatabaseTest {
       }
       migrate("select 1"); // No lock has stayed behind.
     }
+  }
+
+  /** Like PgBouncer in transaction mode, holds a session only for a statement or a transaction. */
+  private static Connection pooled(Deque<Connection> free, Consumer<Connection> release) {
+    AtomicBoolean commitsAtOnce = new AtomicBoolean(true);
+    Deque<Connection> held = new ArrayDeque<>();
+    return proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          Object result = null;
+          switch (method.getName()) {
+            case "getAutoCommit" -> result = commitsAtOnce.get();
+            case "setAutoCommit" -> commitsAtOnce.set((Boolean) arguments[0]);
+            case "rollback", "close" -> Optional.ofNullable(held.poll()).ifPresent(release);
+            case "prepareStatement", "createStatement" -> {
+              if (held.isEmpty()) {
+                held.add(free.remove());
+              }
+              result = method.invoke(held.element(), arguments);
+              if (commitsAtOnce.get()) {
+                release.accept(held.remove());
+              }
+            }
+            default -> result = method.invoke(free.element(), arguments);
+          }
+          return result;
+        });
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

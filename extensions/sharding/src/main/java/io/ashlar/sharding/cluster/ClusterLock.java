@@ -19,6 +19,7 @@ import java.util.TreeSet;
  */
 public final class ClusterLock implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final int SESSION_PROBES = 10;
 
   private final List<Connection> connections = new ArrayList<>();
 
@@ -46,7 +47,8 @@ public final class ClusterLock implements AutoCloseable {
   /**
    * Rejects a pooler in transaction mode, behind which the lock would stay with a session that
    * other clients use. Such a pooler lends the session of an idle connection to the next
-   * transaction, or gives each transaction another one.
+   * transaction, or gives each transaction another one. This is a best effort, since a busy pooler
+   * can return the same session by chance.
    */
   private static void requireSessions(Cluster cluster, String shard) throws SQLException {
     Connection other = null;
@@ -54,12 +56,16 @@ public final class ClusterLock implements AutoCloseable {
       String session = sessionOf(idle);
       other = cluster.borrow(shard);
       other.setAutoCommit(false);
-      if (sessionOf(other).equals(session) || !sessionOf(idle).equals(session)) {
-        throw Errors.rejected(
-            "The connections to shard "
-                + shard
-                + " do not keep their sessions, as behind PgBouncer in transaction mode",
-            "Migrate and rebalance through direct connections, or in session mode");
+      for (int probe = 0; probe < SESSION_PROBES; probe++) {
+        // The rollback returns the other session last, which upsets a pooler that takes turns.
+        if (sessionOf(other).equals(session) || !sessionOf(idle).equals(session)) {
+          throw Errors.rejected(
+              "The connections to shard "
+                  + shard
+                  + " do not keep their sessions, as behind PgBouncer in transaction mode",
+              "Migrate and rebalance through direct connections, or in session mode");
+        }
+        other.rollback();
       }
     } finally {
       if (other != null) {
