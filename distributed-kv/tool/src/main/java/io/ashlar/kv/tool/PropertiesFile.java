@@ -26,6 +26,8 @@ final class PropertiesFile {
   private static final Pattern INTENDED_ESCAPE =
       Pattern.compile("\\\\(?:[\\\\:=#! ]|u\\p{XDigit}{4}|\\R|$)");
 
+  private static final Pattern QUOTED = Pattern.compile("^[\"'\\p{Pi}]|[\"\\p{Pf}]$");
+
   private PropertiesFile() {}
 
   /** Returns the values by their keys, without surrounding white space. */
@@ -45,7 +47,7 @@ final class PropertiesFile {
       for (String key : one.stringPropertyNames()) {
         String value = one.getProperty(key).strip();
         String problem =
-            values.put(key, value) != null ? "appears twice" : flaw(entry.group(), value);
+            values.put(key, value) != null ? "appears twice" : flaw(entry.group(), key, value);
         if (firstProblem == null && !problem.isEmpty()) {
           firstProblem = place + ": " + key + " " + problem;
         }
@@ -56,9 +58,18 @@ final class PropertiesFile {
       throw new IllegalArgumentException(
           directory.equals("none")
               ? firstProblem
-              : firstProblem + ". If a node has run with this file, its data is in " + directory);
+              : firstProblem
+                  + ". If a node has run with this file, its data is in "
+                  + placeOf(directory));
     }
     return values;
+  }
+
+  /** Describes a folder so that a reader does not take a flaw in its name for punctuation. */
+  private static String placeOf(String directory) {
+    return directory
+        + ", exactly as printed"
+        + (directory.startsWith("/") ? "" : ", relative to its working directory");
   }
 
   private static String textOf(Path file) throws IOException {
@@ -73,11 +84,15 @@ final class PropertiesFile {
   }
 
   /** Returns what is wrong with an entry, or an empty string. */
-  private static String flaw(String entry, String value) {
+  private static String flaw(String entry, String key, String value) {
     String unescaped = INTENDED_ESCAPE.matcher(entry).replaceAll("_");
-    if (value.startsWith("\"") || value.startsWith("'")) {
+    boolean isFolder = key.equals("directory");
+    if (QUOTED.matcher(value).find()) {
       return "has quotation marks, which would be part of the value; remove them";
-    } else if (unescaped.matches("(?s).*\\s[#;].*")) {
+    } else if (isFolder && entry.lines().count() > 1) {
+      return "ends with a backslash, which appends the next line; use forward slashes";
+    } else if (unescaped.matches("(?s).*\\s([#;!]|//).*")
+        || (isFolder && unescaped.contains("#"))) {
       return "has a comment, which would be part of the value; move it to a line of its own";
     }
     return unescaped.contains("\\")
