@@ -42,7 +42,8 @@ public final class ConsulCoordinatorBuilder {
 
   /**
    * Sets the ACL token. It needs write access to the keys below the prefix, to sessions and to the
-   * registered services, and read access to nodes and the other services. Default: none.
+   * registered services, and read access to all nodes and the other services. Without a token, a
+   * lost permission looks like an empty service. Default: none.
    *
    * @param token is called for each request, so the token can be rotated
    * @return this builder
