@@ -3,6 +3,7 @@ package io.ashlar.raft.client;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.SessionCommand;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Limits a session's commands in flight, so that its backlog waits in the client.
@@ -15,22 +16,52 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>The window starts at its maximum, because a burst must not wait for a slow start.
  *   <li>A marked reply shrinks it to the size that would just have avoided the mark, which keeps
- *       the group busy. As in FAST TCP, every client adds the same minimum to that, so the shares
- *       of busy clients converge.
+ *       the group busy. As in FAST TCP, every client adds a term to that, and the shares of busy
+ *       clients converge to the ratio of these terms. It is a fraction of the client's backlog, so
+ *       all calls take about equally long, as in a single queue.
+ *   <li>A client that has recently had to shed calls adds only a small term. Otherwise its excess
+ *       would make the calls of every client time out.
  *   <li>Every other reply widens it by one, which doubles it in each round trip.
  * </ul>
  *
  * <p>Confined to the event loop.
  */
 final class CongestionWindow {
-  private static final int MIN_SIZE = 4;
+  private static final double BACKLOG_FRACTION = 1.0 / 16;
+  private static final int MAX_TERM_IN_OVERLOAD = 4;
+
+  /** Longer than the time in which a backlog that was shed builds up again. */
+  private static final long OVERLOAD_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private int size = SessionCommand.WINDOW;
 
-  /** Returns how many attempts may be in flight. */
-  int size() {
-    return size;
+  /** What rounding has cut off. Carrying it over gives a small window its exact share. */
+  private double remainder;
+
+  private final LongSupplier ticker;
+  private long overloadedUntil;
+
+  CongestionWindow(LongSupplier ticker) {
+    this.ticker = ticker;
+    overloadedUntil = ticker.getAsLong();
+  }
+
+  /** Returns how many attempts may be in flight, given how many commands are unfinished. */
+  int size(int backlog) {
+    return Math.max(size, (int) term(backlog));
+  }
+
+  private double term(int backlog) {
+    double term = backlog * BACKLOG_FRACTION;
+    return term > MAX_TERM_IN_OVERLOAD && overloadedUntil - ticker.getAsLong() > 0
+        ? MAX_TERM_IN_OVERLOAD
+        : term;
+  }
+
+  void onShed() {
+    overloadedUntil = ticker.getAsLong() + OVERLOAD_MEMORY_NANOS;
   }
 
   /**
@@ -39,14 +70,16 @@ final class CongestionWindow {
    * @param queueingNanos the wait that the leader has reported, or 0 if the reply is not marked
    * @param inFlight how many attempts were in flight when it was sent, including itself
    */
-  void onSuccess(long roundTripNanos, long queueingNanos, int inFlight) {
+  void onSuccess(long roundTripNanos, long queueingNanos, int inFlight, int backlog) {
     if (queueingNanos == 0) {
       size++;
     } else {
       long transitNanos = Math.max(0, roundTripNanos - queueingNanos);
       double share =
           (double) (transitNanos + Reply.MAX_QUEUEING_NANOS) / (transitNanos + queueingNanos);
-      size = MIN_SIZE + (int) (inFlight * share);
+      double exact = term(backlog) + inFlight * share + remainder;
+      size = Math.max(1, (int) exact);
+      remainder = Math.max(0, exact - size);
     }
     size = Math.min(size, SessionCommand.WINDOW);
   }

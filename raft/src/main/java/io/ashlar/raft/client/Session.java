@@ -66,7 +66,7 @@ final class Session {
   /** The number of attempts whose replies are outstanding, even if their callers have given up. */
   private int attemptsInFlight;
 
-  private final CongestionWindow window = new CongestionWindow();
+  private final CongestionWindow window;
 
   /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
   private long latestLatencyNanos;
@@ -78,6 +78,7 @@ final class Session {
     this.route = route;
     this.windowBytes = windowBytes;
     this.pause = pause;
+    window = new CongestionWindow(ticker);
   }
 
   void add(ClientCall call) {
@@ -133,15 +134,20 @@ final class Session {
         && call.inDoubtAttempts == 0
         && !call.isDone()) {
       call.shed(latestLatencyNanos);
+      window.onShed();
     }
   }
 
   private boolean hasCapacity(ClientCall call) {
-    if (attemptsInFlight >= window.size() && call.priority != Priority.RENEWAL) {
+    if (attemptsInFlight >= window.size(backlog()) && call.priority != Priority.RENEWAL) {
       return false;
     }
     return open.isEmpty()
         || (open.size() < SessionCommand.WINDOW && openBytes + call.size() <= windowBytes);
+  }
+
+  private int backlog() {
+    return attemptsInFlight + unsent.size();
   }
 
   private void removeFinished() {
@@ -189,7 +195,8 @@ final class Session {
               lastSucceeded = call.sequence;
               succeededAt = ticker.getAsLong();
               latestLatencyNanos = succeededAt - call.startNanos;
-              window.onSuccess(succeededAt - sentAt, reply.queueingNanos(), inFlight);
+              window.onSuccess(
+                  succeededAt - sentAt, reply.queueingNanos(), inFlight, backlog() + 1);
             }
             received(call, sentInRound, reply);
           }

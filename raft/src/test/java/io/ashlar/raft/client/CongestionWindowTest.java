@@ -7,11 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class CongestionWindowTest {
-  private final CongestionWindow window = new CongestionWindow();
+  private static final int BACKLOG = 64;
+
+  private long now;
+  private final CongestionWindow window = new CongestionWindow(() -> now);
 
   private void reply(long roundTripMillis, long queueingMillis, int inFlight) {
     window.onSuccess(
-        MILLISECONDS.toNanos(roundTripMillis), MILLISECONDS.toNanos(queueingMillis), inFlight);
+        MILLISECONDS.toNanos(roundTripMillis),
+        MILLISECONDS.toNanos(queueingMillis),
+        inFlight,
+        BACKLOG);
   }
 
   @Test
@@ -19,22 +25,34 @@ class CongestionWindowTest {
     reply(5, 0, 1);
     reply(4_000, 0, WINDOW);
 
-    assertThat(window.size()).isEqualTo(WINDOW);
+    assertThat(window.size(BACKLOG)).isEqualTo(WINDOW);
   }
 
   @Test
   void markedReplyShrinksItAndOtherRepliesWidenIt() {
     reply(2_000, 2_000, 80);
-    assertThat(window.size()).isEqualTo(24);
+    assertThat(window.size(BACKLOG)).isEqualTo(24);
 
     reply(300, 0, 24);
-    assertThat(window.size()).isEqualTo(25);
+    assertThat(window.size(BACKLOG)).isEqualTo(25);
+  }
+
+  @Test
+  void backlogWidensItUnlessCallsWereShedRecently() {
+    reply(2_000, 2_000, 8);
+    assertThat(window.size(1_600)).isEqualTo(100);
+
+    window.onShed();
+    assertThat(window.size(1_600)).isEqualTo(6);
+
+    now += MILLISECONDS.toNanos(30_000);
+    assertThat(window.size(1_600)).isEqualTo(100);
   }
 
   @Test
   void shrunkenWindowStillFillsALongRoundTrip() {
     reply(3_000, 2_000, 1_000);
 
-    assertThat(window.size()).isEqualTo(504);
+    assertThat(window.size(BACKLOG)).isEqualTo(504);
   }
 }

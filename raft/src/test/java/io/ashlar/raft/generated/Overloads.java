@@ -90,8 +90,10 @@ final class Overloads {
             .limit(clients)
             .map(caller -> new Client(caller, DEFAULT_TIMEOUT))
             .toList();
+    double shareOfFirst = troubles.any(List.of(0.0, 0.4, 0.7));
     for (long left = workMillis / group.commandMillis / clients; left > 0; left--) {
-      busy.forEach(client -> callUntil(client, end));
+      busy.forEach(
+          client -> callUntil(random.nextDouble() < shareOfFirst ? busy.get(0) : client, end));
       // A simulated batch shows no progress until its end, so a huge one would look like a stall.
       group.run(clients * group.commandMillis / 2);
     }
