@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import java.io.InputStream;
 import java.util.Map;
 
-/** The stylesheet and the icon that the sites of all examples share. */
+/** The stylesheet, the script and the icon that the sites of all examples share. */
 public final class Assets {
   /**
    * The content type of each file, by the name under which a site serves it below {@code /assets}.
    */
   public static final Map<String, String> TYPES =
-      Map.of("ashlar.css", "text/css", "icon.svg", "image/svg+xml");
+      Map.of("ashlar.css", "text/css", "forms.js", "text/javascript", "icon.svg", "image/svg+xml");
 
   private Assets() {}
 

@@ -160,6 +160,15 @@ public final class Launcher implements AutoCloseable {
     end(Incarnation::terminate, name);
   }
 
+  /** Throws if one of some nodes is down, so that a command does not wait for it in vain. */
+  public void requireAlive(List<String> names) {
+    for (String name : names) {
+      if (!isAlive(name)) {
+        throw new IllegalStateException(name + " is down; type start " + name);
+      }
+    }
+  }
+
   /** Kills a node, and deletes its files. */
   public void wipe(String name) {
     kill(name);

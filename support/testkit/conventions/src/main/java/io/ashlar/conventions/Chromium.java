@@ -67,7 +67,7 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
   public Chromium(Path profile) throws IOException {
     String options =
         "--headless --no-sandbox --disable-gpu --no-first-run --hide-scrollbars --remote-debugging-port=0"
-            + " --disable-background-networking --disable-component-update about:blank";
+            + " --disable-background-networking --disable-component-update --disable-popup-blocking about:blank";
     ProcessBuilder builder = new ProcessBuilder(program().toString(), "--user-data-dir=" + profile);
     builder.command().addAll(List.of(options.split(" ")));
     process =
@@ -131,6 +131,17 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
   public void click(String selector) {
     await("document.querySelector('" + selector + ":not(:disabled)') != null");
     evaluate("document.querySelector('" + selector + "').click()");
+  }
+
+  /** Clicks an element twice, as quickly as a person does. */
+  public void doubleClick(String selector) {
+    await("document.querySelector('" + selector + ":not(:disabled)') != null");
+    String clicks =
+        """
+        (element => [1, 2].forEach(detail => setTimeout(() => element.dispatchEvent(
+            new MouseEvent('click', {bubbles: true, cancelable: true, detail})), 40 * detail)))
+        """;
+    evaluate(clicks + "(document.querySelector('" + selector + "'))");
   }
 
   /** {@return the value of a JavaScript expression or promise, or an empty string if it throws} */
