@@ -54,6 +54,7 @@ final class BreakIt {
   }
 
   Result run(Launcher launcher, Settings settings, Consumer<String> progress) throws Exception {
+    launcher.requireAlive(deployment.names());
     int steps = settings.number("REQUESTS", 1_000, 1_000_000);
     String victim = deployment.names().get(1);
     String newcomer;

@@ -3,6 +3,7 @@ package io.ashlar.examples.shortener;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.State;
 import io.ashlar.examples.launcher.Waits;
 import io.ashlar.kv.ClusterStatus;
 import io.ashlar.kv.KvClient;
@@ -131,7 +132,11 @@ final class Deployment implements Node {
       throw new IllegalStateException("the ports suffice for nine instances; start again");
     }
     String name = "n" + next;
+    launcher.requireAlive(names.stream().filter(other -> !other.equals(old)).toList());
     startNewcomer(name);
+    if (launcher.probe(old) == State.UP) {
+      launcher.stop(old); // It stores its last clicks, which it can do only as a member.
+    }
     replace(settings.with("MEMBERS", members()), old, member(name));
     launcher.awaitReady();
     launcher.remove(old);

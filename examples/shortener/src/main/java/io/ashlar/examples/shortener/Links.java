@@ -2,6 +2,7 @@ package io.ashlar.examples.shortener;
 
 import io.ashlar.cache.protection.GuardedCache;
 import io.ashlar.kv.Bucket;
+import java.net.IDN;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -23,7 +24,15 @@ final class Links {
   /**
    * Browsers accept these characters in a path, a query and a fragment, and {@link URI} does not.
    */
-  private static final Pattern UNESCAPED = Pattern.compile("[|^`{}#]|%(?!\\p{XDigit}{2})");
+  private static final Pattern UNESCAPED = Pattern.compile("[ |^`{}#]|%(?!\\p{XDigit}{2})");
+
+  /** Begins with a host such as {@code example.org:8080}, and not with a scheme. */
+  private static final Pattern WITHOUT_SCHEME =
+      Pattern.compile("(?s)(localhost|[^/?#:.\\s]+\\.[^/?#:\\s]+)(:[0-9]+)?([/?#].*)?");
+
+  /** Browsers and the JDK convert the letters ß and ς differently, so those need Punycode. */
+  private static final Pattern INTERNATIONAL_HOST =
+      Pattern.compile("(?i)^(https?://)([\\p{L}\\p{M}\\p{N}.\\-&&[^ßς]]+)(?=[:/?#]|$)");
 
   private final Bucket<String, String> store;
   private final LongSupplier ids;
@@ -76,7 +85,7 @@ final class Links {
     }
     URI uri;
     try {
-      uri = new URI(escape(target));
+      uri = new URI(escape(withAsciiHost(withScheme(target))));
     } catch (URISyntaxException e) {
       throw new InvalidTargetException(
           "this is no URL: " + e.getReason() + " at index " + e.getIndex() + "; percent-encode it");
@@ -96,6 +105,20 @@ final class Links {
       throw new InvalidTargetException("the target is this service, which could form a loop");
     }
     return uri.toASCIIString();
+  }
+
+  private static String withScheme(String target) {
+    return WITHOUT_SCHEME.matcher(target).matches() ? "https://" + target : target;
+  }
+
+  private static String withAsciiHost(String target) {
+    try {
+      return INTERNATIONAL_HOST
+          .matcher(target)
+          .replaceFirst(found -> found.group(1) + IDN.toASCII(found.group(2)));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidTargetException("the host is not a valid name");
+    }
   }
 
   /**

@@ -152,8 +152,9 @@ class LinksTest {
         "'https://example.org/\r\nSet-Cookie: a' | is no URL",
         "https://example.org\\@evil.example | is no URL",
         "https:///path | needs a host",
-        "https://bücher.example | Punycode",
+        "https://straße.example | Punycode",
         "https://example.org:99999 | no port above",
+        "bank.example@evil.example | disguise",
         "https://bank.example@evil.example | disguise",
         "https://sho.rt/anything | loop",
         "http://SHO.RT.:80 | loop"
@@ -212,6 +213,8 @@ class LinksTest {
     "https://example.org/?f=a|b, https://example.org/?f=a%7Cb",
     "https://example.org/#/a#b, https://example.org/#/a%23b",
     "https://example.org/{id}?off=5%, https://example.org/%7Bid%7D?off=5%25",
+    "example.org:8080/a b, https://example.org:8080/a%20b",
+    "bücher.example?a, https://xn--bcher-kva.example?a",
     "http://sho.rt:3000/app, http://sho.rt:3000/app"
   })
   void acceptsWhatBrowsersAccept(String target, String stored) {

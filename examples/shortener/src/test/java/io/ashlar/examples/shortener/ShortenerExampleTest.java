@@ -90,16 +90,41 @@ class ShortenerExampleTest {
   }
 
   @Test
-  @Tag("soak")
+  @Tag("long")
   void pageShortensALinkInABrowser(@TempDir Path profile) throws IOException {
     shorten("https://example.org/once-the-proxy-is-ready");
     try (Chromium browser = new Chromium(profile)) {
       browser.open(URI.create(service.url()), "Shorten a link");
       browser.type("target", "http://localhost:3000/app?f=a|b");
-      browser.click("button");
+      browser.doubleClick("button");
 
       browser.awaitText(service.url() + "/");
       browser.inspect("shortener");
+
+      browser.evaluate("window.fetch = () => new Promise(() => {})"); // A node hangs.
+      browser.type("target", "/second");
+      browser.click("button");
+      assertThat(browser.evaluate("result.innerText")).isEqualTo("Shortening…");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void plannedReplacementLosesNoClick() throws Exception {
+    Settings settings =
+        SMALL.with("PORT", FreePorts.nextRange(Deployment.PORTS)).with("CLICK_SECONDS", 600);
+    try (Launcher own = new Launcher(settings);
+        Deployment processes = new Deployment(own, settings)) {
+      BreakIt reader = new BreakIt(processes);
+      String link = reader.send("POST", processes.urlOf("n1") + "/links", "example.org").body();
+      String code = link.strip().replaceFirst(".*/", "");
+      reader.read("GET", processes.urlOf("n1") + "/" + code);
+
+      processes.replace("n1");
+
+      assertThat(reader.clicksOf(code)).isOne();
+      own.kill("n2");
+      assertThatThrownBy(() -> processes.replace("n3")).hasMessage("n2 is down; type start n2");
     }
   }
 }
