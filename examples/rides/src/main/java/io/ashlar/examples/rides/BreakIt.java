@@ -28,6 +28,7 @@ final class BreakIt {
   private BreakIt() {}
 
   static Result run(City city, Launcher launcher, Settings settings, Consumer<String> progress) {
+    launcher.requireAlive(City.NAMES);
     int visitors = settings.number("VISITORS", 600, 10_000);
     Duration pause = settings.seconds("SUSPEND_SECONDS", 10);
     String victim = City.NAMES.get(0);

@@ -5,6 +5,8 @@ import io.ashlar.examples.launcher.Settings;
 import io.ashlar.network.Cluster;
 import io.ashlar.raft.RaftException;
 import io.ashlar.raft.RaftNode;
+import io.ashlar.raft.map.KeyValue;
+import io.ashlar.raft.map.Listing;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
 import io.ashlar.raft.map.Watch;
@@ -77,20 +79,31 @@ final class MatchingNode implements Node, Dispatch {
     unused = background.scheduleWithFixedDelay(this::cleanUp, 1, 1, TimeUnit.MINUTES);
   }
 
-  /** Every node counts the requests of all nodes, so that their prices agree. */
+  /**
+   * Every node counts the requests of all nodes, so that their prices agree. After a start or a
+   * failure, it begins with the requests that the ledger already has.
+   */
   private void followDemand() {
-    try (Watch watch =
-        ledger.watch(Matchmaker.DECISIONS, ledger.list(Matchmaker.RIDES).revision())) {
-      while (!background.isShutdown()) {
-        for (WatchEvent event : watch.next(Duration.ofSeconds(1))) {
-          if (!event.isDeletion()) {
-            prices.recordRequest(Matchmaker.decode(event.entry().value()).request().place());
+    try {
+      Listing past = ledger.list(Matchmaker.DECISIONS);
+      prices.clear();
+      past.entries().forEach(this::countRequest);
+      try (Watch watch = ledger.watch(Matchmaker.DECISIONS, past.revision())) {
+        while (!background.isShutdown()) {
+          for (WatchEvent event : watch.next(Duration.ofSeconds(1))) {
+            if (!event.isDeletion()) {
+              countRequest(event.entry());
+            }
           }
         }
       }
     } catch (RuntimeException e) {
       LOG.info("prices do not follow the demand for now: {}", e.toString());
     }
+  }
+
+  private void countRequest(KeyValue decision) {
+    prices.recordRequest(Matchmaker.decode(decision.value()).request());
   }
 
   private void cleanUp() {

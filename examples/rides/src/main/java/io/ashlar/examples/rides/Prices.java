@@ -28,6 +28,11 @@ final class Prices {
     double at(long now) {
       return requests * Math.pow(0.5, Math.max(0, now - millis) / HALF_LIFE_MILLIS);
     }
+
+    Demand plus(Demand other) {
+      long later = Math.max(millis, other.millis);
+      return new Demand(at(later) + other.at(later), later);
+    }
   }
 
   private final Map<S2CellId, Demand> demands = new ConcurrentHashMap<>();
@@ -39,10 +44,16 @@ final class Prices {
     this.clock = clock;
   }
 
-  void recordRequest(Place place) {
-    long now = clock.millis();
-    demands.merge(
-        cellOf(place), new Demand(1, now), (old, one) -> new Demand(old.at(now) + 1, now));
+  /**
+   * Counts a request from its own time, so that the order and the time of this call do not matter.
+   */
+  void recordRequest(Dispatch.Request request) {
+    demands.merge(cellOf(request.place()), new Demand(1, request.millis()), Demand::plus);
+  }
+
+  /** Forgets all requests. */
+  void clear() {
+    demands.clear();
   }
 
   /** Returns the factor by which the fare is multiplied, rounded to a tenth. */

@@ -166,7 +166,7 @@ class LocationsTest {
     locations.update(
         IntStream.range(0, 9).mapToObj(id -> new Position(id, venue, now, true)).toList());
 
-    IntStream.range(0, 20).forEach(i -> prices.recordRequest(venue));
+    IntStream.range(0, 20).forEach(i -> prices.recordRequest(new Dispatch.Request(i, now, venue)));
 
     assertThat(prices.factorAt(venue)).isEqualTo(2);
     assertThat(prices.factorAt(venue.moved(2_000, 0))).isEqualTo(1);

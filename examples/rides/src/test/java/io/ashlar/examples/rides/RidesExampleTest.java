@@ -1,5 +1,6 @@
 package io.ashlar.examples.rides;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,8 +14,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +46,24 @@ class RidesExampleTest {
       assertThat(result.rides()).isGreaterThan(150);
       assertThat(result.doubleBookings()).isZero();
       assertThat(result.maxPriceFactor()).isGreaterThan(1);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void restartedNodeRemembersTheSurge() throws Exception {
+    Settings settings = small().with("MODE", "threads");
+    try (Launcher launcher = new Launcher(settings);
+        City city = new City(launcher, settings)) {
+      city.endConcert(300).forEach(CompletableFuture::join);
+
+      launcher.kill("n1");
+      launcher.restart("n1");
+
+      eventually(() ->
+          assertThat(city.nodes.get(0).view(Fleet.CENTER))
+              .succeedsWithin(Duration.ofMinutes(1))
+              .matches(view -> !view.surges().isEmpty()));
     }
   }
 
