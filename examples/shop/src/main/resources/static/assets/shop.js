@@ -6,8 +6,18 @@ fetch('/session').then(response => response.ok ? response.json() : Promise.rejec
 // An open order changes by itself. Reloading only after a change keeps the reader's focus meanwhile.
 if (document.querySelector('meta[name=open-order]')) {
   setInterval(async () => {
-    const page = new DOMParser().parseFromString(await (await fetch(location)).text(), 'text/html');
+    const response = await fetch(location);
+    if (response.redirected) return location.reload(); // The session has ended.
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
     const status = page.querySelector('.status')?.textContent;
     if (status && status !== document.querySelector('.status').textContent) location.reload();
   }, 2000);
 }
+
+function showTotal() {
+  const total = document.getElementById('total'), {quantity, priceCents} = total.closest('form').elements;
+  const dollars = quantity.value * priceCents.value / 100;
+  total.querySelector('strong').textContent = dollars.toLocaleString('en-US', {style: 'currency', currency: 'USD'});
+  total.hidden = !quantity.validity.valid;
+}
+if (document.getElementById('total')) ['pageshow', 'input'].forEach(type => addEventListener(type, showTotal));

@@ -8,8 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A purchase in a real browser. It leaves pictures of the pages in {@code target/screenshots}. */
-@Tag("soak")
+/**
+ * A purchase in a real browser, with a double click on every form. It leaves pictures of the pages
+ * in {@code target/screenshots}.
+ */
+@Tag("long")
 @ExtendWith(RunningShop.Shared.class)
 class BrowserTest {
   @Test
@@ -19,26 +22,49 @@ class BrowserTest {
       look(browser, "sale", "of 100 left");
       browser.click(".brand");
       look(browser, "home", "Marble Camera");
+      browser.open(shop.url.resolve("/?q=headphones+"), "Products");
+      browser.await("document.querySelectorAll('.tile').length > 0");
+      browser.open(shop.url, "Marble Camera");
       browser.click("[href=\"/products/2\"]");
       look(browser, "product", "in stock");
       browser.click("#buy");
       look(browser, "login", "Create an account");
-      browser.type("username", "ann@shop.example");
-      browser.type("password", "ann-password");
-      browser.click("main button");
+      browser.click("[href=\"/register\"]");
+      look(browser, "register", "Password");
+      browser.type("name", "Bea");
+      browser.type("email", "bea@clicks.example");
+      browser.type("password", "click click");
+      browser.doubleClick("main button");
+      browser.awaitText("Your account is ready");
+      browser.type("username", "bea@clicks.example");
+      browser.type("password", "a typo");
+      browser.doubleClick("main button");
+      browser.awaitText("is wrong");
+      browser.type("password", "click click"); // The form has kept the email.
+      browser.doubleClick("main button");
       look(browser, "checkout", "Place order");
+      browser.evaluate("document.querySelector('[name=quantity]').value = ''");
+      browser.type("quantity", "3");
+      browser.awaitText("$597.00");
       browser.click("[value=TRANSFER]");
-      browser.click("main button");
+      browser.doubleClick("main button");
       look(browser, "unpaid", "Pay now");
       browser.click("#pay");
-      look(browser, "payment", "Transfer $199.00");
+      look(browser, "payment", "Transfer $597.00");
       browser.click("button");
       browser.awaitText("Payment paid");
       browser.click("a");
       look(browser, "order", "Confirmed");
       browser.click("[href=\"/orders\"]");
       look(browser, "orders", "Your orders");
-      browser.open(shop.url, "ann@shop.example");
+      browser.open(shop.url.resolve("/preferences"), "bea@clicks.example");
+      browser.doubleClick("main button");
+      look(browser, "preferences", "Saved.");
+      browser.open(shop.url.resolve("/checkout/999999"), "There is no such product.");
+      browser.inspect("error");
+      browser.open(shop.url.resolve("/account"), "Hello, Bea");
+      browser.doubleClick("main button");
+      browser.awaitText("You are logged out.");
 
       browser.click("[href=\"/swagger-ui.html\"]");
       browser.awaitText("/api/v1/sales/{id}/orders");

@@ -213,6 +213,25 @@ class FlashSaleTest {
   }
 
   @Test
+  void pagesGiveTheRealReasonWhyThereIsNoFurtherUnit(RunningShop shop) {
+    open(shop, 2, 600);
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+    String checkout = "/checkout/sales/" + id;
+    Map<String, String> form = Map.of("paymentMethod", "CARD");
+    browser.submit(checkout, checkout, form).expect(302);
+
+    String second = browser.submit(checkout, checkout, form).header("Location");
+    shop.admin().call("DELETE", path, "").expect(204);
+
+    assertThat(browser.get(second).body()).contains("one unit for each customer");
+    eventually(() ->
+        assertThat(browser.get("/sales/" + id).body())
+            .contains("has ended")
+            .doesNotContain("Sold out"));
+  }
+
+  @Test
   @Tag("long")
   void peakIsShed(RunningShop shop) {
     open(shop, 1, 600);

@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.text.ParseException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +27,8 @@ import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.security.oauth2.core.OAuth2AuthenticationException;
 import org.springframework.security.oauth2.server.authorization.OAuth2Authorization;
 import org.springframework.security.oauth2.server.authorization.OAuth2AuthorizationService;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.Session;
 
 @ExtendWith(RunningShop.Shared.class)
 @Tag("long")
@@ -194,6 +198,44 @@ class LoginTest {
     shop.admin().call("DELETE", lock, "").expect(204);
     assertThat(browser.logIn(email.toUpperCase(Locale.ROOT), Visitor.PASSWORD).header("Location"))
         .doesNotContain("error");
+  }
+
+  @Test
+  void secondSubmitOfARegistrationSucceedsToo() {
+    Map<String, String> form =
+        Map.of("email", "again-" + email, "name", "Eve", "password", Visitor.PASSWORD);
+
+    for (int submit = 0; submit < 2; submit++) {
+      browser.stranger().submit("/register", "/register", form).expect(302);
+    }
+  }
+
+  @Test
+  void wrongPasswordsInRegistrationsCountAgainstTheLimitOfLogins() {
+    Visitor stranger = browser.stranger();
+    Map<String, String> form = Map.of("email", email, "name", "Eve", "password", "a wrong one");
+
+    assertThat(
+            IntStream.range(0, 100)
+                .map(attempt -> stranger.submit("/register", "/register", form).status())
+                .dropWhile(status -> status == 400)
+                .findFirst())
+        .hasValue(429);
+  }
+
+  @Test
+  @SuppressWarnings("unchecked") // The type of the repository's sessions is not public.
+  void idleSessionExpires(RunningShop shop) {
+    FindByIndexNameSessionRepository<Session> sessions =
+        shop.context.getBean(FindByIndexNameSessionRepository.class);
+    browser.get("/account").expect(200);
+
+    for (Session session : sessions.findByPrincipalName(email).values()) {
+      session.setLastAccessedTime(Instant.now().minus(session.getMaxInactiveInterval()));
+      sessions.save(session);
+    }
+
+    assertThat(browser.get("/account").expect(302).header("Location")).contains("/login");
   }
 
   @Test

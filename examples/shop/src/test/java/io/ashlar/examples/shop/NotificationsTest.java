@@ -51,6 +51,19 @@ class NotificationsTest {
   }
 
   @Test
+  void mailArrivesAfterTheMailServerHasFailed() {
+    shop.standIns.rejectMails(2);
+
+    String id = customer.order("1", product, 1_000, 1, "CARD").text("id");
+
+    eventually(() -> {
+      assertThat(shop.standIns.mails()).containsKey(id + ":CONFIRMED");
+      assertThat(tasks.state(id + ":CONFIRMED:0")).isEqualTo(TaskState.DONE);
+    });
+    assertThat(shop.standIns.rejectMails(0)).isZero();
+  }
+
+  @Test
   @Tag("long")
   void unwantedMailsAreNotSent() {
     customer

@@ -120,7 +120,8 @@ class OrdersExampleTest {
   void orderBeyondTheStockIsCancelledWithoutACharge() {
     Reply placed = customer.order("many", product, 1_000, 11, "CARD");
 
-    assertThat(awaitStatus(customer, placed, "CANCELLED").text("reason")).isEqualTo("sold out");
+    assertThat(awaitStatus(customer, placed, "CANCELLED").text("reason"))
+        .isEqualTo("fewer than 11 in stock");
     assertThat(shop.standIns.charges()).doesNotContainKey(placed.text("id"));
     assertThat(shop.stock(product)).isEqualTo(10);
   }
@@ -190,8 +191,9 @@ class OrdersExampleTest {
     String order =
         browser.submit("/checkout/" + product, "/checkout", form).expect(302).header("Location");
 
-    eventually(
-        () -> assertThat(browser.get(order).body()).contains("2 × Brick", "$20.00", "Pay now"));
+    eventually(() ->
+        assertThat(browser.get(order).body())
+            .contains("2 × Brick", "$20.00", "Pay now", "Pay by "));
     Map<String, String> changed = new HashMap<>(form);
     changed.put("quantity", "3");
     assertThat(browser.submit(order, "/checkout", changed).expect(422).body())

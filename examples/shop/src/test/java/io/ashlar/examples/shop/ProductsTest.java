@@ -138,6 +138,16 @@ class ProductsTest {
   }
 
   @Test
+  void searchFindsACategoryAndIgnoresSurroundingSpaces() {
+    admin.call("POST", PRODUCTS, product("Gneiss", "paperweights", 1, 1)).expect(201);
+
+    for (String q : List.of("paperweight", "gneiss%20")) {
+      assertThat(admin.get(PRODUCTS + "?q=" + q).json().findValuesAsString("name"))
+          .containsExactly("Gneiss");
+    }
+  }
+
+  @Test
   void invalidBodyNamesItsFields() {
     Map<String, Object> extended = new HashMap<>(product("A", "stones", 1, 1));
     extended.put("version", 7);

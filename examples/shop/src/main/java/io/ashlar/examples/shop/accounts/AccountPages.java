@@ -19,6 +19,7 @@ import org.springframework.validation.FieldError;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.SessionAttribute;
 import org.springframework.web.servlet.ModelAndView;
 
 /** Registration, the login form, and the user's own page. */
@@ -50,7 +51,11 @@ class AccountPages {
   }
 
   @GetMapping("/login")
-  String login(@RequestParam Map<String, String> query, Model model) {
+  String login(
+      @RequestParam Map<String, String> query,
+      @SessionAttribute(required = false) @Nullable String typedEmail,
+      Model model) {
+    model.addAttribute("email", query.containsKey("error") ? typedEmail : null);
     for (String notice : List.of("error", "expired", "logout", "registered")) {
       model.addAttribute(notice, query.containsKey(notice));
     }
@@ -71,8 +76,8 @@ class AccountPages {
     if (errors.isEmpty()) {
       if (!AccountsPart.fitsBcrypt(form.password())) {
         errors.add("The password must not exceed 72 bytes.");
-      } else if (accounts.register(
-          form.email(), form.name(), form.password(), /* admin= */ false)) {
+      } else if (accounts.register(form.email(), form.name(), form.password(), /* admin= */ false)
+          || accounts.exists(form.email(), form.name(), form.password())) {
         return new ModelAndView("redirect:/login?registered");
       } else {
         errors.add("This email is already registered.");

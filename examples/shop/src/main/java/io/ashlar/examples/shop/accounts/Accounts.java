@@ -54,6 +54,14 @@ class Accounts implements UserDetailsService {
         == 1;
   }
 
+  /** Returns whether exactly this account exists, as it does when a form is submitted twice. */
+  boolean exists(String email, String name, String password) {
+    return find(email)
+        .filter(account -> account.name().equals(name))
+        .filter(account -> passwords.matches(password, account.password()))
+        .isPresent();
+  }
+
   /** Returns false if there is no such user. */
   boolean setLocked(String email, boolean locked) {
     return jdbc.sql("UPDATE account SET locked = ? WHERE email = lower(?)")

@@ -50,7 +50,9 @@ class Products {
       throw Problems.invalid("sort", "must be one of " + new TreeSet<>(SORTABLE.keySet()));
     }
     Where where = new Where();
-    where.add("strpos(lower(name), lower(? COLLATE \"und-x-icu\")) > 0", query.q());
+    where.add(
+        "strpos(lower(name || ' ' || category), lower(btrim(?) COLLATE \"und-x-icu\")) > 0",
+        query.q());
     where.add("category = ?", query.category());
     where.add("price_cents >= ?", query.minPriceCents());
     where.add("price_cents <= ?", query.maxPriceCents());

@@ -126,8 +126,9 @@ class Fulfilment implements AutoCloseable {
     // A flash-sale order already took its unit in the transaction that accepted the order.
     boolean isReserved =
         !order.sale().isEmpty() || catalog.reserve(order.id(), order.productId(), order.quantity());
-    proceed(
-        order.id(), isReserved ? new OrderEvent.Reserved() : new OrderEvent.Cancelled("sold out"));
+    String reason =
+        order.quantity() == 1 ? "sold out" : "fewer than " + order.quantity() + " in stock";
+    proceed(order.id(), isReserved ? new OrderEvent.Reserved() : new OrderEvent.Cancelled(reason));
   }
 
   private void release(OrderEvent.Placed order) {

@@ -98,6 +98,11 @@ class History {
     return replay(store.load(id));
   }
 
+  /** Returns the time until which an order can be paid, as a page shows it. */
+  String payBy(String id) {
+    return CLOCK.format(((OrderEvent.Placed) store.load(id).get(0).event()).payBy());
+  }
+
   List<Entry> entries(String id) {
     return store.load(id).stream()
         .map(recorded ->

@@ -134,7 +134,8 @@ class Orders {
   public Catalog.Offer offer(long productId) {
     return catalog
         .offer(productId)
-        .orElseThrow(() -> Problems.invalid("productId", "is no product"));
+        .orElseThrow(
+            () -> Problems.invalid("productId", "names a product that the shop does not sell"));
   }
 
   /**

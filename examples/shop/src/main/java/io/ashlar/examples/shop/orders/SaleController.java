@@ -102,6 +102,8 @@ class SaleController {
     Long left = status.left();
     model.addAttribute("sale", status.sale()).addAttribute("left", left);
     model.addAttribute("counted", left != null).addAttribute("soldOut", left != null && left == 0);
+    // An ended sale has no free units, so other visits need no query.
+    model.addAttribute("ended", left != null && left == 0 && sales.hasEnded(id));
     return "sale";
   }
 
@@ -117,7 +119,10 @@ class SaleController {
   String place(Principal user, @PathVariable String id, @Valid Purchase purchase) {
     return flashSales
         .buy(id, user.getName(), purchase.paymentMethod())
-        .map(placement -> "redirect:/orders/" + placement.order().id())
+        .map(placement ->
+            "redirect:/orders/"
+                + placement.order().id()
+                + (placement.isReplay() ? "?repeated=true" : ""))
         .orElse("redirect:/sales/{id}");
   }
 }

@@ -79,6 +79,11 @@ class Sales {
     returnClosedUnits(sale);
   }
 
+  boolean hasEnded(String sale) {
+    String open = "SELECT 1 FROM sale_unit WHERE sale = ? AND state = 'OPEN' LIMIT 1";
+    return jdbc.sql(open).param(sale).query(Integer.class).optional().isEmpty();
+  }
+
   private void returnClosedUnits(String sale) {
     long productId = find(sale).orElseThrow().productId();
     String closed =

@@ -12,6 +12,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -30,6 +31,13 @@ class Admission extends OncePerRequestFilter {
   private static final Set<String> EXPENSIVE = Set.of("/login", "/register", "/oauth2/token");
 
   private static final int EXPENSIVE_PERMITS = 10;
+
+  /**
+   * The field that names the user, in each form that checks a password. A registration does, in
+   * order to recognize a second submit.
+   */
+  private static final Map<String, String> USER_FIELDS =
+      Map.of("/login", "username", "/register", "email");
 
   /** No account has a longer email address. */
   private static final int MAX_NAME_LENGTH = 200;
@@ -87,9 +95,10 @@ class Admission extends OncePerRequestFilter {
     if (wait != 0) {
       throw new RateLimitedException(addresses.name(), permits, wait);
     }
-    if (postPath.equals("/login")) {
+    String userField = USER_FIELDS.get(postPath);
+    if (userField != null) {
       // With the address in the key, an attacker cannot lock the real user out.
-      logins.acquire(address + " " + keyOf(String.valueOf(request.getParameter("username"))));
+      logins.acquire(address + " " + keyOf(String.valueOf(request.getParameter(userField))));
     }
   }
 

@@ -32,7 +32,11 @@ class ErrorPage implements ErrorController {
     Object detail = requireNonNullElse(request.getAttribute(Problems.DETAIL), "");
     return new ModelAndView(
         "error",
-        Map.of("status", status.value(), "error", status.getReasonPhrase(), "detail", detail),
+        Map.of(
+            "error",
+            status == HttpStatus.NOT_FOUND ? "Not found" : "That did not work",
+            "detail",
+            detail),
         status);
   }
 }

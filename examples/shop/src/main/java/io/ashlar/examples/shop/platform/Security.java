@@ -1,5 +1,6 @@
 package io.ashlar.examples.shop.platform;
 
+import static java.util.Objects.requireNonNullElse;
 import static org.springframework.http.HttpMethod.GET;
 import static org.springframework.http.HttpMethod.POST;
 import static org.springframework.security.config.Customizer.withDefaults;
@@ -118,6 +119,8 @@ class Security {
     if (failure instanceof InternalAuthenticationServiceException) {
       throw failure; // Do not report an outage as a wrong password.
     }
+    String email = requireNonNullElse(request.getParameter("username"), "");
+    request.getSession().setAttribute("typedEmail", email.length() > 200 ? "" : email);
     response.sendRedirect("/login?error");
   }
 

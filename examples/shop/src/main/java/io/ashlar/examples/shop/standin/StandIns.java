@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.HtmlUtils;
@@ -75,6 +76,7 @@ public final class StandIns implements AutoCloseable {
   private final LongAdder repetitions = new LongAdder();
   private final ExecutorService threads = Executors.newFixedThreadPool(4);
   private final HttpServer server;
+  private final AtomicInteger mailsToReject = new AtomicInteger();
   private volatile boolean chargesFail;
 
   /**
@@ -140,6 +142,11 @@ public final class StandIns implements AutoCloseable {
     this.chargesFail = chargesFail;
   }
 
+  /** Makes the mail server fail its next requests, and returns how many failures were pending. */
+  public int rejectMails(int count) {
+    return mailsToReject.getAndSet(count);
+  }
+
   private void serve(HttpExchange exchange) throws IOException {
     try (exchange) {
       Reply reply = route(exchange);
@@ -193,6 +200,9 @@ public final class StandIns implements AutoCloseable {
   }
 
   private Reply mail(String key, Mail mail) throws IOException {
+    if (mailsToReject.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      return new Reply(503, "text/plain", "down for maintenance");
+    }
     return Reply.json(mails.update(key, known -> once(known, mail)));
   }
 
