@@ -8,9 +8,13 @@ import io.ashlar.examples.microblog.RunningSite.User;
 import io.ashlar.examples.microblog.feed.Timeline;
 import io.ashlar.examples.microblog.lab.Checker;
 import io.ashlar.examples.microblog.node.Operations;
+import io.ashlar.examples.microblog.platform.Event;
 import io.ashlar.examples.microblog.platform.PostId;
+import io.ashlar.examples.microblog.platform.Sql;
 import io.ashlar.examples.microblog.social.Draft;
 import io.ashlar.kv.SiblingBucket;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -154,5 +158,64 @@ class FeedTest {
         assertThat(checker.audit()).hasToString("acknowledged posts: 1, lost: 1, duplicated: 1");
       });
     }
+  }
+
+  @Test
+  void viewerSeesTheOwnFollowAndLikeBeforeTheirEventsAreHandled(RunningSite site)
+      throws SQLException {
+    User ada = site.signUp("ada");
+    User bob = site.signUp("bob");
+    String path = ada.post("1");
+    PostId post = idOf(ada, path);
+    bob.follow(ada);
+    List.of(ada, bob).forEach(user -> user.send(path + "/like"));
+    eventually(() -> assertThat(site.services.posts().get(post).likes()).isEqualTo(2));
+
+    // Takes the other ends of bob's edges back, as if their events were still in the queue.
+    site.services.graph().mirror(new Event.Followed(bob.name(), ada.name(), false));
+    site.services.graph().mirror(new Event.Liked(bob.name(), post, false));
+
+    assertThat(bob.get("/users/" + ada.name()).get("followerCount").asInt()).isOne();
+    assertThat(bob.get(path).at("/post/likes").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void likeBeyondTheNewestThousandIsStillShown(RunningSite site) throws SQLException {
+    User ada = site.signUp("ada");
+    String path = ada.post("1");
+    ada.send(path + "/like");
+    for (int n = 1; n <= 1_000; n++) {
+      PostId newer = new PostId(ada.name(), idOf(ada, path).id() + n);
+      site.services.graph().set(new Event.Liked(ada.name(), newer, true));
+    }
+
+    assertThat(ada.get(path).at("/post/liked").asBoolean()).isTrue();
+    assertThat(ada.get("/").at("/posts/0/liked").asBoolean()).isTrue();
+    ada.send(path + "/unlike");
+    assertThat(ada.get(path).at("/post/liked").asBoolean()).isFalse();
+  }
+
+  @Test
+  void searchIgnoresAccentsAndVariationSelectorsAlsoInOlderPosts(RunningSite site)
+      throws SQLException {
+    User ada = site.signUp("ada");
+    String text = "I \u2764\ufe0fLutetia, its Cr\u00eaperie and \u304c";
+    long id = idOf(ada, ada.post(text)).id();
+    String search = "/search?q=lutetia+creperie+%E3%81%8C";
+    assertThat(ada.get(search).findValuesAsText("text")).containsExactly(text);
+    assertThat(ada.get("/search?q=lutetia+%E3%81%8B").get("posts")).isEmpty();
+
+    for (String url : site.databases) {
+      try (Connection database = DriverManager.getConnection(url)) {
+        new Sql(database).update("UPDATE posts SET words = '{cr\u00eaperie}' WHERE id = ?", id);
+      }
+    }
+    site.services.posts().reindex();
+
+    assertThat(ada.get(search).findValuesAsText("text")).containsExactly(text);
+  }
+
+  private static PostId idOf(User author, String path) {
+    return new PostId(author.name(), Long.parseLong(path.substring(path.lastIndexOf('/') + 1)));
   }
 }

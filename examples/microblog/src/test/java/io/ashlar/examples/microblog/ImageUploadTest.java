@@ -12,6 +12,7 @@ import io.ashlar.examples.microblog.lab.Landscapes;
 import io.ashlar.examples.microblog.node.Operations;
 import io.ashlar.examples.microblog.platform.Hashes;
 import io.ashlar.kv.Bucket;
+import java.io.ByteArrayInputStream;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -91,8 +92,8 @@ class ImageUploadTest {
     User ada = site.signUp("ada");
     Map<String, byte[]> uploads =
         Map.of(
-            "413 {\"error\":\"The image is too large. The limit is 5 MB", new byte[8_000_000],
-            "The limit is 5 MB", new byte[Images.MAX_BYTES + 1],
+            "413 {\"error\":\"The image is too large. The limit is 8 MB", new byte[11_000_000],
+            "The limit is 8 MB", new byte[Images.MAX_BYTES + 1],
             "no JPEG, PNG or GIF", "<svg onload='alert(1)'/>".getBytes(UTF_8),
             "415", new byte[0],
             "damaged or incomplete", Arrays.copyOf(Landscapes.draw(2), 5_000));
@@ -101,5 +102,22 @@ class ImageUploadTest {
         assertThatThrownBy(site.client.upload(ada.token(), "text", "k", file)::join)
             .hasMessageContaining(reason));
     assertThat(ada.feed()).isEmpty();
+  }
+
+  @Test
+  void collectionDeletesOnlyOldImagesThatNoPostShows(RunningSite site) throws Exception {
+    User ada = site.signUp("ada");
+    Images images = site.services.images();
+    Instant beforeUploads = Instant.now();
+    byte[] largest = Arrays.copyOf(Landscapes.draw(41), Images.MAX_BYTES);
+    String shown = site.client.upload(ada.token(), "", "k1", largest).join().get("image").asText();
+    String unused = images.store(ada.name(), new ByteArrayInputStream(Landscapes.draw(42)));
+
+    images.collect(beforeUploads);
+    assertThat(images.isIntact(unused)).isTrue();
+
+    images.collect(Instant.now().plusSeconds(1));
+    assertThat(images.isIntact(unused)).isFalse();
+    assertThat(images.isIntact(shown)).isTrue();
   }
 }

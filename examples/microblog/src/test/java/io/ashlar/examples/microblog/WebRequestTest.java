@@ -54,6 +54,19 @@ class WebRequestTest {
   }
 
   @Test
+  void secondSignUpLogsInAndEndsTheSessionThatItReplaces(RunningSite site) {
+    Browser browser = new Browser(site.url);
+    browser.submit("/signup", "name=twice&password=correct+horse");
+    String first = browser.cookie();
+
+    assertThat(browser.submit("/signup", "name=twice&password=correct+horse").statusCode())
+        .isEqualTo(303);
+
+    assertThatThrownBy(site.client.get(first, "/")::join).hasMessageContaining("401");
+    assertThat(browser.get("/").body()).contains("What is new, twice?");
+  }
+
+  @Test
   void formsOfOtherSitesAreRejectedAndOutputIsEscaped(RunningSite site) throws SQLException {
     Browser browser = new Browser(site.url);
     User victim = site.signUp("victim");

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * of an address never changes. Thread-safe.
  */
 public final class Images implements Origin {
-  /** The limit for an uploaded file. */
-  public static final int MAX_BYTES = 5_000_000;
+  /** The limit for an uploaded file, which must fit into one value of the store. */
+  public static final int MAX_BYTES = 8_000_000;
 
   /** An uploaded file, which is never served. */
   @SuppressWarnings("ArrayRecordComponent")

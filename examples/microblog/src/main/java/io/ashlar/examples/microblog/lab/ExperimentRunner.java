@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Waits;
+import io.ashlar.examples.microblog.feed.Timeline;
+import io.ashlar.examples.microblog.platform.PostId;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -79,10 +81,11 @@ final class ExperimentRunner {
             switch (experiment) {
               case CHAOS -> chaos(pick(Experiment.OPERATIONS), pick(Experiment.FAULTS));
               case CELEBRITY -> measure(this::letCelebrityPost);
-              case ADD, REMOVE, SHARD, MIGRATE, RESTART -> {
-                prepareOperation(experiment);
-                yield measure(() -> maintenance.run(experiment, () -> {}));
-              }
+              case ADD, REMOVE, SHARD, MIGRATE, RESTART ->
+                  measure(() -> {
+                    prepareOperation(experiment);
+                    return maintenance.run(experiment, () -> {});
+                  });
               case KILL, SUSPEND, CUT, WIPE, DATABASE, BROKER ->
                   measure(() -> {
                     Fault fault = Fault.aim(deployment, experiment, target, "");
@@ -110,11 +113,7 @@ final class ExperimentRunner {
     return () -> {
       try {
         // The prompt or a shell can kill processes, too. A second fault could then destroy data.
-        for (String name : deployment.launcher.names()) {
-          if (!deployment.launcher.isAlive(name)) {
-            throw new IllegalStateException(name + " is down; type start " + name);
-          }
-        }
+        deployment.launcher.requireAlive(deployment.launcher.names());
         deployment.awaitSettled();
         return addToLog(work.get());
       } catch (RuntimeException e) {
@@ -218,17 +217,37 @@ final class ExperimentRunner {
     String star = population.tokenOf(Population.CELEBRITY);
     String key = UUID.randomUUID().toString();
     String text = String.format(Locale.ROOT, "Hello to all %,d of you! #fanout", population.fans());
+    int followers =
+        Client.insist(() -> client.get(star, "/users/" + Population.CELEBRITY))
+            .path("followerCount")
+            .asInt();
+    boolean isPushed = followers < deployment.operationsOfLeader().status().pullThreshold();
     long start = System.nanoTime();
     JsonNode id =
         Client.insist(() -> client.post(star, "/posts", "text", text, "key", key)).path("id");
+    if (isPushed) {
+      // A feed that pulls an earlier post can show this one by chance, long before its push.
+      Waits.until("the push has reached the last fan", () -> isInLastTimeline(id.asLong()));
+    }
     Waits.until(
         "the last fan has the post",
         () -> Client.insist(() -> client.get(fan, "/")).findValues("id").contains(id));
     return String.format(
         Locale.ROOT,
-        "The celebrity's post reached the last of %,d fans after %,.0f ms",
+        "The celebrity's post was %s, and reached the last of %,d fans after %,.0f ms",
+        isPushed ? "pushed" : "pulled",
         population.fans(),
         1e3 * Waits.secondsSince(start));
+  }
+
+  private boolean isInLastTimeline(long post) {
+    return deployment
+        .store
+        .siblingBucket("timelines", String.class, Timeline.class)
+        .get(population.lastFan())
+        .values()
+        .stream()
+        .anyMatch(timeline -> timeline.posts().contains(new PostId(Population.CELEBRITY, post)));
   }
 
   private void show(String step) {

@@ -19,7 +19,9 @@ record PeriodicJobs(Services services, Shards shards, Events events) implements 
 
   @Override
   public void run(long token) throws InterruptedException {
+    boolean isIndexed = false;
     for (long round = 1; ; round++) {
+      isIndexed = isIndexed || attempt("update the search terms", services.posts()::reindex);
       attempt("count the trends", services.trends()::refresh);
       for (String shard : shards.names()) {
         attempt("replay the lost events of " + shard, () -> events.replayLostEvents(shard));
@@ -33,11 +35,13 @@ record PeriodicJobs(Services services, Shards shards, Events events) implements 
     }
   }
 
-  private static void attempt(String job, Telemetry.Work work) {
+  private static boolean attempt(String job, Telemetry.Work work) {
     try {
       work.run();
+      return true;
     } catch (Exception e) {
       LOG.warn("cannot {}: {}", job, Console.explain(e));
+      return false;
     }
   }
 }

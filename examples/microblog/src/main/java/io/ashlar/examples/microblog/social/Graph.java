@@ -15,6 +15,8 @@ import io.ashlar.examples.microblog.platform.Shards;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -86,6 +88,49 @@ public final class Graph implements MeterBinder {
         .stream()
         .findFirst()
         .orElseThrow(() -> RequestException.notFound("user"));
+  }
+
+  /** {@return a viewer who also knows about likes of these posts that are too old for the cache} */
+  public Viewer withLikesOf(Viewer viewer, List<Post> posts) throws SQLException {
+    if (viewer.liked().size() < MAX_LIKED) {
+      return viewer;
+    }
+    long oldestCached = Collections.min(viewer.liked());
+    Set<Long> liked = new HashSet<>(viewer.liked());
+    for (Post post : posts) {
+      if (post.id() < oldestCached) {
+        String query = "SELECT post FROM likes WHERE liker = ? AND post = ?";
+        liked.addAll(shards.query(query, row -> row.getLong(1), viewer.name(), post.id()));
+      }
+    }
+    return new Viewer(viewer.name(), viewer.authors(), liked);
+  }
+
+  /**
+   * {@return the number of a user's followers, as a viewer must see it} The stored count may still
+   * lack the viewer's own change, so that part of it comes from the viewer's end of the edge.
+   */
+  public int followerCount(String user, Viewer viewer) throws SQLException {
+    String others =
+        "SELECT followers - (SELECT count(*) FROM followers WHERE followee = name AND follower = ?) FROM users WHERE name = ?";
+    boolean follows = viewer.authors().contains(user) && !viewer.name().equals(user);
+    return count(user, "user", others, viewer.name(), user) + (follows ? 1 : 0);
+  }
+
+  /** {@return the number of a post's likes, which includes a viewer's change in the same way} */
+  public int likeCount(PostId post, Viewer viewer) throws SQLException {
+    String others =
+        "SELECT likes - (SELECT count(*) FROM likers WHERE author = p.author AND post = p.id AND liker = ?) FROM posts p WHERE author = ? AND id = ?";
+    return count(post.author(), "post", others, viewer.name(), post.author(), post.id())
+        + (viewer.liked().contains(post.id()) ? 1 : 0);
+  }
+
+  private int count(String user, String subject, String query, Object... values)
+      throws SQLException {
+    List<Integer> found =
+        shards.inTransaction(
+            user, transaction -> transaction.sql().list(query, row -> row.getInt(1), values));
+    return found.stream().findFirst().orElseThrow(() -> RequestException.notFound(subject));
   }
 
   /** Follows or unfollows a user. Idempotent. */

@@ -24,6 +24,11 @@ public record Post(
         row.getInt(7));
   }
 
+  /** {@return a copy with another number of likes} */
+  public Post withLikes(int count) {
+    return new Post(key, text, image, isDeleted, count, comments);
+  }
+
   /** {@return the Snowflake id} */
   public long id() {
     return key.id();

@@ -174,6 +174,38 @@ public final class Posts implements MeterBinder {
         : shards.query(SELECT + matches + newest, Post::read, terms, before, count);
   }
 
+  /** Stores the terms of each post again that an earlier version has split differently. */
+  public void reindex() throws SQLException {
+    record Indexed(PostId post, String body, List<Object> terms) {}
+    long before = Long.MAX_VALUE;
+    while (true) {
+      List<Indexed> batch =
+          shards.query(
+              "SELECT author, id, body, words FROM posts WHERE id < ? AND listed ORDER BY id DESC LIMIT 1000",
+              row ->
+                  new Indexed(
+                      new PostId(row.getString(1), row.getLong(2)),
+                      row.getString(3),
+                      List.of((Object[]) row.getArray(4).getArray())),
+              before);
+      if (batch.isEmpty()) {
+        return;
+      }
+      for (Indexed old : batch) {
+        if (!Words.of(old.body).equals(old.terms)) {
+          String update = "UPDATE posts SET words = ? WHERE author = ? AND id = ? AND listed";
+          shards.inTransaction(
+              old.post.author(),
+              transaction ->
+                  transaction
+                      .sql()
+                      .update(update, Words.of(old.body), old.post.author(), old.post.id()));
+        }
+        before = old.post.id();
+      }
+    }
+  }
+
   /**
    * Returns whether a post shows an image.
    *

@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog.social;
 
+import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -16,10 +17,15 @@ final class Words {
   private static final Pattern TERM =
       Pattern.compile("[" + SINGLE + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SINGLE + "]]+");
 
+  /** The accents of alphabets, and variation selectors. The marks of other scripts stay. */
+  private static final Pattern IGNORED = Pattern.compile("[\\u0300-\\u036f\\ufe00-\\ufe0f]");
+
   private Words() {}
 
   static List<String> of(String text) {
-    return TERM.matcher(text.toLowerCase(Locale.ROOT))
+    String decomposed = Normalizer.normalize(text.toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
+    String folded = IGNORED.matcher(decomposed).replaceAll("");
+    return TERM.matcher(Normalizer.normalize(folded, Normalizer.Form.NFC))
         .results()
         .map(MatchResult::group)
         .distinct()

@@ -39,8 +39,24 @@ final class Logins {
 
   String signUp(Visit visit) throws SQLException {
     attemptsPerAddress.acquire(visit.address());
-    accounts.create(nameOf(visit), visit.field("password"));
+    try {
+      accounts.create(nameOf(visit), visit.field("password"));
+    } catch (RequestException e) {
+      if (e.status() != 409 || !isRepeatedSignUp(visit)) {
+        throw e;
+      }
+    }
     return nameOf(visit);
+  }
+
+  /** A second submit has the password of the first one, so it is as good as a login. */
+  private boolean isRepeatedSignUp(Visit visit) throws SQLException {
+    try {
+      logIn(visit);
+      return true;
+    } catch (RequestException wrongPassword) {
+      return false;
+    }
   }
 
   String logIn(Visit visit) throws SQLException {
@@ -63,7 +79,9 @@ final class Logins {
   void withCookie(Visit visit, Admission admission) throws IOException, SQLException {
     visit.checkCsrf();
     try {
-      visit.setToken(sessions.open(admission.admit(visit)));
+      String token = sessions.open(admission.admit(visit));
+      endSession(visit); // The browser forgets it, so its user could never log it out.
+      visit.setToken(token);
       Views.done(visit, "/", Map.of());
     } catch (RequestException e) {
       visit.http.status(e.status());
@@ -78,10 +96,14 @@ final class Logins {
 
   void logOut(Visit visit) throws IOException {
     visit.checkCsrf();
+    endSession(visit);
+    visit.becomeGuest();
+    Views.done(visit, "/", Map.of());
+  }
+
+  private void endSession(Visit visit) {
     if (visit.userOrNull() != null) {
       sessions.close(visit.token());
     }
-    visit.becomeGuest();
-    Views.done(visit, "/", Map.of());
   }
 }

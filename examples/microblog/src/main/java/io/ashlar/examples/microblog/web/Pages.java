@@ -78,10 +78,10 @@ final class Pages {
   void profile(Visit visit) throws IOException, SQLException {
     String name = visit.nameInPath();
     Graph graph = services.graph();
-    int followers = graph.followerCount(name);
+    Viewer viewer = viewerOrGuest(visit);
+    int followers = graph.followerCount(name, viewer);
     List<String> following = graph.following(name);
     int size = visit.pageSize();
-    Viewer viewer = viewerOrGuest(visit);
     Map<String, Object> data =
         dataOf(
             PostPage.of(
@@ -109,6 +109,8 @@ final class Pages {
 
   void post(Visit visit) throws IOException, SQLException {
     Post post = services.posts().get(visit.postInPath());
+    Viewer viewer = withLikesOf(viewerOrGuest(visit), List.of(post));
+    int likes = services.graph().likeCount(post.key(), viewer);
     int size = visit.pageSize();
     List<Comments.Comment> found =
         services.comments().of(post.key(), PostPage.parse(visit.query("cursor")), size + 1);
@@ -116,7 +118,7 @@ final class Pages {
         visit,
         "thread",
         Map.of(
-            "post", PostView.of(post, viewerOrGuest(visit)),
+            "post", PostView.of(post.withLikes(likes), viewer),
             "replies", found.stream().limit(size).map(PostView::of).toList(),
             "next", found.size() > size ? Long.toString(found.get(size - 1).id()) : ""),
         Map.of("title", "Post by " + post.key().author(), "large", true));
@@ -131,7 +133,16 @@ final class Pages {
     }
   }
 
-  private static Map<String, Object> dataOf(PostPage page, Viewer viewer) {
+  private Viewer withLikesOf(Viewer viewer, List<Post> posts) {
+    try {
+      return services.graph().withLikesOf(viewer, posts);
+    } catch (SQLException | ResilienceException shardIsDown) {
+      return viewer;
+    }
+  }
+
+  private Map<String, Object> dataOf(PostPage page, Viewer cached) {
+    Viewer viewer = withLikesOf(cached, page.posts());
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("posts", page.posts().stream().map(post -> PostView.of(post, viewer)).toList());
     data.put("next", page.next());

@@ -223,7 +223,11 @@ public final class Site implements AutoCloseable {
     if (status == 401) {
       visit.http.header("WWW-Authenticate", "Bearer");
     }
-    views.show(visit, "error", Map.of("error", message), Map.of("title", "Error " + status));
+    views.show(
+        visit,
+        "error",
+        Map.of("error", message),
+        Map.of("title", status == 404 ? "Not found" : "That did not work"));
   }
 
   /** Listens, and sends itself some requests, so that no user waits while classes are loaded. */

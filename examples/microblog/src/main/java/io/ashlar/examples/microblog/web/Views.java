@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.Template;
+import io.ashlar.examples.microblog.image.Images;
 import io.ashlar.examples.microblog.platform.Resources;
 import io.ashlar.examples.microblog.social.Trends;
 import java.io.IOException;
@@ -51,6 +52,8 @@ final class Views {
     model.put("me", user == null ? "" : new Name(user));
     model.put("csrf", visit.csrf());
     model.put("key", UUID.randomUUID());
+    model.put("maxImageBytes", Images.MAX_BYTES);
+    model.put("maxImageMegabytes", Images.MAX_BYTES / 1_000_000);
     model.put("trends", trends.tags());
     if (data.get("next") instanceof String next && !next.isEmpty()) {
       model.put("more", linkToPage(visit, next));

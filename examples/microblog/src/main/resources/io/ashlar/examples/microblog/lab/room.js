@@ -7,10 +7,21 @@ const age = seconds => seconds < 120 ? `${number(seconds)} s` : `${number(second
 const STALE_SECONDS = 10;
 const INFINITY = 2 ** 31 - 1;
 
-async function command(path) {
-  const response = await fetch(path, {method: 'POST', headers: {'X-Control-Room': '1'}});
-  Object.assign(one('toast'), {textContent: await response.text(), hidden: response.ok});
-  setTimeout(() => one('toast').hidden = true, 6000);
+function toast(message) {
+  Object.assign(one('toast'), {textContent: message, hidden: false});
+  clearTimeout(toast.timer);
+  toast.timer = setTimeout(() => one('toast').hidden = true, 6000);
+}
+
+async function command(path, success) {
+  const response = await fetch(path, {method: 'POST', headers: {'X-Control-Room': '1'}}).catch(() => null);
+  if (!response) toast('The launcher does not respond.');
+  else if (!response.ok) toast(await response.text());
+  else if (success) toast(success);
+}
+
+function showTarget() {
+  document.querySelectorAll('[data-aimed] span').forEach(span => span.textContent = one('target').selectedOptions[0].text);
 }
 
 function bars(values, top, style = '') {
@@ -59,6 +70,7 @@ function showInstances({processes, statuses}) {
     .map(({a, b}) => `${a} and ${b} do not reach each other.`).join(' ');
   one('target').length = Math.min(one('target').length, names.length + 1);
   names.slice(one('target').length - 1).forEach(name => one('target').add(new Option(name, name)));
+  showTarget(); // The chosen instance may have been removed.
 }
 
 function showServers({processes, lags}) {
@@ -111,7 +123,7 @@ for (const button of buttons) {
     command(`/experiments/${button.dataset.experiment}?target=${'aimed' in button.dataset ? one('target').value : ''}`);
   };
 }
-one('target').onchange = () => document.querySelectorAll('[data-aimed] span').forEach(span => span.textContent = one('target').selectedOptions[0].text);
-one('threshold').onchange = () => command(`/threshold/${one('threshold').value}`);
-one('purge').onclick = () => command('/purge');
+one('target').onchange = showTarget;
+one('threshold').onchange = () => command(`/threshold/${one('threshold').value}`, 'The threshold applies to the next post.');
+one('purge').onclick = () => command('/purge', 'The edge cache is empty.');
 poll();

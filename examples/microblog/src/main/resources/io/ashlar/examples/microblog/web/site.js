@@ -10,40 +10,58 @@ function toast(message) {
   toast.timer = setTimeout(() => one('#toast').hidden = true, 8000);
 }
 
+const UNAVAILABLE = 'The site is unavailable. Try again in a moment.';
+const request = (url, options) => fetch(url, options).catch(() => Promise.reject(new Error(UNAVAILABLE)));
+const isDegraded = page => one('#degraded', page)?.hidden === false;
+const moreOf = page => one('#more a', page)?.getAttribute('href');
+
+// The history remembers how many pages are shown, so that Back can restore them.
+const shownPages = () => history.state?.pages ?? 1;
+const remember = state => history.replaceState({...history.state, ...state}, '');
+
 async function load(url) {
-  const response = await fetch(url);
-  const page = new DOMParser().parseFromString(await response.text(), 'text/html');
-  if (!response.ok) throw new Error('The site is unavailable. Try again in a moment.');
-  return page;
+  const response = await request(url);
+  if (!response.ok) throw new Error(UNAVAILABLE);
+  return new DOMParser().parseFromString(await response.text(), 'text/html');
 }
 
 async function send(form) {
-  const response = await fetch(form.action, {method: 'POST', body: new FormData(form), headers: {Accept: 'application/json'}});
+  const response = await request(form.action, {method: 'POST', body: new FormData(form), headers: {Accept: 'application/json'}});
   if (!response.ok) {
-    const fallback = response.status === 413 ? 'The image is too large.' : 'The site is unavailable. Try again in a moment.';
+    const fallback = response.status === 413 ? 'The image is too large.' : UNAVAILABLE;
     throw Object.assign(new Error((await response.json().catch(() => ({}))).error ?? fallback), {status: response.status});
   }
 }
 
-// Merges the first page of the feed into the list, and keeps the older pages below it.
-function merge(page) {
-  if (!one('[data-live]', page)) return location.reload(); // The session has ended.
-  const fresh = articles(page);
-  const isDegraded = !one('#degraded', page).hidden;
-  one('#degraded').hidden = !isDegraded;
+// Replaces a part of the page, and keeps the keyboard's focus in it.
+function replace(old, next) {
+  if (old.isEqualNode(next) || one('[aria-busy]', old)) return;
+  const focused = [...old.querySelectorAll('a, button')].indexOf(document.activeElement);
+  old.replaceWith(next);
+  next.querySelectorAll('a, button')[focused]?.focus({preventScroll: true});
+}
+
+// Reads all pages that are shown, because a post on any of them may have changed.
+async function reload() {
+  const pages = [await load(location.href)];
+  if (one('[name=csrf]', pages[0])?.value !== one('[name=csrf]').value) return location.reload(); // The session has ended.
+  while (pages.length < shownPages() && moreOf(pages.at(-1))) pages.push(await load(moreOf(pages.at(-1))));
+  merge(pages);
+}
+
+function merge(pages) {
+  const isPartial = pages.some(isDegraded);
+  one('#degraded').hidden = !isPartial;
+  if (!isPartial) replace(one('#more'), one('#more', pages.at(-1)));
   const shown = new Map(articles(document).map(article => [article.dataset.id, article]));
-  const hasMore = one('#more a', page) && fresh.length > 0;
-  const overlaps = hasMore && shown.has(fresh.at(-1).dataset.id);
-  const kept = [...shown.values()].filter(article => isDegraded || (overlaps && idOf(article) < idOf(fresh.at(-1))));
-  if (!overlaps && !isDegraded) one('#more').replaceWith(one('#more', page));
-  const list = new Map(kept.map(article => [article.dataset.id, article]));
-  for (const article of fresh) {
+  const list = new Map(isPartial ? shown : []);
+  for (const article of pages.flatMap(articles)) {
     const old = shown.get(article.dataset.id);
-    if (old) for (const part of ['.actions', 'time']) one(part, old).replaceWith(one(part, article));
+    if (old) for (const part of ['.actions', 'time']) replace(one(part, old), one(part, article));
     else article.classList.add('arrived');
     list.set(article.dataset.id, old ?? article);
   }
-  const wanted = list.size ? [...list.values()].sort((a, b) => idOf(a) < idOf(b) ? 1 : -1) : [...one('#posts', page).children];
+  const wanted = list.size ? [...list.values()].sort((a, b) => idOf(a) < idOf(b) ? 1 : -1) : [...one('#posts', pages[0]).children];
   const posts = one('#posts');
   [...posts.children].filter(child => !wanted.includes(child)).forEach(child => child.remove());
   wanted.forEach((child, i) => posts.children[i] === child || posts.insertBefore(child, posts.children[i] ?? null));
@@ -56,8 +74,8 @@ async function refresh() {
   if (isRefreshing) return;
   for (isRefreshing = true; isWanted;) {
     isWanted = false;
-    await load(location.href).then(merge).catch(() => isWanted = true);
-    isWanted ||= !one('#degraded').hidden;
+    await reload().catch(() => isWanted = true);
+    isWanted ||= isDegraded(document);
     await new Promise(resume => setTimeout(resume, isWanted ? 1000 : 500));
   }
   isRefreshing = false;
@@ -72,6 +90,7 @@ function listen() {
   own.addEventListener('feed', refresh);
   own.onerror = () => {
     own.close();
+    refresh(); // It notices if the session has ended.
     setTimeout(() => stream === own && listen(), 1000);
   };
 }
@@ -80,9 +99,9 @@ if (one('[data-live]')) {
   document.addEventListener('visibilitychange', listen);
 }
 
-async function like(form, button) {
-  await send(form);
-  const isLiked = button.getAttribute('aria-pressed') !== 'true';
+async function like(form) {
+  await send(form).catch(error => Promise.reject(toast(error.message)));
+  const button = one('button', form), isLiked = button.getAttribute('aria-pressed') !== 'true';
   button.setAttribute('aria-pressed', isLiked);
   one('span', button).textContent = Math.max(0, Number(one('span', button).textContent) + (isLiked ? 1 : -1));
   form.action = form.action.replace(/\w+$/, isLiked ? 'unlike' : 'like');
@@ -90,37 +109,63 @@ async function like(form, button) {
 
 // The key stays after a failure, so that another click cannot post twice.
 async function publish(form) {
-  const renewKey = () => form.elements.key.value = crypto.getRandomValues(new Uint32Array(4)).join('-');
-  await send(form).catch(error => {
-    if (error.status !== 409) throw error;
-    renewKey();
-    throw new Error('Your earlier text was posted after all. Click again to post this one, too.');
-  });
-  form.reset();
+  const {text, image, key} = form.elements, sent = text.value, file = image?.files[0];
+  const renewKey = () => key.value = crypto.getRandomValues(new Uint32Array(4)).join('-');
+  const report = message => Object.assign(one('[role=alert]', form), {textContent: message, hidden: !message});
+  if (file?.size > Number(image?.dataset.maxBytes)) return report(`The image has ${Math.ceil(file.size / 1e6)} MB, which is too large.`);
+  report('');
+  try {
+    await send(form);
+  } catch (error) {
+    if (error.status === 409) renewKey();
+    return report(error.status === 409 ? 'Your earlier text was posted after all. Click again to post this one, too.' : error.message);
+  }
   renewKey();
+  // Whatever was typed or chosen during the upload belongs to the next post.
+  if (text.value.startsWith(sent)) text.value = text.value.slice(sent.length).trimStart();
+  if (file && image.files[0] === file) image.value = '';
+  showRemaining(text.value);
   if (one('[data-live]')) refresh();
-  else location.href = '/';
+  else if (text.value) toast('Posted. Load the page again to see it.');
+  else location.href = form.id === 'compose' ? '/' : location.pathname;
 }
 
 document.addEventListener('submit', event => {
-  const form = event.target, button = one('button', form);
-  const action = form.id === 'compose' ? publish : form.matches('[data-like]') ? like : null;
+  const form = event.target;
+  const action = form.matches('.compose') ? publish : form.matches('[data-like]') ? like : null;
   if (!action) return;
   event.preventDefault();
-  button.disabled = true;
-  action(form, button).catch(error => toast(error.message)).finally(() => button.disabled = false);
+  action(form).catch(() => {}).finally(() => release(form));
 });
 
+async function showMore() {
+  const page = await load(moreOf(document));
+  const shown = new Set(articles(document).map(idOf));
+  one('#posts').append(...articles(page).filter(article => !shown.has(idOf(article))));
+  replace(one('#more'), one('#more', page));
+  if (isDegraded(page)) one('#degraded').hidden = false;
+}
+
+let isLoadingMore = false;
 document.addEventListener('click', event => {
+  remember({top: scrollY});
   if (!event.target.matches('#more a')) return;
   event.preventDefault();
-  load(event.target.href).then(page => {
-    const shown = new Set(articles(document).map(idOf));
-    one('#posts').append(...articles(page).filter(article => !shown.has(idOf(article))));
-    if (one('#degraded', page)?.hidden === false) toast('Some posts may be missing.');
-    one('#more').replaceWith(one('#more', page));
-  }).catch(error => toast(error.message));
+  if (isLoadingMore) return;
+  isLoadingMore = true;
+  showMore()
+    .then(() => {
+      remember({pages: shownPages() + 1});
+      if (one('[data-live]')) refresh();
+    }, error => toast(error.message))
+    .finally(() => isLoadingMore = false);
 });
+
+async function restorePages() {
+  for (let page = 1; page < shownPages() && moreOf(document); page++) await showMore();
+  scrollTo(0, history.state.top);
+}
+if (shownPages() > 1) restorePages().catch(error => toast(error.message));
 
 // Counts code points, as the server does. The attribute maxlength would count an emoji twice.
 function showRemaining(text) {
@@ -130,4 +175,3 @@ function showRemaining(text) {
 }
 
 document.querySelector('.compose textarea')?.addEventListener('input', event => showRemaining(event.target.value));
-document.querySelector('.compose')?.addEventListener('reset', () => showRemaining(''));

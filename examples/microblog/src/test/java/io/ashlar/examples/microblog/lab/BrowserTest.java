@@ -79,6 +79,7 @@ class BrowserTest {
 
     // Only the first page is live, and the load may have pushed the post off a page of three.
     reader.open(site, "The view from my laboratory");
+    author.evaluate("window.confirm = () => true");
     author.click(".actions .last button");
     reader.await("document.querySelector('" + post + "') == null");
   }

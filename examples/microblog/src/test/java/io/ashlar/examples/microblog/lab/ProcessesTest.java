@@ -42,7 +42,12 @@ class ProcessesTest {
         Lab lab = new Lab(launcher, settings, line -> {})) {
       Client site = new Client(lab.site(), Duration.ofMinutes(1));
       Client room = new Client(lab.controlRoom(), Duration.ofMinutes(1));
-      assertThat(lab.run("celebrity", "")).contains("reached the last of 500 fans");
+      assertThat(lab.run("celebrity", "")).contains("pulled, and reached the last of 500 fans");
+      assertThat(press(lab, "/threshold/infinity")).isEqualTo(200);
+      eventually(() ->
+          assertThat(room.get("", "/state").join().findValuesAsText("pullThreshold"))
+              .containsOnly("" + Integer.MAX_VALUE));
+      assertThat(lab.run("celebrity", "")).contains("pushed, and reached the last of 500 fans");
       assertThatThrownBy(room.post("", "/experiments/kill")::join).hasMessageContaining("403");
       assertThat(press(lab, "/experiments/explode")).isEqualTo(400);
       assertThat(press(lab, "/experiments/kill?target=n9")).isEqualTo(400);

@@ -1,0 +1,112 @@
+package io.ashlar.examples.microblog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.conventions.Chromium;
+import io.ashlar.examples.microblog.RunningSite.User;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A person who double-clicks every form, and keeps typing while the site works. */
+@ExtendWith(RunningSite.Shared.class)
+@Tag("long")
+class FormsInABrowserTest {
+  private static final String TEXT = "document.querySelector('[name=text]').value";
+
+  @Test
+  void secondClickIsHarmlessAndPagesKeepTextFocusAndPosts(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    Chromium.assumeInstalled();
+    User author = site.signUp("author");
+    List<String> posts = Stream.of("one", "two", "three", "four").map(author::post).toList();
+    try (Chromium browser = new Chromium(profile)) {
+      enter(browser, site, "/signup");
+      browser.open(site.url.resolve("/users/" + author.name()), "Followers: 0");
+      browser.doubleClick("#follow");
+      browser.awaitText("Followers: 1");
+      browser.inspect("profile");
+
+      readOlderPages(browser, site, author, posts);
+      publishAndDelete(browser, site);
+
+      browser.doubleClick("[action=\"/logout\"] button");
+      browser.awaitText("Sign up");
+      enter(browser, site, "/login");
+      browser.open(site.url.resolve("/search?q=nowhere"), "No post contains all of these words");
+      browser.inspect("search");
+      logOutInAnotherTab(browser);
+    }
+  }
+
+  private static void logOutInAnotherTab(Chromium browser) {
+    browser.awaitText("Log out");
+    browser.evaluate("void (window.other = open('/search'))");
+    browser.await(
+        "other.location.pathname == '/search' && other.document.readyState == 'complete'");
+    browser.evaluate("other.document.querySelector('[action=\"/logout\"] button').click()");
+    browser.awaitText("Sign up");
+  }
+
+  private static void enter(Chromium browser, RunningSite site, String form) throws IOException {
+    browser.open(site.url.resolve(form), "Password");
+    browser.type("name", "clicker");
+    browser.type("password", "click click");
+    browser.doubleClick("main button");
+    browser.awaitText("Popular");
+  }
+
+  private static void readOlderPages(
+      Chromium browser, RunningSite site, User author, List<String> posts) throws IOException {
+    browser.open(site.url.resolve("/?size=2"), "three");
+    browser.doubleClick(".like");
+    browser.await("document.querySelector('.like').ariaPressed == 'true'");
+    browser.evaluate("document.querySelector('.like').focus()");
+    author.send(posts.get(3) + "/like");
+    browser.await("document.querySelector('.like').innerText.trim() == '2'");
+    assertThat(browser.evaluate("document.activeElement.matches('.like')")).isEqualTo("true");
+
+    browser.doubleClick("#more a");
+    browser.awaitText("two");
+    browser.click("[title=Comments]");
+    browser.await(
+        "document.readyState == 'complete' && document.querySelector('#comment') != null");
+    browser.type("text", "a reply");
+    browser.doubleClick("#comment");
+    browser.await("document.querySelector('#posts')?.innerText.includes('a reply') == true");
+    assertThat(author.get(posts.get(3)).get("replies")).hasSize(1);
+    browser.inspect("thread");
+    browser.evaluate("history.back()");
+    browser.await(
+        "location.search == '?size=2' && document.querySelectorAll('article').length == 4");
+
+    author.send(posts.get(0) + "/delete");
+    browser.await("document.querySelectorAll('article').length == 3");
+  }
+
+  private static void publishAndDelete(Chromium browser, RunningSite site) throws IOException {
+    browser.open(site.url, "Popular");
+    browser.type("text", "first");
+    browser.evaluate(
+        "compose.querySelector('button').click(); compose.requestSubmit(); "
+            + TEXT
+            + " += ' next'");
+    browser.await(TEXT + " == 'next' && document.querySelectorAll('[data-confirm]').length == 1");
+    browser.inspect("feed");
+
+    browser.evaluate("window.confirm = () => !(window.wasAsked = true)");
+    browser.click("[data-confirm] button");
+    assertThat(browser.evaluate("wasAsked && !document.querySelector('[aria-busy]')"))
+        .isEqualTo("true");
+    browser.evaluate("window.confirm = () => true");
+    browser.doubleClick("[data-confirm] button");
+    browser.await("!window.wasAsked && document.readyState == 'complete'");
+    assertThat(site.client.get("", "/users/clicker").join().get("posts")).isEmpty();
+  }
+}
