@@ -132,10 +132,13 @@ sealed interface Credentials {
     private static final Pattern KEY =
         Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([\\w+/=\\s]+)-----END");
     private static final String BEGIN_CERTIFICATE = "-----BEGIN CERTIFICATE-----";
+    private static final String CONTENT = "([\\w+/=\\s]+)-----END";
+    private static final Pattern CERTIFICATE = Pattern.compile(BEGIN_CERTIFICATE + CONTENT);
 
-    /** Matches a certificate, whose content is missing from the match if it has no end. */
-    private static final Pattern CERTIFICATE =
-        Pattern.compile(BEGIN_CERTIFICATE + "(?:([\\w+/=\\s]+)-----END)?");
+    /** A boundary without an end. One that follows other text in its line is part of a comment. */
+    private static final Pattern UNFINISHED =
+        Pattern.compile(
+            "(?m)(?:^|-----)(?:\\xEF\\xBB\\xBF)?\\h*+" + BEGIN_CERTIFICATE + "(?!" + CONTENT + ")");
 
     private static final int MAX_FILE_BYTES = 4 << 20;
     private static final int SEQUENCE = 0x30;
@@ -169,23 +172,29 @@ sealed interface Credentials {
 
     private Certificate[] readCertificates() throws IOException, CertificateException {
       List<Certificate> chain = new ArrayList<>();
-      String text = read(certificates).strip();
-      String lastLine = text.substring(text.lastIndexOf('\n') + 1);
+      String text = read(certificates);
+      Matcher unfinished = UNFINISHED.matcher(text);
+      if (unfinished.find()) {
+        throw incomplete(text.substring(0, unfinished.end()));
+      }
       Matcher pem = CERTIFICATE.matcher(text);
       while (pem.find()) {
-        if (pem.group(1) == null) {
-          throw incomplete(text.substring(0, pem.end()));
-        }
         InputStream der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)));
         chain.add(CertificateFactory.getInstance("X.509").generateCertificate(der));
       }
       if (chain.isEmpty()) {
         throw new CertificateException(certificates + " contains no certificate in PEM format");
       }
-      if (BEGIN_CERTIFICATE.startsWith(lastLine)) {
-        throw incomplete(text);
+      if (endsWithinABoundary(text)) {
+        throw incomplete(text.stripTrailing());
       }
       return chain.toArray(Certificate[]::new);
+    }
+
+    /** A complete line that has only hyphens is a separator, as in the output of OpenSSL. */
+    private static boolean endsWithinABoundary(String text) {
+      String lastLine = text.substring(text.stripTrailing().lastIndexOf('\n') + 1);
+      return BEGIN_CERTIFICATE.startsWith(lastLine.strip()) && !lastLine.matches("\\h*-+\\s+");
     }
 
     private CertificateException incomplete(String upToItsFirstLine) {

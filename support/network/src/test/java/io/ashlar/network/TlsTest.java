@@ -134,6 +134,29 @@ class TlsTest {
     assertThatThrownBy(chain::load).hasMessageContaining("larger than 4 MiB");
   }
 
+  /** RFC 7468 permits any text around the certificates, and OpenSSL's client prints some. */
+  @Test
+  void ignoresTextOutsideTheCertificates(@TempDir Path folder) throws Exception {
+    String one = authority.issue("a", UnaryOperator.identity()).getCertificatePEM().strip() + "\n";
+    Path file = folder.resolve("chain");
+    Credentials chain = new Credentials.PemFiles(file, null);
+
+    for (String text :
+        new String[] {
+          "---\n", "# Paste from -----BEGIN CERTIFICATE-----\n", one.replaceAll("(?m)^", "# ")
+        }) {
+      Files.writeString(file, text + one + text);
+
+      assertThat(chain.load().size()).isEqualTo(1);
+    }
+    for (String cut :
+        new String[] {one + "-----BEGIN CERT\n", one.strip() + one.substring(0, 99)}) {
+      Files.writeString(file, cut);
+
+      assertThatThrownBy(chain::load).hasMessageContaining("the certificate is cut off");
+    }
+  }
+
   @Test
   void rejectsAKeyThatDoesNotMatchItsCertificate() {
     String certificate = authority.issue("a", UnaryOperator.identity()).getCertificatePathPEM();
