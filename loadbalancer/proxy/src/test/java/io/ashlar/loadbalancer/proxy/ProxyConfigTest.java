@@ -60,12 +60,24 @@ class ProxyConfigTest {
   @ParameterizedTest
   @CsvSource({"null", "~", "off", "None", "false", "no"})
   void wordForNothingDoesNotBecomeAName(String word) {
-    for (String yaml : List.of(VALID + "accessLog: %s", VALID + "    host: %s")) {
+    for (String yaml :
+        List.of(VALID + "accessLog: %s", VALID + "    host: %s", VALID + "    host: [a, %s]")) {
       assertThatThrownBy(() -> ProxyConfig.parse("lb", yaml.formatted(word)))
           .hasMessageContainingAll("at line ", "write none");
     }
     assertThat(ProxyConfig.parse("lb", VALID + "accessLog: '" + word + "'").settings.accessLog())
         .isEqualTo(word);
+  }
+
+  @Test
+  void quotedWordForNothingIsANameInAList() {
+    assertThat(ProxyConfig.parse("lb", VALID + "    host: ['null']").settings.routes()).hasSize(1);
+  }
+
+  @Test
+  void syntaxErrorMentionsANoBreakSpace() {
+    assertThatThrownBy(() -> ProxyConfig.parse("lb", "# A copy\naccessLog:\u00a0none\n" + VALID))
+        .hasMessageContaining("line 2 has a no-break space");
   }
 
   @Test

@@ -129,16 +129,20 @@ final class ConfigSection {
     return value instanceof YamlReader.Scalar || value instanceof String;
   }
 
-  /** Rejects other words for nothing, which would become the name of a host or a file. */
   boolean isNone(String key) {
-    if (value(key) instanceof YamlReader.Scalar scalar
+    rejectOtherWordForNothing(key, value(key));
+    return is(key, Values.NONE);
+  }
+
+  /** Such a word would become the name of a host or a file. */
+  private void rejectOtherWordForNothing(String key, @Nullable Object node) {
+    if (node instanceof YamlReader.Scalar scalar
         && !scalar.isQuoted()
         && NOTHING.matcher(scalar(key, scalar)).matches()) {
       throw error(
           key + describePosition(scalar),
           "write none to turn the option off, or put the value in quotes if it is a name");
     }
-    return is(key, Values.NONE);
   }
 
   IllegalArgumentException error(String key, @Nullable String message) {
@@ -230,6 +234,7 @@ final class ConfigSection {
     if (list.isEmpty()) {
       throw new IllegalArgumentException(path + key + " is not a list with at least one item");
     }
+    list.forEach(item -> rejectOtherWordForNothing(key, item));
     return list;
   }
 

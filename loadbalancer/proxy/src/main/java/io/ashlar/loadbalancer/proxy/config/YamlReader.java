@@ -91,10 +91,20 @@ final class YamlReader {
     try {
       return Objects.requireNonNullElse(new Load(options).loadFromString(yaml), "");
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException(describe(e));
+      throw new IllegalArgumentException(describe(e) + noBreakSpaceHint(yaml));
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException("the file is nested too deeply", e);
     }
+  }
+
+  /** Text that is copied from a web page looks right, but YAML needs a plain space. */
+  private static String noBreakSpaceHint(String yaml) {
+    int colon = yaml.indexOf(":\u00a0");
+    return colon < 0
+        ? ""
+        : "; line "
+            + yaml.substring(0, colon + 1).lines().count()
+            + " has a no-break space after a colon, so type that space again";
   }
 
   private static String describe(RuntimeException failure) {
