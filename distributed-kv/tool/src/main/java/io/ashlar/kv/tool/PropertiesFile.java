@@ -1,5 +1,6 @@
 package io.ashlar.kv.tool;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,8 +32,12 @@ final class PropertiesFile {
 
   private PropertiesFile() {}
 
-  /** Returns the values by their keys, without surrounding white space. */
-  static Map<String, String> read(Path file) throws IOException {
+  /**
+   * Returns the values by their keys, without surrounding white space.
+   *
+   * @param expand replaces the variables in a value, given its key and its text
+   */
+  static Map<String, String> read(Path file, BinaryOperator<String> expand) throws IOException {
     String text = textOf(file);
     Map<String, String> values = new HashMap<>();
     String firstProblem = null;
@@ -53,6 +59,7 @@ final class PropertiesFile {
         }
       }
     }
+    values.replaceAll(expand);
     if (firstProblem != null) {
       String directory = values.getOrDefault("directory", "none");
       throw new IllegalArgumentException(
@@ -69,7 +76,12 @@ final class PropertiesFile {
   private static String placeOf(String directory) {
     return directory
         + ", exactly as printed"
-        + (directory.startsWith("/") ? "" : ", relative to its working directory");
+        + (directory.startsWith("/")
+            ? ""
+            : ", relative to its working directory. From here, that is "
+                + Path.of("").toAbsolutePath()
+                + File.separator
+                + directory);
   }
 
   private static String textOf(Path file) throws IOException {
@@ -91,6 +103,8 @@ final class PropertiesFile {
       return "has quotation marks, which would be part of the value; remove them";
     } else if (isFolder && entry.lines().count() > 1) {
       return "ends with a backslash, which appends the next line; use forward slashes";
+    } else if (isFolder && unescaped.contains("\u00a0")) {
+      return "has a no-break space, which would be part of the value; remove it";
     } else if (unescaped.matches("(?s).*\\s([#;!]|//).*")
         || (isFolder && unescaped.contains("#"))) {
       return "has a comment, which would be part of the value; move it to a line of its own";

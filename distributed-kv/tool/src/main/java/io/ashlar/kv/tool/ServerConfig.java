@@ -1,7 +1,5 @@
 package io.ashlar.kv.tool;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ashlar.kv.KvNode;
 import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.network.Addresses;
@@ -10,7 +8,6 @@ import io.ashlar.network.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +22,7 @@ import java.util.regex.Pattern;
  */
 final class ServerConfig {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
-  private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\s*([KMG]iB)?");
+  private static final Pattern SIZE = Pattern.compile("(\\d{1,9})\\h*([KMG]iB)?");
   private static final SortedSet<String> KEYS =
       new TreeSet<>(
           List.of(
@@ -46,32 +43,33 @@ final class ServerConfig {
               "administrators"));
 
   private final Path file;
-  private final Map<String, String> values = new HashMap<>();
+  private final Map<String, String> values;
 
   ServerConfig(Path file, Map<String, String> environment) throws IOException {
     this.file = file;
-    Map<String, String> properties = PropertiesFile.read(file);
-    for (String key : properties.keySet()) {
+    values = PropertiesFile.read(file, (key, text) -> expand(key, text, environment));
+    for (String key : values.keySet()) {
       if (!KEYS.contains(key)) {
         throw invalid("the key " + key + " is unknown. Supported keys: " + KEYS);
       }
-      values.put(
-          key,
-          VARIABLE
-              .matcher(requireNonNull(properties.get(key)))
-              .replaceAll(name -> {
-                String value = environment.get(name.group(1));
-                if (value == null) {
-                  throw invalid(
-                      "the environment variable "
-                          + name.group(1)
-                          + " is not set, but the key "
-                          + key
-                          + " refers to it");
-                }
-                return Matcher.quoteReplacement(value);
-              }));
     }
+  }
+
+  private String expand(String key, String text, Map<String, String> environment) {
+    return VARIABLE
+        .matcher(text)
+        .replaceAll(name -> {
+          String value = environment.get(name.group(1));
+          if (value == null) {
+            throw invalid(
+                "the environment variable "
+                    + name.group(1)
+                    + " is not set, but the key "
+                    + key
+                    + " refers to it");
+          }
+          return Matcher.quoteReplacement(value);
+        });
   }
 
   private IllegalArgumentException invalid(String problem) {

@@ -220,7 +220,8 @@ class KvToolTest {
         "listen=${NOWHERE_DEFINED} | NOWHERE_DEFINED is not set, but the key listen"
       })
   void mistakeInTheConfigurationIsNamed(String line, String message) throws IOException {
-    Path file = config("self=a", "members=" + a, "directory=none", line);
+    String directory = line.startsWith("directory=") ? "" : "directory=none";
+    Path file = config("self=a", "members=" + a, directory, line);
 
     assertThat(kv("server", "--config", file.toString())).isEqualTo(2);
     assertThat(output).contains(message);
@@ -316,6 +317,8 @@ class KvToolTest {
         "directory=/var/kv // big > has a comment > is in /var/kv // big",
         "directory=\u201c/kv\u201d > has quotation marks > relative to its working directory",
         "directory=D:\\|bootstrap=true > appends the next line > is in D:bootstrap=true",
+        "directory=/kv\u00a0 > has a no-break space > exactly as printed",
+        "directory=${DATA}/kv # big > has a comment > is in /data/kv # big",
         "directory=C:\\users > line 3 > backslash",
         "directory=/a|directory=/b > line 4: directory appears twice > is in /b",
         "directory=None > would be a folder > ./None",
@@ -325,8 +328,23 @@ class KvToolTest {
       throws IOException {
     Path file = config("self=a", "members=a=127.0.0.1:1", lines.replace('|', '\n'));
 
-    assertThatThrownBy(() -> new ServerConfig(file, Map.of()).builder())
+    assertThatThrownBy(() -> new ServerConfig(file, Map.of("DATA", "/data")).builder())
         .hasMessageContainingAll(file.toString(), cause, place);
+  }
+
+  @Test
+  void misreadRelativeFolderIsNamedByItsAbsolutePath() throws IOException {
+    Path file = config("directory='/var/kv'");
+
+    assertThatThrownBy(() -> new ServerConfig(file, Map.of()))
+        .hasMessageContaining(Path.of("'").toAbsolutePath() + "/var/kv'");
+  }
+
+  @Test
+  void sizeMayHaveANoBreakSpaceBeforeItsUnit() throws IOException {
+    Path file = config("self=a", "members=a=127.0.0.1:1", "directory=none", "memory=64\u00a0MiB");
+
+    assertThat(new ServerConfig(file, Map.of()).builder()).isNotNull();
   }
 
   @Test
@@ -341,17 +359,19 @@ class KvToolTest {
             "",
             "d=True");
 
-    assertThat(PropertiesFile.read(file))
+    assertThat(PropertiesFile.read(file, (key, text) -> text))
         .isEqualTo(Map.of("a", "data/kv#1", "b", "C:\\kv #2", "c", "x,\u00e9", "d", "True"));
   }
 
   @Test
   void configurationMustBeSmallAndInUtf8() throws IOException {
     Path file = Files.write(config(), new byte[] {'#', (byte) 0xe9});
-    assertThatThrownBy(() -> PropertiesFile.read(file)).hasMessageContaining("is not in UTF-8");
+    assertThatThrownBy(() -> PropertiesFile.read(file, (key, text) -> text))
+        .hasMessageContaining("is not in UTF-8");
 
     Files.write(file, new byte[2 << 20]);
-    assertThatThrownBy(() -> PropertiesFile.read(file)).hasMessageContaining("larger than 1 MiB");
+    assertThatThrownBy(() -> PropertiesFile.read(file, (key, text) -> text))
+        .hasMessageContaining("larger than 1 MiB");
   }
 
   @Test
