@@ -28,6 +28,10 @@ final class LoadTable {
       "tput|[tqr]ps|ops|x|xn|(req|reqs|requests|ops|operations|transactions|queries)"
           + "(per)?(s|sec|second)";
 
+  /** A spreadsheet's error in the first column, which without quotes would begin a comment. */
+  private static final Pattern LEADING_ERROR =
+      Pattern.compile("(?m)^#(N/A|[A-Z/0]+[!?])(?=[,;\\t])");
+
   /** A comma or a point that cannot separate thousands. */
   private static final String DECIMAL_MARK =
       "(.*\\d{4}|0|.*[.,]\\d{3})%1$s\\d+|.*%1$s(\\d\\d?|\\d{4,})";
@@ -82,7 +86,8 @@ final class LoadTable {
             .allowExtraFields(true)
             .allowMissingFields(true)
             .allowExtraCharsAfterClosingQuote(true)
-            .ofCsvRecord(text.replaceAll("(?m)^\\h+#", "#"))) {
+            .ofCsvRecord(
+                LEADING_ERROR.matcher(text.replaceAll("(?m)^\\h+#", "#")).replaceAll("\"$0\""))) {
       return reader.stream().filter(row -> !String.join("", row.getFields()).isBlank()).toList();
     }
   }

@@ -66,6 +66,10 @@ public final class YamlValue {
               .orElseThrow(() -> new InputFileException(file, 1, 1, "the file is empty"));
       return new YamlValue(file, root);
     } catch (MarkedYamlEngineException e) {
+      int colon = text.indexOf(":\u00a0");
+      if (colon >= 0) {
+        throw errorAt(file, text, colon + 1, "YAML needs a plain space here, not a no-break space");
+      }
       // Some of SnakeYAML's messages begin with "but", and only make sense after their context.
       String problem =
           e.getProblem().startsWith("but ")
@@ -73,16 +77,20 @@ public final class YamlValue {
               : e.getProblem();
       throw error(file, e.getProblemMark(), 0, problem);
     } catch (ReaderException e) {
-      int index = Math.max(0, text.indexOf(e.getCodePoint()));
-      throw new InputFileException(
+      throw errorAt(
           file,
-          (int) (text.substring(0, index) + " ").lines().count(),
-          index - text.lastIndexOf('\n', index),
+          text,
+          Math.max(0, text.indexOf(e.getCodePoint())),
           String.format(Locale.ROOT, "the character U+%04X is not allowed", e.getCodePoint()));
     } catch (YamlEngineException | IllegalArgumentException | IndexOutOfBoundsException e) {
       // SnakeYAML throws the last two types for malformed escape sequences and surrogates.
       throw new InputFileException(file, 1, 1, "the file is not valid YAML: " + e.getMessage());
     }
+  }
+
+  private static InputFileException errorAt(String file, String text, int index, String problem) {
+    int line = (int) (text.substring(0, index) + " ").lines().count();
+    return new InputFileException(file, line, index - text.lastIndexOf('\n', index), problem);
   }
 
   /** Rejects aliases of collections, and nesting that would overflow the composer's stack. */

@@ -239,6 +239,14 @@ class CapacityAppTest {
   }
 
   @Test
+  void namesANoBreakSpaceThatBreaksTheSyntax() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.yaml"), "# A copy\nmodel:\u00a0a\nabout: b\n");
+
+    assertThat(run("run", file.toString())).isEqualTo(1);
+    assertThat(err.toString()).contains("a.yaml:2:7: ", "no-break space");
+  }
+
+  @Test
   void doesNotGuessWhatColumnsMean() throws IOException {
     Path file = Files.writeString(folder.resolve("a.csv"), "a,b\n5,1\n9,2\n15,4\n");
 
@@ -268,6 +276,8 @@ class CapacityAppTest {
       delimiter = '>',
       value = {
         "load;throughput|1;100|2;1.340 > :3: 2;1.340: '1.340' could have decimals or thousands",
+        "load,throughput|#DIV/0!,100|2,190 > :2: #DIV/0!,100: '#DIV/0!' is not a number",
+        "load;throughput|1;100|#N/A;190 > :3: #N/A;190: '#N/A' is not a number",
         "load,throughput,|1,100,5 > :2: 1,100,5: the row has more cells than the header",
         "users,threads,rps|1,1,100 > :1: users,threads,rps: several columns could be the load",
         "load,throughput,note|1,100,\"a|2,190,b > :2: 1,100,a: a quotation mark is not closed"
