@@ -15,6 +15,7 @@ import java.io.SequenceInputStream;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
@@ -30,6 +31,9 @@ record CommaSeparatedText(int column) implements RequestReader {
   private static final int SAMPLE_BYTES = 1 << 14;
   private static final int MAX_ROW_CHARACTERS = 1 << 16;
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
+
+  /** The first cell of a spreadsheet's totals, or the end of a code block in Markdown. */
+  private static final Set<String> FOOTERS = Set.of("Total", "TOTAL", "total", "Sum", "```");
 
   /** A value between semicolons that is a number with a decimal comma. */
   private static final Pattern DECIMAL = Pattern.compile("(?<![^;])-?\\d+,\\d+(?![^;])");
@@ -55,11 +59,20 @@ record CommaSeparatedText(int column) implements RequestReader {
       List<InputStream> parts =
           List.of(new ByteArrayInputStream(head), in, new ByteArrayInputStream(new byte[] {'\n'}));
       InputStream whole = new SequenceInputStream(Collections.enumeration(parts));
+      long firstFooterLine = 0;
       for (CsvRecord row : (Iterable<CsvRecord>) rows(whole, separator)::iterator) {
         line = row.getStartingLineNumber();
         if (line > headerLine) {
           request.accept(key(keyCell(file, row, separator)));
+          if (firstFooterLine == 0 && FOOTERS.contains(row.getField(0))) {
+            firstFooterLine = line;
+          }
         }
+      }
+      // A key that also occurs above the last row is an ordinary one.
+      if (line > 0 && line == firstFooterLine) {
+        throw new MalformedTraceException(
+            file, line, "a total or another footer", "a request, so delete this row");
       }
     } catch (CsvParseException e) {
       throw new MalformedTraceException(
@@ -167,7 +180,15 @@ record CommaSeparatedText(int column) implements RequestReader {
               ? "a closing quote in this line"
               : "values separated by commas, the key as number " + column);
     }
-    return row.getField(column - 1).trim();
+    String cell = row.getField(column - 1).trim();
+    if (cell.isEmpty()) {
+      throw new MalformedTraceException(
+          file,
+          row.getStartingLineNumber(),
+          String.join("" + separator, row.getFields()),
+          "a key in column " + column);
+    }
+    return cell;
   }
 
   /**

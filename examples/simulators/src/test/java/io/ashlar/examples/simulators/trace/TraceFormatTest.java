@@ -123,6 +123,22 @@ class TraceFormatTest {
         .hasMessageContaining("expected a header");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {",7", "Total,14", "```"})
+  void rejectsARowThatIsNotARequest(String row) throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "key,size\na,7\nb,7\n" + row);
+
+    assertThatThrownBy(() -> Trace.of(file, TraceFormat.csv(1)).toArray(10))
+        .hasMessageContainingAll("a.csv:4", "expected a ");
+  }
+
+  @Test
+  void keyThatOnlyResemblesATotalIsARequest() throws IOException {
+    Path file = Files.writeString(folder.resolve("a.csv"), "a,7\ntotal,7\nb,7\ntotal,7\n");
+
+    assertThat(Trace.of(file, TraceFormat.csv(1)).toArray(10)).hasSize(4);
+  }
+
   @Test
   void narrowRowsOfATableWithoutDigitsAreNotTitles() throws IOException {
     Path file = Files.writeString(folder.resolve("a.csv"), "key,\nbob,\ncat,x\ndan,y\neve,z\n");
