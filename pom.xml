@@ -772,9 +772,10 @@
             -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
-            <inherited>false</inherited>
             <executions>
               <execution>
+                <id>quiet-compiler</id>
+                <inherited>false</inherited>
                 <goals>
                   <goal>set-system-properties</goal>
                 </goals>
