@@ -37,7 +37,7 @@ final class CongestionWindow {
 
   private int size = SessionCommand.WINDOW;
 
-  /** What rounding has cut off. Carrying it over gives a small window its exact share. */
+  /** The fraction lost to rounding. Carrying it over gives a small window its exact share. */
   private double remainder;
 
   private final LongSupplier ticker;

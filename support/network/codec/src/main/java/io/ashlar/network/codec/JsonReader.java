@@ -78,7 +78,7 @@ final class JsonReader {
   }
 
   /**
-   * What happens to a record that has an unknown field, and lacks one without a {@link Default}.
+   * The handling of a record that has an unknown field, and lacks one without a {@link Default}.
    */
   enum Renames {
     IGNORED,

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** What a store remembers about the codecs of a tree or view: see {@code docs/formats/keys.md}. */
+/** The stored description of the codecs of a tree or view: see {@code docs/formats/keys.md}. */
 record CodecNote(Meaning keys, Meaning values) {
   /** Stands for a missing note, and is never stored. */
   static final CodecNote NONE = new CodecNote(Meaning.UNKNOWN, Meaning.UNKNOWN);

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the bytes of a codec mean.
+ * The meaning of the bytes that a codec writes.
  *
  * @param encoding such as {@code longs} or {@code recordKeys(String,int)}
  * @param positions for a record key, the position of each component by its name. After a renaming,
