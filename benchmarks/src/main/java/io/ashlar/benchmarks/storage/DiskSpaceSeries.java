@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.storage;
 
+import io.ashlar.benchmarks.storage.adapter.DeletingStore;
+import io.ashlar.benchmarks.storage.adapter.MeasuredStore;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
@@ -84,9 +86,9 @@ public final class DiskSpaceSeries {
       return;
     }
     DeletingStore store =
-        library.equals("Ashlar")
-            ? new AshlarLsmStore(folder, false, MEMORY_BYTES)
-            : new RocksDbStore(folder, false, MEMORY_BYTES, RocksDbStore.Kind.PLAIN);
+        (DeletingStore)
+            MeasuredStore.open(
+                library.equals("Ashlar") ? "lsm" : "rocksdb", folder, false, MEMORY_BYTES);
     try {
       switch (workload) {
         case "series" -> retain(store, 100_000);

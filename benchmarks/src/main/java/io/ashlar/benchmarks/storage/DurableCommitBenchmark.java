@@ -1,10 +1,8 @@
 package io.ashlar.benchmarks.storage;
 
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
@@ -12,7 +10,6 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -28,37 +25,21 @@ import org.openjdk.jmh.annotations.Warmup;
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Warmup(iterations = 2, time = 2)
 @Measurement(iterations = 5, time = 2)
-@Fork(
-    value = 1,
-    jvmArgs = {
-      "-Xms1g",
-      "-Xmx1g",
-      MeasuredStore.OPEN_NIO,
-      MeasuredStore.EXPORT_CHANNELS,
-      MeasuredStore.NATIVE_ACCESS
-    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
-public class DurableCommitBenchmark {
+public class DurableCommitBenchmark extends StoreBenchmark {
   @Param({"btree", "lsm", "je", "lmdb", "rocksdb", "sqlite", "fsync"})
   public String library;
 
   @Param("100000")
   public int entries;
 
-  private FilledStore store;
-
   @Setup
   public void fill() throws Exception {
-    store = new FilledStore(library, entries, true, 64);
-  }
-
-  @TearDown
-  public void delete() throws IOException {
-    store.close();
+    filled = new FilledStore(library, entries, true, 64);
   }
 
   @Benchmark
   public void commit() throws Exception {
-    store.commit(store.randomEntry());
+    filled.commit(filled.randomEntry());
   }
 }

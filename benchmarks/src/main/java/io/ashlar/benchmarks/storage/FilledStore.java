@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.storage;
 
+import io.ashlar.benchmarks.storage.adapter.MeasuredStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -10,14 +11,14 @@ import java.util.stream.IntStream;
  * A store with numbered entries, each a 16-byte key and a 100-byte value, in a folder that is
  * deleted when it is closed. Thread-safe.
  */
-final class FilledStore implements AutoCloseable {
+public final class FilledStore implements AutoCloseable {
   private static final int BATCH = 1_000;
 
   private final TemporaryFolder folder;
   private final MeasuredStore store;
   private final int entries;
 
-  FilledStore(String library, int entries, boolean sync, int memoryMiB) throws Exception {
+  public FilledStore(String library, int entries, boolean sync, int memoryMiB) throws Exception {
     this.entries = entries;
     folder = new TemporaryFolder();
     store = MeasuredStore.open(library, folder.path(), sync, (long) memoryMiB << 20);
@@ -34,14 +35,14 @@ final class FilledStore implements AutoCloseable {
   }
 
   /** Returns the key of an entry. Keys are in the order of their numbers. */
-  static byte[] key(int number) {
+  public static byte[] key(int number) {
     return ByteBuffer.allocate(MeasuredStore.KEY_BYTES)
         .putInt(MeasuredStore.KEY_BYTES - Integer.BYTES, number)
         .array();
   }
 
   /** Returns a new value. Half of it is random, so it compresses to about half its size. */
-  static byte[] newValue() {
+  public static byte[] newValue() {
     ByteBuffer value = ByteBuffer.allocate(MeasuredStore.VALUE_BYTES);
     while (value.position() + Long.BYTES <= MeasuredStore.VALUE_BYTES / 2) {
       value.putLong(ThreadLocalRandom.current().nextLong());
@@ -50,7 +51,7 @@ final class FilledStore implements AutoCloseable {
   }
 
   /** Overwrites the entries with these numbers in one commit. */
-  void commit(int... numbers) throws Exception {
+  public void commit(int... numbers) throws Exception {
     byte[][] keys = new byte[numbers.length][];
     byte[][] values = new byte[numbers.length][];
     for (int i = 0; i < numbers.length; i++) {
@@ -60,20 +61,20 @@ final class FilledStore implements AutoCloseable {
     store.commit(keys, values);
   }
 
-  int randomEntry() {
+  public int randomEntry() {
     return ThreadLocalRandom.current().nextInt(entries);
   }
 
   /** Returns a random key that has at least this many entries after it. */
-  byte[] randomStart(int count) {
+  public byte[] randomStart(int count) {
     return key(ThreadLocalRandom.current().nextInt(entries - count));
   }
 
-  MeasuredStore store() {
+  public MeasuredStore store() {
     return store;
   }
 
-  MeasuredStore.Reader reader() throws Exception {
+  public MeasuredStore.Reader reader() throws Exception {
     return store.reader();
   }
 

@@ -1,41 +1,18 @@
 package io.ashlar.benchmarks.storage;
 
-import java.io.IOException;
+import io.ashlar.benchmarks.storage.adapter.TreeStore;
+import io.ashlar.benchmarks.storage.adapter.YcsbStore;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Random values that take 200 MB together. The stores have 32 MiB of memory, so most reads go to
  * the operating system's page cache. No store waits for an fsync.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 3, time = 1)
-@Fork(
-    value = 1,
-    jvmArgs = {
-      "-Xms1g",
-      "-Xmx1g",
-      MeasuredStore.OPEN_NIO,
-      MeasuredStore.EXPORT_CHANNELS,
-      MeasuredStore.NATIVE_ACCESS
-    })
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
-public class LargeValueBenchmark {
+public class LargeValueBenchmark extends StoreBenchmark {
   private static final int DATA_BYTES = 200_000_000;
 
   @Param({"btree", "lmdb", "lsm", "rocksdb"})
@@ -45,7 +22,6 @@ public class LargeValueBenchmark {
   public int valueBytes;
 
   private final SplittableRandom random = new SplittableRandom(1);
-  private FilledStore filled;
   private byte[] value;
 
   @Setup
@@ -57,11 +33,6 @@ public class LargeValueBenchmark {
       filled.store().commit(new byte[][] {FilledStore.key(number)}, new byte[][] {value});
     }
     filled.store().settle();
-  }
-
-  @TearDown
-  public void delete() throws IOException {
-    filled.close();
   }
 
   private byte[] randomKey() {

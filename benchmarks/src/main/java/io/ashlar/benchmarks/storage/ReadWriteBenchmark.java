@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.storage;
 
+import io.ashlar.benchmarks.storage.adapter.MeasuredStore;
 import io.ashlar.testkit.random.KeyDistribution;
 import io.ashlar.testkit.random.SeededRandom;
 import java.io.IOException;

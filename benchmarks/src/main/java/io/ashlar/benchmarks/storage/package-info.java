@@ -1,4 +1,4 @@
-/** Benchmarks of the B+tree store and the LSM store. */
+/** Benchmarks that apply to both stores, and the fixtures and tools of all store benchmarks. */
 @NullMarked
 package io.ashlar.benchmarks.storage;
 

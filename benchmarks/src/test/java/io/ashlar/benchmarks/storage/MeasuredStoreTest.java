@@ -3,6 +3,13 @@ package io.ashlar.benchmarks.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.benchmarks.codec.Customer;
+import io.ashlar.benchmarks.storage.adapter.MapLikeStore;
+import io.ashlar.benchmarks.storage.adapter.MeasuredStore;
+import io.ashlar.benchmarks.storage.adapter.RecordStore;
+import io.ashlar.benchmarks.storage.adapter.TransactionalStore;
+import io.ashlar.benchmarks.storage.adapter.TreeStore;
+import io.ashlar.benchmarks.storage.adapter.VersionedStore;
+import io.ashlar.benchmarks.storage.adapter.YcsbStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
