@@ -10,6 +10,7 @@ import io.ashlar.storage.log.scan.ScanOrder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,7 @@ public final class Tree<K, V> {
    */
   public TreeWriter<K, V> in(Transaction tx) {
     requireUsable(tx);
-    return new TreeWriter<>(tx.transaction, space);
+    return new TreeWriter<>(tx.transaction, space, byte[]::clone);
   }
 
   /**
@@ -301,12 +302,18 @@ public final class Tree<K, V> {
 
   private void write(Consumer<TreeWriter<K, V>> change) {
     requireDirectAccess();
-    store.useTransaction(tx -> change.accept(in(tx)));
+    store.useTransaction(tx -> change.accept(forOneCall(tx)));
   }
 
   private <R extends @Nullable Object> R writeAndReturn(Function<TreeWriter<K, V>, R> change) {
     requireDirectAccess();
-    return store.inTransaction(tx -> change.apply(in(tx)));
+    return store.inTransaction(tx -> change.apply(forOneCall(tx)));
+  }
+
+  /** Returns a writer that copies no value, because the commit directly follows its only write. */
+  private TreeWriter<K, V> forOneCall(Transaction tx) {
+    requireUsable(tx);
+    return new TreeWriter<>(tx.transaction, space, UnaryOperator.identity());
   }
 
   private Snapshot openSnapshot() {

@@ -6,6 +6,7 @@ import io.ashlar.storage.btree.mvcc.TransactionState;
 import io.ashlar.storage.log.StorageCodec;
 import java.util.Arrays;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,13 @@ import org.jspecify.annotations.Nullable;
 public final class TreeWriter<K, V> extends TreeReader<K, V> {
   private final TransactionState transaction;
 
-  TreeWriter(TransactionState transaction, KeySpace<K, V> space) {
+  /** Protects an encoded value from changes by its caller or codec until the commit. */
+  private final UnaryOperator<byte[]> protection;
+
+  TreeWriter(TransactionState transaction, KeySpace<K, V> space, UnaryOperator<byte[]> protection) {
     super(transaction, space);
     this.transaction = transaction;
+    this.protection = protection;
   }
 
   /**
@@ -34,7 +39,7 @@ public final class TreeWriter<K, V> extends TreeReader<K, V> {
    * @param value the value
    */
   public void put(K key, V value) {
-    transaction.put(space.codecs, space.storedKey(key), space.encodeValue(value).clone());
+    transaction.put(space.codecs, space.storedKey(key), protection.apply(space.encodeValue(value)));
   }
 
   /**

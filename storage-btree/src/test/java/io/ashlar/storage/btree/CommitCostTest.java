@@ -68,6 +68,25 @@ class CommitCostTest {
     }
   }
 
+  @Test
+  void singlePutCopiesALargeValueOnlyIntoItsPages(@TempDir Path directory) {
+    BTreeOptions options = BTreeOptions.builder().durability(Durability.OS_BUFFERED).build();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    byte[] value = new byte[100_000];
+    try (BTreeStore large = BTreeStore.open(directory, options)) {
+      Tree<Integer, byte[]> tree = large.tree("t", StorageCodec.ints(), StorageCodec.bytes());
+      IntStream.range(0, 10).forEach(key -> tree.put(key, value));
+
+      long before = threads.getCurrentThreadAllocatedBytes();
+      IntStream.range(0, 10).forEach(key -> tree.put(key, value));
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+      value[0] = 1;
+
+      assertThat(allocated / 10).isLessThan(220_000);
+      assertThat(tree.get(9)).containsOnly(0);
+    }
+  }
+
   /** Only a single overwrite was once spliced. Other commits decoded each entry of their leaves. */
   @Test
   void smallCommitAllocatesLittleMoreThanItsLeaf(@TempDir Path directory) {

@@ -258,7 +258,6 @@ public final class TransactionState implements ReadState {
   public void close() {
     if (!closed) {
       closed = true;
-
       engine.closeReader(snapshot);
     }
   }

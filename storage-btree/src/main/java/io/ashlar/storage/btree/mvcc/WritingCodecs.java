@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codecs with which a transaction has put entries. Its commit adds their notes under the commit
@@ -17,25 +18,32 @@ final class WritingCodecs {
   private final WriteSet writes;
   private final Map<String, CodecUse> byTree = new HashMap<>(2);
 
+  /**
+   * The codecs that were last stored in the map. Most transactions need no lookup because of it.
+   */
+  private @Nullable CodecUse last;
+
   WritingCodecs(WriteSet writes) {
     this.writes = writes;
   }
 
   /** Registers the codecs of the next put. */
   void add(CodecUse writer, PageTree snapshot) {
-    CodecUse earlier = byTree.putIfAbsent(writer.name(), writer);
-    if (earlier != null && earlier != writer) {
-      if (hasPuts(earlier)) {
-        requireCompatible(writer, snapshot);
-      } else {
-        byTree.put(writer.name(), writer);
-      }
+    if (writer == last) {
+      return;
+    }
+    CodecUse earlier = byTree.get(writer.name());
+    if (earlier != null && earlier != writer && hasPuts(earlier)) {
+      requireCompatible(writer, snapshot);
+    } else {
+      byTree.put(writer.name(), writer);
+      last = writer;
     }
   }
 
   /** Throws an exception if codecs would misread what the transaction has put. */
   void requireCompatible(CodecUse reader, PageTree snapshot) {
-    CodecUse writer = byTree.get(reader.name());
+    CodecUse writer = reader == last ? last : byTree.get(reader.name());
     if (writer != null
         && writer != reader
         && reader.contradicts(writer)
