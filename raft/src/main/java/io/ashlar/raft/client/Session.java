@@ -36,7 +36,7 @@ final class Session {
   private final Route route;
   private final LongSupplier ticker;
 
-  /** The maximum total size of the {@link #open} commands. A single command may exceed it. */
+  /** The maximum of {@link #openBytes} and {@link #bytesInFlight}, except for a single command. */
   private final long windowBytes;
 
   /** Makes the {@link Caller} wait for its retry delay before it calls {@link #pump} again. */
@@ -65,6 +65,12 @@ final class Session {
 
   /** The number of attempts whose replies are outstanding, even if their callers have given up. */
   private int attemptsInFlight;
+
+  /**
+   * The size of those attempts. Each one occupies the group's disks, so a command that has timed
+   * out must not free its place before its reply arrives.
+   */
+  private long bytesInFlight;
 
   private final CongestionWindow window;
 
@@ -139,11 +145,19 @@ final class Session {
   }
 
   private boolean hasCapacity(ClientCall call) {
-    if (attemptsInFlight >= window.size(backlog()) && call.priority != Priority.RENEWAL) {
+    if (call.priority != Priority.RENEWAL && isCongested(call)) {
       return false;
     }
     return open.isEmpty()
         || (open.size() < SessionCommand.WINDOW && openBytes + call.size() <= windowBytes);
+  }
+
+  private boolean isCongested(ClientCall call) {
+    if (attemptsInFlight > 0 && bytesInFlight + call.size() > windowBytes) {
+      return true;
+    }
+    return attemptsInFlight >= window.size(backlog())
+        && (attemptsInFlight >= window.overdueSize() || !call.isOverdue());
   }
 
   private int backlog() {
@@ -183,12 +197,14 @@ final class Session {
             id, call.sequence, open.element().sequence, /* isVoid= */ false, call.bytes);
     call.inDoubtAttempts++;
     int inFlight = ++attemptsInFlight;
+    bytesInFlight += call.size();
     long sentAt = ticker.getAsLong();
     route.send(
         Request.Kind.SESSION,
         (call.isDone() ? command.voided("its caller has given up") : command).encode(),
         reply -> {
           attemptsInFlight--;
+          bytesInFlight -= call.size();
           if (sentInSession == id) {
             // A former leader's late reply says nothing about the current backlog.
             if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
@@ -196,7 +212,11 @@ final class Session {
               succeededAt = ticker.getAsLong();
               latestLatencyNanos = succeededAt - call.startNanos;
               window.onSuccess(
-                  succeededAt - sentAt, reply.queueingNanos(), inFlight, backlog() + 1);
+                  succeededAt - sentAt,
+                  reply.queueingNanos(),
+                  inFlight,
+                  backlog() + 1,
+                  call.timeoutNanos());
             }
             received(call, sentInRound, reply);
           }

@@ -17,7 +17,8 @@ class CongestionWindowTest {
         MILLISECONDS.toNanos(roundTripMillis),
         MILLISECONDS.toNanos(queueingMillis),
         inFlight,
-        BACKLOG);
+        BACKLOG,
+        MILLISECONDS.toNanos(10_000));
   }
 
   @Test
@@ -47,6 +48,27 @@ class CongestionWindowTest {
 
     now += MILLISECONDS.toNanos(30_000);
     assertThat(window.size(1_600)).isEqualTo(100);
+  }
+
+  @Test
+  void overdueCommandsMayLengthenTheLogUnlessCallsWereShedRecently() {
+    reply(1_100, 1_100, 22);
+    assertThat(window.overdueSize()).isBetween(60, 61);
+
+    window.onShed();
+    assertThat(window.overdueSize()).isZero();
+  }
+
+  @Test
+  void onlyALogBeyondItsLimitShrinksTheWindowOfOverdueCommands() {
+    reply(1_100, 1_100, 22);
+    int size = window.overdueSize();
+
+    reply(2_000, 2_000, 1);
+    assertThat(window.overdueSize()).isEqualTo(size);
+
+    reply(4_000, 4_000, 1);
+    assertThat(window.overdueSize()).isEqualTo(size - 1);
   }
 
   @Test

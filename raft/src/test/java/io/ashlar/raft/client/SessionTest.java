@@ -178,6 +178,35 @@ class SessionTest implements Route {
   }
 
   @Test
+  void overdueCommandExceedsTheNarrowWindow() {
+    start(3);
+    sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
+    ClientCall call = submit(newCall());
+    now = 60;
+    session.pump();
+    assertThat(call.sequence).as("the number of a command that was not sent").isZero();
+
+    now = 61;
+    session.pump();
+
+    assertThat(call.sequence).isEqualTo(4);
+  }
+
+  @Test
+  void commandThatHasTimedOutKeepsItsBytesInTheWindowUntilItsReply() {
+    start(1);
+    respond(Reply.Status.OK);
+    byte[] large = new byte[600_000];
+    submit(new ClientCall(Request.Kind.SESSION, large, 100, () -> now)).expire("").run();
+
+    ClientCall next = submit(new ClientCall(Request.Kind.SESSION, large, 100, () -> now));
+    assertThat(next.sequence).as("the number of a command that was not sent").isZero();
+
+    respond(Reply.Status.OK);
+    assertThat(next.sequence).isEqualTo(3);
+  }
+
+  @Test
   void burstAfterAPauseGetsTheWholeWindowAgain() {
     start(1);
     sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));

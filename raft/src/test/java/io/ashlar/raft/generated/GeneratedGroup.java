@@ -80,6 +80,9 @@ final class GeneratedGroup {
   /** How long a state machine takes for one command. */
   long commandMillis;
 
+  /** How many bytes of commands a disk writes in a millisecond, or 0 if it has no limit. */
+  long diskBytesPerMilli;
+
   /** How much longer it takes for a command with at least {@link #COSTLY_BYTES}. */
   long extraMillis;
 
@@ -432,6 +435,10 @@ final class GeneratedGroup {
       if (commandMillis > 0) {
         thread("state").nextTaskMillis +=
             output.committed().stream().filter(this::isNewCommand).mapToLong(this::costOf).sum();
+      }
+      if (diskBytesPerMilli > 0 && output.persist() != null) {
+        thread("disk").nextTaskMillis +=
+            output.persist().entries().stream().mapToLong(Entry::bytes).sum() / diskBytesPerMilli;
       }
       if (core.role() != Role.LEADER || !output.roleChanges().isEmpty()) {
         waiting.clear();

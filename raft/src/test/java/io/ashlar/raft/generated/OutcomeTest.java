@@ -120,6 +120,11 @@ class OutcomeTest {
   }
 
   @Test
+  void saturatedDisksCauseNoElection() {
+    sweep(load -> new Overloads(load).saturateDisks(), Sweeps.seeds(Tier.select(1, 3, 20)));
+  }
+
+  @Test
   void memberThatIsAddedAgainIsReadyAfterItHasCaughtUp() {
     sweep(SlowCommands::addAgain, Sweeps.seeds(Tier.select(1, 6, 200)));
   }

@@ -11,6 +11,7 @@ import io.ashlar.raft.wire.SessionCommand;
 import io.ashlar.testkit.random.SeededRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
@@ -79,18 +80,21 @@ final class Overloads {
     load.requireSuccesses();
   }
 
-  /** Keeps a backlog that fits the timeout, with up to eight clients whose callers never pause. */
+  /** Keeps a backlog that fits the timeout, with up to nine clients whose callers never pause. */
   void keepBusy() {
-    int clients = 2 + random.nextInt(7);
-    group.commandMillis = troubles.any(List.of(20, 50));
-    long workMillis = DEFAULT_TIMEOUT.toMillis() * random.nextInt(30, 81) / 100;
+    // The hardest case is a large client beside many small ones, each with a costly command.
+    boolean isLopsided = group.simulation.seed() % 2 != 0;
+    int clients = isLopsided ? 9 : 2 + random.nextInt(8);
+    group.commandMillis = isLopsided ? 50 : troubles.any(List.of(20, 50));
+    int percent = random.nextInt(isLopsided ? 75 : 30, 81);
+    long workMillis = DEFAULT_TIMEOUT.toMillis() * percent / 100;
     long end = group.now() + 60_000;
     List<Client> busy =
         Stream.generate(() -> troubles.callers.addOutside(DEFAULT_TIMEOUT))
             .limit(clients)
             .map(caller -> new Client(caller, DEFAULT_TIMEOUT))
             .toList();
-    double shareOfFirst = troubles.any(List.of(0.0, 0.4, 0.7));
+    double shareOfFirst = isLopsided ? random.nextDouble(0.6, 0.9) : random.nextDouble(0.7);
     for (long left = workMillis / group.commandMillis / clients; left > 0; left--) {
       busy.forEach(
           client -> callUntil(random.nextDouble() < shareOfFirst ? busy.get(0) : client, end));
@@ -134,6 +138,26 @@ final class Overloads {
     // One full window in each round trip is the maximum.
     assertThat(perSecond).isGreaterThanOrEqualTo(SessionCommand.WINDOW / 2 / 2);
     load.requireSuccesses();
+  }
+
+  /** Overloads disks that need more than a second for the bytes in an outside client's window. */
+  void saturateDisks() {
+    Client client = new Client(troubles.callers.addOutside(DEFAULT_TIMEOUT), DEFAULT_TIMEOUT);
+    QuietClient quiet = new QuietClient(load);
+    Process leader = troubles.leader();
+    OptionalLong token = leader.raft.leadership().token();
+    group.diskBytesPerMilli = 800;
+    int commandBytes = 20_000;
+    long nanosAtCapacity = MILLISECONDS.toNanos(commandBytes) / group.diskBytesPerMilli;
+    double factor = troubles.any(List.of(2.0, 3.0));
+
+    Future<?> arrivals =
+        load.repeat(() -> load.call(client, commandBytes), (long) (nanosAtCapacity / factor));
+    group.run(30_000);
+    arrivals.cancel(false);
+
+    assertThat(leader.raft.leadership().token()).as("the leader's token").isEqualTo(token);
+    quiet.requireUndisturbed();
   }
 
   private void addClients(Duration time) {
