@@ -14,6 +14,7 @@ def growing = [
   'io.ashlar.network.peer.PeerStatus',
   'io.ashlar.raft.GroupMember',
   'io.ashlar.raft.NodeStatus',
+  'io.ashlar.raft.RaftStats',
   'io.ashlar.resilience.breaker.CircuitStats',
   'io.ashlar.resilience.breaker.CircuitTransition',
   'io.ashlar.resilience.retry.RetryEvent',

@@ -54,7 +54,7 @@
         <configuration>
           <additionalOptions combine.children="append">
             <!-- Exported to the storage engines alone. -->
-            <additionalOption>-Xdoclint/package:-io.ashlar.storage.log.codec,-io.ashlar.storage.log.file,-io.ashlar.storage.log.record,-io.ashlar.storage.log.scan,-io.ashlar.storage.log.segment</additionalOption>
+            <additionalOption>-Xdoclint/package:-io.ashlar.storage.log.codec,-io.ashlar.storage.log.file,-io.ashlar.storage.log.record,-io.ashlar.storage.log.scan,-io.ashlar.storage.log.segment,-io.ashlar.storage.log.timing</additionalOption>
           </additionalOptions>
         </configuration>
       </plugin>

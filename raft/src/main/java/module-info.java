@@ -7,7 +7,7 @@
 module io.ashlar.raft {
   requires transitive io.ashlar.network;
   requires transitive io.ashlar.resilience;
-  requires io.ashlar.storage.log;
+  requires transitive io.ashlar.storage.log;
   requires org.slf4j;
   requires static micrometer.core;
   requires static org.jspecify;

@@ -32,4 +32,8 @@ module io.ashlar.storage.log {
       io.ashlar.storage.btree,
       io.ashlar.storage.lsm,
       io.ashlar.storage.lsm.tool;
+  exports io.ashlar.storage.log.timing to
+      io.ashlar.raft,
+      io.ashlar.storage.btree,
+      io.ashlar.storage.lsm;
 }

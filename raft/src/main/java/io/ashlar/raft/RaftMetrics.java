@@ -3,7 +3,9 @@ package io.ashlar.raft;
 import io.ashlar.raft.engine.NodeRuntime;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.resilience.meter.MeterSet;
+import io.ashlar.storage.log.Timing;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,6 +14,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   {@code applied} entry</td></tr>
  *   <tr><td>{@code candidacies}</td><td>elections in which this member was a candidate</td></tr>
  *   <tr><td>{@code commands}</td><td>commands that the state machine has applied</td></tr>
+ *   <tr><td>{@code fsync.duration}, {@code commit.duration}, {@code apply.duration}</td><td>the
+ *   count and total time of {@linkplain RaftStats fsyncs, commits and commands}</td></tr>
  *   <tr><td>{@code snapshots}</td><td>with the tag {@code outcome}: snapshots of this member that
  *   ended in {@code success} or {@code failure}. Alert on failures</td></tr>
  *   <tr><td>{@code download.remaining}</td><td>bytes of a snapshot that this member has still to
@@ -94,6 +100,14 @@ public final class RaftMetrics implements MeterBinder {
         tags,
         "Commands that the state machine has applied",
         NodeRuntime::commandsApplied);
+    timer(meters, "fsync.duration", tags, "Fsyncs of the log", RaftStats::fsyncTiming);
+    timer(
+        meters,
+        "commit.duration",
+        tags,
+        "Proposals, from their append to their commit",
+        RaftStats::commitTiming);
+    timer(meters, "apply.duration", tags, "Commands in the state machine", RaftStats::applyTiming);
     bindSnapshots(meters, tags);
 
     Map<String, Meter> lags = new ConcurrentHashMap<>();
@@ -159,6 +173,26 @@ public final class RaftMetrics implements MeterBinder {
         PREFIX + name,
         tags,
         FunctionCounter.builder(PREFIX + name, node.runtime(), value)
+                .tags(tags)
+                .description(description)
+            ::register);
+  }
+
+  private void timer(
+      MeterSet meters,
+      String name,
+      Tags tags,
+      String description,
+      Function<RaftStats, Timing> timing) {
+    meters.add(
+        PREFIX + name,
+        tags,
+        FunctionTimer.builder(
+                    PREFIX + name,
+                    node.runtime(),
+                    n -> timing.apply(n.stats()).count(),
+                    n -> timing.apply(n.stats()).totalNanos(),
+                    TimeUnit.NANOSECONDS)
                 .tags(tags)
                 .description(description)
             ::register);

@@ -231,6 +231,11 @@ public final class RaftNode implements AutoCloseable {
     return runtime.status();
   }
 
+  /** {@return how long this member's fsyncs, commits and commands have taken} */
+  public RaftStats stats() {
+    return runtime.stats();
+  }
+
   /**
    * Returns why this member has stopped. It stops if its disk or its state machine fails, or if its
    * {@link Peers} or their transport are closed, and must then be restarted. If a command makes the

@@ -28,7 +28,8 @@ class ArchitectureTest extends ModuleArchitecture {
         "io.ashlar.network.name",
         "io.ashlar.network.peer",
         "io.ashlar.storage.log",
-        "io.ashlar.storage.log.file");
+        "io.ashlar.storage.log.file",
+        "io.ashlar.storage.log.timing");
   }
 
   @Test

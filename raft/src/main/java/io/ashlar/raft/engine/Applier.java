@@ -6,6 +6,8 @@ import io.ashlar.raft.snapshot.Snapshot;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SessionCommand;
+import io.ashlar.storage.log.Timing;
+import io.ashlar.storage.log.timing.TimingCounter;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,6 +42,7 @@ final class Applier {
   private final ReplicatedState state;
   private final LongSupplier ticker;
   private final Polls polls = new Polls();
+  private final TimingCounter timing = new TimingCounter();
   private final Executor stateThread;
   private final Executor loop;
   private final Consumer<SnapshotMark> onApplied;
@@ -203,6 +206,11 @@ final class Applier {
     return unfinishedTasks.isEmpty() ? IDLE : finishedTasks + state.commands();
   }
 
+  /** Returns the timing of the commands. Called by any thread. */
+  Timing timing() {
+    return timing.get();
+  }
+
   /** Returns the stack of the state machine thread. Called by any thread. */
   String stack() {
     Thread thread = runningThread;
@@ -246,6 +254,9 @@ final class Applier {
 
     @Override
     public void run() {
+      long beginNanos = ticker.getAsLong();
+      long commandsBefore = state.commands();
+      Entry last = entries.get(entries.size() - 1);
       int nextCaller = 0;
       for (Entry entry : entries) {
         if (stopReason != null) {
@@ -265,13 +276,15 @@ final class Applier {
           reject("the state machine has failed: " + e);
           return;
         }
+        if (entry.index() == last.index()) { // The batch's last caller already sees its timing.
+          timing.add(state.commands() - commandsBefore, ticker.getAsLong() - beginNanos);
+        }
         observer.applied(entry, result.status() == Reply.Status.LOST ? null : result.bytes());
         if (nextCaller < callers.size() && callers.get(nextCaller).index == entry.index()) {
           Proposal caller = callers.get(nextCaller++);
           respond(caller, entry, markedIfCongested(caller, result));
         }
       }
-      Entry last = entries.get(entries.size() - 1);
       advanceAppliedTo(new SnapshotMark(last.index(), last.term()));
     }
 

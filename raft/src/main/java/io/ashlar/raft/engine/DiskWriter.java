@@ -1,6 +1,7 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.storage.MemberStorage;
+import io.ashlar.storage.log.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -83,6 +84,11 @@ final class DiskWriter {
     } else {
       durable.run();
     }
+  }
+
+  /** Returns the timing of the log's fsyncs. Called by any thread. */
+  Timing fsyncTiming() {
+    return storage.fsyncTiming();
   }
 
   /** Writes until no change is left. */

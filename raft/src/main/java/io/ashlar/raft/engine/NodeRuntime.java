@@ -5,6 +5,7 @@ import io.ashlar.network.peer.Peers;
 import io.ashlar.network.peer.PeersBuilder;
 import io.ashlar.raft.NodeStatus;
 import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.RaftStats;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.wire.MemberReport;
 import io.ashlar.raft.wire.Request;
@@ -225,6 +226,11 @@ public final class NodeRuntime {
   /** Returns the state of this member. */
   public NodeStatus status() {
     return engine.roles().status();
+  }
+
+  /** Returns the member's timings. */
+  public RaftStats stats() {
+    return engine.stats();
   }
 
   /** Returns whether this member votes, knows a leader, and has replayed its log. */

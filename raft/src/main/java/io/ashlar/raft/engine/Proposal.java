@@ -19,6 +19,7 @@ abstract class Proposal {
   long index;
 
   long term;
+  long appendedAtNanos;
 
   private Proposal(Request.Kind kind, byte[] command) {
     this.kind = kind;

@@ -11,6 +11,8 @@ import io.ashlar.raft.protocol.Entry;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.raft.wire.SessionCommand;
+import io.ashlar.storage.log.Timing;
+import io.ashlar.storage.log.timing.TimingCounter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,15 @@ final class Proposals {
   private final Forwarding forwarding;
   private final Timeouts timeouts;
   private final Admission admission;
+  private final LongSupplier ticker;
+  private final TimingCounter commits = new TimingCounter();
+
+  /**
+   * Whether a proposal was appended in this iteration. The others share its reading of the clock.
+   */
+  private boolean hasBatch;
+
+  private long batchNanos;
 
   /** Whether any member is known to have a state machine. */
   private final BooleanSupplier expectsState;
@@ -68,7 +80,9 @@ final class Proposals {
       Forwarding forwarding,
       Timeouts timeouts,
       Admission admission,
+      LongSupplier ticker,
       BooleanSupplier expectsState) {
+    this.ticker = ticker;
     this.expectsState = expectsState;
     this.admission = admission;
     this.core = core;
@@ -200,8 +214,22 @@ final class Proposals {
     } else {
       proposal.index = index;
       proposal.term = core.term();
+      proposal.appendedAtNanos = batchNanos();
       appended.add(proposal);
     }
+  }
+
+  private long batchNanos() {
+    if (!hasBatch) {
+      hasBatch = true;
+      batchNanos = ticker.getAsLong();
+    }
+    return batchNanos;
+  }
+
+  /** Makes the next proposal read the clock again. Called at the end of each iteration. */
+  void endBatch() {
+    hasBatch = false;
   }
 
   /** Removes and returns the proposals up to an index, which are about to be applied. */
@@ -210,7 +238,24 @@ final class Proposals {
     while (!appended.isEmpty() && appended.getFirst().index <= index) {
       taken.add(appended.removeFirst());
     }
+    if (!taken.isEmpty()) {
+      recordCommit(taken);
+    }
     return taken;
+  }
+
+  private void recordCommit(List<Proposal> committed) {
+    long now = ticker.getAsLong();
+    long totalNanos = 0;
+    for (Proposal proposal : committed) {
+      totalNanos += now - proposal.appendedAtNanos;
+    }
+    commits.add(committed.size(), totalNanos);
+  }
+
+  /** Returns the time from the append of proposals to their commit. Called by any thread. */
+  Timing commitTiming() {
+    return commits.get();
   }
 
   /** Fails all appended, uncommitted proposals, whose outcome now depends on the next leader. */

@@ -5,6 +5,7 @@ import static io.ashlar.raft.protocol.Member.NO_MEMBER;
 import io.ashlar.network.Transport;
 import io.ashlar.network.peer.Peers;
 import io.ashlar.raft.ProposalResult;
+import io.ashlar.raft.RaftStats;
 import io.ashlar.raft.client.Caller;
 import io.ashlar.raft.client.Route;
 import io.ashlar.raft.client.Timeouts;
@@ -233,6 +234,7 @@ final class RaftEngine implements Network.Inputs {
             forwarding,
             timeouts,
             admission,
+            settings.ticker(),
             network::knowsStateMachine);
     queries = new Queries(core, applier, timeouts, settings);
     clock = new ReplicatedClock(core, settings.ticker());
@@ -457,6 +459,7 @@ final class RaftEngine implements Network.Inputs {
       while (core.hasOutput()) {
         carryOut(core.drain());
       }
+      proposals.endBatch();
       limits.reportHeapUsage(stopReason == null ? core.heapBytes() + snapshots.inflightBytes() : 0);
       publishMembershipChanges();
       if (core.role() == Role.LEADER) {
@@ -750,6 +753,10 @@ final class RaftEngine implements Network.Inputs {
 
   ReplicatedState state() {
     return state;
+  }
+
+  RaftStats stats() {
+    return new RaftStats(disk.fsyncTiming(), proposals.commitTiming(), applier.timing());
   }
 
   SnapshotCounters snapshotCounters() {

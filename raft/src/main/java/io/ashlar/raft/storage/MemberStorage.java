@@ -11,6 +11,7 @@ import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.LogReader;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.WriteAheadLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -311,6 +312,11 @@ public final class MemberStorage implements AutoCloseable {
     if (log != null) {
       log.sync(writePosition);
     }
+  }
+
+  /** Returns the timing of the log's fsyncs. Called by any thread. */
+  public Timing fsyncTiming() {
+    return log == null ? Timing.ZERO : log.fsyncTiming();
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.log.Timing;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -10,6 +12,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
  *   conflicts</td></tr>
  *   <tr><td>{@code checkpoints}</td><td>counter</td><td>checkpoints since the store was
  *   created</td></tr>
+ *   <tr><td>{@code commit.duration}, {@code checkpoint.duration}, {@code fsync.duration}</td>
+ *   <td>timer</td><td>the count and total time of commits, checkpoints and the log's
+ *   fsyncs</td></tr>
  *   <tr><td>{@code pages.read}, {@code pages.written}</td><td>counter</td><td>pages of the data
  *   file; reads are mostly cache misses</td></tr>
  *   <tr><td>{@code readers}</td><td>gauge</td><td>open snapshots and transactions</td></tr>
@@ -76,6 +83,9 @@ public final class BTreeMetrics implements MeterBinder {
     meters.counter("conflicts", "Transactions that failed validation", BTreeStats::conflicts);
     meters.counter("exclusive", "Transactions that ran alone", BTreeStats::exclusiveRuns);
     meters.counter("checkpoints", "Checkpoints since the creation", BTreeStats::checkpoints);
+    meters.timer("commit.duration", "Commits, with their waits", BTreeStats::commitTiming);
+    meters.timer("checkpoint.duration", "Checkpoints", BTreeStats::checkpointTiming);
+    meters.timer("fsync.duration", "Fsyncs of the log", BTreeStats::fsyncTiming);
     meters.counter("pages.read", "Pages read from the file", BTreeStats::pagesRead);
     meters.counter("pages.written", "Pages written to the file", BTreeStats::pagesWritten);
     meters.gauge("readers", null, "Open snapshots and transactions", BTreeStats::openReaders);
@@ -108,6 +118,19 @@ public final class BTreeMetrics implements MeterBinder {
       registered.add(
           FunctionCounter.builder(
                   claimName(suffix), store, open -> value.applyAsDouble(open.stats()))
+              .description(description)
+              .tags(tags)
+              .register(registry));
+    }
+
+    void timer(String suffix, String description, Function<BTreeStats, Timing> timing) {
+      registered.add(
+          FunctionTimer.builder(
+                  claimName(suffix),
+                  store,
+                  open -> timing.apply(open.stats()).count(),
+                  open -> timing.apply(open.stats()).totalNanos(),
+                  TimeUnit.NANOSECONDS)
               .description(description)
               .tags(tags)
               .register(registry));

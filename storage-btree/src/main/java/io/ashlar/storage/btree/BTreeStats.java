@@ -1,5 +1,7 @@
 package io.ashlar.storage.btree;
 
+import io.ashlar.storage.log.Timing;
+
 /**
  * The statistics of a store. Counts begin when it is opened, unless noted. While other threads use
  * the store, the values are not from exactly the same moment.
@@ -23,6 +25,10 @@ package io.ashlar.storage.btree;
  * @param pagesRead pages read from the file, mostly cache misses
  * @param pagesWritten pages written to the file
  * @param isWritable false if the store was opened read-only, has failed, or is closed
+ * @param commitTiming the {@code commits}, including their waits for other commits, checkpoints and
+ *     the fsync, but not the transaction's own code
+ * @param checkpointTiming the checkpoints since the store was opened
+ * @param fsyncTiming the fsyncs of the log, each of which may serve several commits
  */
 public record BTreeStats(
     long commits,
@@ -39,4 +45,7 @@ public record BTreeStats(
     long logBytes,
     long pagesRead,
     long pagesWritten,
-    boolean isWritable) {}
+    boolean isWritable,
+    Timing commitTiming,
+    Timing checkpointTiming,
+    Timing fsyncTiming) {}

@@ -352,7 +352,10 @@ final class Engine implements AutoCloseable {
           counts.delayedNanos(),
           snapshots.size(),
           counts.corruption(),
-          writeSide != null && writeSide.isWritable());
+          writeSide != null && writeSide.isWritable(),
+          counts.flushTiming(),
+          counts.compactionTiming(),
+          counts.fsyncTiming());
     } finally {
       state.leave();
     }

@@ -16,10 +16,12 @@ import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import io.ashlar.storage.lsm.version.MergingCursor;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LsmIterator implements AutoCloseable {
   private static final byte[] NOTHING = {};
+
+  /** The expiry time of a value without one. Times beyond it are stored as this one. */
+  private static final long NEVER = Long.MAX_VALUE;
 
   /** Sorts before all versions of a key. */
   private static final long NEWEST = Trailer.seek(Trailer.MAX_SEQUENCE);
@@ -106,6 +111,7 @@ public final class LsmIterator implements AutoCloseable {
   private byte[] value = NOTHING;
   private int valueOffset;
   private int valueLength;
+  private long untilMillis;
 
   /** The last key that was evaluated. Its other versions are skipped. */
   private byte[] rememberedKey = NOTHING;
@@ -300,6 +306,18 @@ public final class LsmIterator implements AutoCloseable {
     return reader.read(ByteBuffer.wrap(value, valueOffset, valueLength).slice().asReadOnlyBuffer());
   }
 
+  /**
+   * Returns when the current entry expires, by the store's clock. An entry with merge operands does
+   * not expire, because they outlive the value beneath them.
+   *
+   * @return the time, which {@link WriteBatch#put(byte[], byte[], Instant)} accepts for a copy, or
+   *     empty if the entry does not expire
+   */
+  public Optional<Instant> expiresAt() {
+    requireValid();
+    return untilMillis == NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(untilMillis));
+  }
+
   /** Returns a description of the iterator's position. */
   @Override
   public String toString() {
@@ -418,16 +436,14 @@ public final class LsmIterator implements AutoCloseable {
     key = cursor.key();
     keyOffset = cursor.keyOffset();
     keyLength = cursor.keyLength();
-    keepValue(
-        cursor.value(), cursor.valueOffset() + headerBytes, cursor.valueLength() - headerBytes);
+    keepCursorValue(headerBytes);
     place = Place.AT;
   }
 
   /** Folds the key's operands, starting at the cursor, into the value below them. */
   private void mergeForward() {
     rememberKey(cursor);
-    byte[] folded = foldOperands();
-    keepValue(folded, 0, folded.length);
+    keepFolded(foldOperands());
     useRememberedKey();
     place = Place.AFTER;
   }
@@ -510,8 +526,7 @@ public final class LsmIterator implements AutoCloseable {
     cursor.seek(rememberedKey, 0, rememberedLength, Trailer.seek(snapshot));
     boolean live = cursor.isValid() && isAtRememberedKey();
     if (live && Trailer.kind(cursor.trailer()) == Trailer.MERGE) {
-      byte[] folded = foldOperands();
-      keepValue(folded, 0, folded.length);
+      keepFolded(foldOperands());
     } else if (live) {
       live = applyNewerVersion(/* live= */ false);
     }
@@ -534,9 +549,7 @@ public final class LsmIterator implements AutoCloseable {
     if (kind == Trailer.DELETE || (kind == Trailer.PUT_UNTIL && recordIfExpired())) {
       return false;
     }
-    int headerBytes = kind == Trailer.PUT_UNTIL ? Long.BYTES : 0;
-    keepValue(
-        cursor.value(), cursor.valueOffset() + headerBytes, cursor.valueLength() - headerBytes);
+    keepCursorValue(kind == Trailer.PUT_UNTIL ? Long.BYTES : 0);
     return true;
   }
 
@@ -544,17 +557,24 @@ public final class LsmIterator implements AutoCloseable {
     byte[] oldest =
         hasValue ? Arrays.copyOfRange(value, valueOffset, valueOffset + valueLength) : null;
     Collections.reverse(newerOperands);
-    byte[] folded =
+    keepFolded(
         OperandMerger.fold(
-            merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, newerOperands);
-    keepValue(folded, 0, folded.length);
+            merge, Arrays.copyOf(rememberedKey, rememberedLength), oldest, newerOperands));
   }
 
-  /** Sets the current value, without copying it. */
-  private void keepValue(byte[] source, int offset, int length) {
-    value = source;
-    valueOffset = offset;
-    valueLength = length;
+  /** Makes the cursor's value the current one, without copying it. A header is its expiry time. */
+  private void keepCursorValue(int headerBytes) {
+    value = cursor.value();
+    valueOffset = cursor.valueOffset() + headerBytes;
+    valueLength = cursor.valueLength() - headerBytes;
+    untilMillis = headerBytes == 0 ? NEVER : BatchFormat.longAt(value, cursor.valueOffset());
+  }
+
+  private void keepFolded(byte[] folded) {
+    value = folded;
+    valueOffset = 0;
+    valueLength = folded.length;
+    untilMillis = NEVER;
   }
 
   /** Moves to the last entry before the given key and trailer. */

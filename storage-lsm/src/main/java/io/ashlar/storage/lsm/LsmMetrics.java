@@ -1,6 +1,8 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.Timing;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
@@ -9,6 +11,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code ashlar.lsm.delayed}</td><td></td><td>writes that had to wait for background
  *       work</td></tr>
  *   <tr><td>{@code ashlar.lsm.delay}</td><td></td><td>total time they waited</td></tr>
+ *   <tr><td>{@code ashlar.lsm.flush.duration}, {@code ashlar.lsm.compaction.duration}, {@code
+ *       ashlar.lsm.fsync.duration}</td><td></td><td>the count and total time of flushes,
+ *       compactions and the log's fsyncs</td></tr>
  *   <tr><td>{@code ashlar.lsm.corrupted}</td><td></td><td>corrupted tables found by
  *       compactions</td></tr>
  *   <tr><td>{@code ashlar.lsm.writable}</td><td></td><td>1, or 0 after an error that made the store
@@ -70,6 +76,9 @@ public final class LsmMetrics implements MeterBinder {
           Map.entry("written", "Written by users, and by flushes and compactions"),
           Map.entry("cache", "Blocks requested"),
           Map.entry("filter", "Tables that lookups did not search, or searched in vain"),
+          Map.entry("flush.duration", "Flushes of memtables"),
+          Map.entry("compaction.duration", "Compactions"),
+          Map.entry("fsync.duration", "Fsyncs of the log"),
           Map.entry("delayed", "Writes that had to wait for background work"),
           Map.entry("delay", "How long writes waited in all"));
 
@@ -198,7 +207,28 @@ public final class LsmMetrics implements MeterBinder {
                 .description(DESCRIPTIONS.get("delay"))
                 .tags(tags)
                 .register(registry));
+    timer(registry, meters, "flush.duration", LsmStats::flushTiming);
+    timer(registry, meters, "compaction.duration", LsmStats::compactionTiming);
+    timer(registry, meters, "fsync.duration", LsmStats::fsyncTiming);
     store.onClose(meters::remove);
+  }
+
+  private void timer(
+      MeterRegistry registry, MeterSet meters, String name, Function<LsmStats, Timing> timing) {
+    ToDoubleFunction<LsmStore> count = of(stats -> timing.apply(stats).count());
+    meters.add(
+        "ashlar.lsm." + name,
+        tags,
+        () ->
+            FunctionTimer.builder(
+                    "ashlar.lsm." + name,
+                    store,
+                    open -> (long) count.applyAsDouble(open),
+                    of(stats -> timing.apply(stats).totalNanos()),
+                    TimeUnit.NANOSECONDS)
+                .description(DESCRIPTIONS.get(name))
+                .tags(tags)
+                .register(registry));
   }
 
   private void gauge(

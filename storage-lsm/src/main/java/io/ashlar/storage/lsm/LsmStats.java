@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm;
 
+import io.ashlar.storage.log.Timing;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,10 @@ import java.util.Map;
  * @param corruption a description of each corrupted table found by a compaction. Compactions skip
  *     such tables. The command-line tool's {@code repair} recovers their intact entries
  * @param isWritable false if the store is read-only, because it was opened that way or has failed
+ * @param flushTiming the flushes that have succeeded
+ * @param compactionTiming the compactions that have succeeded, including those that only move or
+ *     drop tables
+ * @param fsyncTiming the fsyncs of the log, each of which may serve several writes
  */
 public record LsmStats(
     List<Level> levels,
@@ -65,7 +70,10 @@ public record LsmStats(
     long delayedNanos,
     int snapshots,
     List<String> corruption,
-    boolean isWritable) {
+    boolean isWritable,
+    Timing flushTiming,
+    Timing compactionTiming,
+    Timing fsyncTiming) {
 
   /** The result if no sampled entry is live, which would otherwise be infinite. */
   private static final double MAX_SPACE_AMPLIFICATION = 100;

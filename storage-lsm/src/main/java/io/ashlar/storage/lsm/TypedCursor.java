@@ -1,5 +1,8 @@
 package io.ashlar.storage.lsm;
 
+import java.time.Instant;
+import java.util.Optional;
+
 /**
  * A position in a range of a typed view, which moves in both directions. It shows the range as it
  * was when the cursor was created, and has no position until the first seek. Not thread-safe.
@@ -79,6 +82,16 @@ public final class TypedCursor<K, V> implements AutoCloseable {
   /** {@return the current value} */
   public V value() {
     return space.value(iterator.value());
+  }
+
+  /**
+   * Returns when the current entry expires: see {@link LsmIterator#expiresAt}.
+   *
+   * @return the time, which {@link WriteBatch#put(TypedStore, Object, Object, Instant)} accepts for
+   *     a copy, or empty if the entry does not expire
+   */
+  public Optional<Instant> expiresAt() {
+    return iterator.expiresAt();
   }
 
   /** Releases the memory and the files that the cursor reads. Idempotent. */

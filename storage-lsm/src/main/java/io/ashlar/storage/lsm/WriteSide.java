@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm;
 
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.segment.SegmentedLog;
 import io.ashlar.storage.lsm.background.Compactions;
@@ -68,6 +69,7 @@ final class WriteSide implements AutoCloseable {
   private final SegmentedLog log;
   private final WriteThrottle throttle;
   private final WriteStalls stalls;
+  private final WorkLog workLog;
   private final Flushes flushes;
   private final Maintenance maintenance;
   private final CommitPipeline pipeline;
@@ -149,7 +151,7 @@ final class WriteSide implements AutoCloseable {
     CompactionJob flush = job(options, limiter::count); // Not delayed: writers wait for flushes.
     CompactionJob compaction = job(options, limiter::await);
     reclamation = engine.reclamation;
-    WorkLog workLog = new WorkLog(engine.directory, options.ticker);
+    workLog = new WorkLog(engine.directory, options.ticker);
     compactions =
         new Compactions(
             engine.tree,
@@ -511,9 +513,14 @@ final class WriteSide implements AutoCloseable {
       int backgroundTasks,
       long delayedWrites,
       long delayedNanos,
-      List<String> corruption) {
+      List<String> corruption,
+      Timing flushTiming,
+      Timing compactionTiming,
+      Timing fsyncTiming) {
     /** The counts of a read-only store, which has no write side: all are zero or empty. */
-    static final Counts NONE = new Counts(0, byReason(reason -> 0), 0, 0, 0, 0, List.of());
+    static final Counts NONE =
+        new Counts(
+            0, byReason(reason -> 0), 0, 0, 0, 0, List.of(), Timing.ZERO, Timing.ZERO, Timing.ZERO);
   }
 
   private static Map<String, Long> byReason(ToLongFunction<CompactionReason> bytes) {
@@ -532,7 +539,10 @@ final class WriteSide implements AutoCloseable {
         maintenance.tasks(),
         throttle.delayedWrites() + stalls.stalledWrites(),
         throttle.delayedNanos() + stalls.stalledNanos(),
-        compactions.corruption());
+        compactions.corruption(),
+        workLog.flushTiming(),
+        workLog.compactionTiming(),
+        log.fsyncTiming());
   }
 
   /**

@@ -1,12 +1,18 @@
 package io.ashlar.storage.lsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
+import io.ashlar.storage.log.Timing;
 import io.ashlar.testkit.files.CrashFileSystem;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LsmMetricsTest {
@@ -86,5 +92,43 @@ class LsmMetricsTest {
 
     store.close();
     assertThat(registry.getMeters()).isEmpty();
+  }
+
+  @Test
+  void timersCountFlushesCompactionsAndFsyncs() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    CrashFileSystem disk = CrashFileSystem.create();
+    AtomicLong nanos = new AtomicLong();
+    disk.onOperation(operation -> nanos.addAndGet(1_000));
+    LsmOptions options = LsmOptions.builder().ticker(nanos::get).executor(Runnable::run).build();
+    try (LsmStore store = LsmStore.open(disk.getPath("/db"), options)) {
+      new LsmMetrics(store).bindTo(registry);
+      Timing fsyncsBefore = store.stats().fsyncTiming();
+
+      store.put(key(1), new byte[10]);
+      store.put(key(2), new byte[10]);
+      Timing fsyncs = store.stats().fsyncTiming().minus(fsyncsBefore);
+      store.flush();
+      store.put(key(1), new byte[20]);
+      store.compact();
+
+      LsmStats stats = store.stats();
+      assertThat(fsyncs.count()).isEqualTo(2);
+      assertThat(stats.flushTiming().count()).isEqualTo(2);
+      Map.of(
+              "flush",
+              stats.flushTiming(),
+              "compaction",
+              stats.compactionTiming(),
+              "fsync",
+              stats.fsyncTiming())
+          .forEach((name, timing) -> {
+            FunctionTimer timer = registry.get("ashlar.lsm." + name + ".duration").functionTimer();
+            assertThat(timer.count()).isPositive().isEqualTo(timing.count());
+            assertThat(timer.totalTime(TimeUnit.NANOSECONDS))
+                .isPositive()
+                .isCloseTo(timing.totalNanos(), within(1.0));
+          });
+    }
   }
 }

@@ -10,6 +10,8 @@ import io.ashlar.storage.btree.page.PageWriter;
 import io.ashlar.storage.btree.page.Pager;
 import io.ashlar.storage.btree.page.SpaceMapFormat;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
+import io.ashlar.storage.log.timing.TimingCounter;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ final class Checkpoints {
 
   private final Pager pager;
   private final Versions versions;
+  private final TimingCounter timing = new TimingCounter();
 
   /** The memory of dirty pages above which commits {@linkplain #spill spill} their new pages. */
   private final long spillBytes;
@@ -122,6 +125,7 @@ final class Checkpoints {
     List<Version> retained = List.of();
     lock.lock();
     try {
+      long beginNanos = System.nanoTime();
       long position;
       long logBytes = log.bytes();
       try {
@@ -139,6 +143,7 @@ final class Checkpoints {
       log.sync(position); // The meta page must not refer to a position that a power loss removes.
       commit(retained.get(0), position);
       log.release(position, logBytes);
+      timing.add(System.nanoTime() - beginNanos);
     } catch (Error e) {
       failure = e; // I/O failures are undone where they occur, but an error can strike anywhere.
       throw e;
@@ -254,6 +259,10 @@ final class Checkpoints {
   /** Returns whether a checkpoint may be running. None can start without the commit lock. */
   boolean isBusy() {
     return lock.isLocked();
+  }
+
+  Timing timing() {
+    return timing.get();
   }
 
   long count() {

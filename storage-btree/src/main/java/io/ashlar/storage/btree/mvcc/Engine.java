@@ -17,10 +17,12 @@ import io.ashlar.storage.btree.page.SpaceMapFormat;
 import io.ashlar.storage.log.CorruptionException;
 import io.ashlar.storage.log.Durability;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.codec.CodecNotes;
 import io.ashlar.storage.log.file.SpaceReserve;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
+import io.ashlar.storage.log.timing.TimingCounter;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
@@ -84,7 +86,7 @@ public final class Engine implements AutoCloseable {
   private final CommitLock commitLock;
   private final long recoveredCommits;
   private final LongAdder readers = new LongAdder();
-  private final LongAdder commits = new LongAdder();
+  private final TimingCounter commits = new TimingCounter();
   private final LongAdder conflicts = new LongAdder();
   private final LongAdder exclusiveRuns = new LongAdder();
   private volatile boolean closed;
@@ -206,6 +208,7 @@ public final class Engine implements AutoCloseable {
    * @param preparation validates them against the latest version, and may add to them
    */
   long commit(WriteSet writes, Consumer<Version> preparation, Durability durability) {
+    long beginNanos = System.nanoTime();
     requireWritable();
     if (durability == Durability.SYNC) {
       requireFiles();
@@ -225,7 +228,7 @@ public final class Engine implements AutoCloseable {
       throw e;
     }
     publish(version);
-    commits.increment();
+    commits.add(System.nanoTime() - beginNanos);
     return version.number;
   }
 
@@ -487,8 +490,9 @@ public final class Engine implements AutoCloseable {
     versions.reclaim();
     long pageBytes = pager.file().pageBytes();
     FreeSpace space = pager.space();
+    Timing commitTiming = commits.get();
     return new BTreeStats(
-        commits.sum(),
+        commitTiming.count(),
         conflicts.sum(),
         exclusiveRuns.sum(),
         checkpoints.count(),
@@ -502,7 +506,10 @@ public final class Engine implements AutoCloseable {
         log.bytes(),
         pager.file().reads(),
         pager.file().writes(),
-        !closed && !options.readOnly() && failure() == null);
+        !closed && !options.readOnly() && failure() == null,
+        commitTiming,
+        checkpoints.timing(),
+        log.fsyncTiming());
   }
 
   /** Returns the options with which the store was opened. */

@@ -11,6 +11,7 @@ import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.PositionedRecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.segment.SegmentedLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -203,6 +204,10 @@ final class RedoLog implements AutoCloseable {
   /** Returns the size of the commits that a recovery would replay. */
   long bytes() {
     return bytes.get();
+  }
+
+  Timing fsyncTiming() {
+    return log == null ? Timing.ZERO : log.fsyncTiming();
   }
 
   /** Returns the failure of an fsync, or null. */

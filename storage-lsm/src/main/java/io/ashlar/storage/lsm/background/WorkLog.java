@@ -1,5 +1,7 @@
 package io.ashlar.storage.lsm.background;
 
+import io.ashlar.storage.log.Timing;
+import io.ashlar.storage.log.timing.TimingCounter;
 import io.ashlar.storage.lsm.compaction.CompactionPlan;
 import io.ashlar.storage.lsm.compaction.CompactionReason;
 import io.ashlar.storage.lsm.version.FileMetadata;
@@ -16,12 +18,14 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one debug line for each flush and compaction of a store. Thread-safe. */
+/** Times the flushes and compactions of a store, and logs a debug line for each. Thread-safe. */
 public final class WorkLog {
   private static final Logger LOG = LoggerFactory.getLogger(WorkLog.class);
 
   private final Object storeName;
   private final LongSupplier nanoTime;
+  private final TimingCounter flushes = new TimingCounter();
+  private final TimingCounter compactions = new TimingCounter();
 
   public WorkLog(Object storeName, LongSupplier nanoTime) {
     this.storeName = storeName;
@@ -33,14 +37,26 @@ public final class WorkLog {
     return nanoTime.getAsLong();
   }
 
+  public Timing flushTiming() {
+    return flushes.get();
+  }
+
+  public Timing compactionTiming() {
+    return compactions.get();
+  }
+
   void flushed(int memTables, long memoryBytes, VersionEdit edit, long beginNanos) {
+    long nanos = now() - beginNanos;
+    flushes.add(nanos);
     if (LOG.isDebugEnabled()) {
       String input = count(memTables, "memtable") + " (" + size(memoryBytes) + ")";
-      log(CompactionReason.FLUSH, "wrote " + input + " to " + outputOf(edit), beginNanos);
+      log(CompactionReason.FLUSH, "wrote " + input + " to " + outputOf(edit), nanos);
     }
   }
 
   void compacted(CompactionPlan plan, VersionEdit edit, long beginNanos) {
+    long nanos = now() - beginNanos;
+    compactions.add(nanos);
     if (LOG.isDebugEnabled()) {
       String input = inputOf(plan);
       String work =
@@ -49,12 +65,12 @@ public final class WorkLog {
             case TRIVIAL_MOVE -> "moved " + input + " to L" + plan.outputLevel();
             case DELETE_ONLY -> "dropped " + input;
           };
-      log(plan.reason(), work, beginNanos);
+      log(plan.reason(), work, nanos);
     }
   }
 
-  private void log(CompactionReason reason, String work, long beginNanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(now() - beginNanos);
+  private void log(CompactionReason reason, String work, long nanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
     LOG.debug("{}: {}: {} in {} ms", storeName, reason.label(), work, millis);
   }
 

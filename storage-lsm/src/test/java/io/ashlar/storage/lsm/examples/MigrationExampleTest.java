@@ -5,6 +5,7 @@ import static io.ashlar.storage.log.StorageCodec.recordValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.storage.log.StorageCodec;
+import io.ashlar.storage.lsm.LsmOptions;
 import io.ashlar.storage.lsm.LsmStore;
 import io.ashlar.storage.lsm.TypedCursor;
 import io.ashlar.storage.lsm.TypedStore;
@@ -12,9 +13,13 @@ import io.ashlar.storage.lsm.WriteBatch;
 import io.ashlar.testkit.files.CrashFileSystem;
 import io.ashlar.testkit.files.CrashPolicy;
 import io.ashlar.testkit.random.SeededRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -71,6 +76,26 @@ class MigrationExampleTest {
     }
   }
 
+  @Test
+  void migratedOrdersExpireAsBefore() {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2027-01-01T00:00:00Z"));
+    LsmOptions options = LsmOptions.builder().clock(now::get).build();
+    try (LsmStore store = LsmStore.open(CrashFileSystem.create().getPath("/shop"), options)) {
+      TypedStore<OldKey, OldOrder> source = store.typed("orders", OLD_KEYS, OLD_ORDERS);
+      source.put(new OldKey(1), new OldOrder("ann", 100), Duration.ofDays(30));
+      source.put(new OldKey(2), new OldOrder("ann", 200));
+      now.set(Instant.parse("2027-01-30T00:00:00Z"));
+
+      migrateSome(store);
+
+      TypedStore<OrderKey, Order> target = store.typed("orders-2", KEYS, ORDERS);
+      assertThat(target.containsKey(new OrderKey("ann", 1))).isTrue();
+      now.set(Instant.parse("2027-01-31T00:00:00Z"));
+      assertThat(target.entries().stream())
+          .containsExactly(Map.entry(new OrderKey("ann", 2), new Order(200)));
+    }
+  }
+
   /** Moves the next orders, and returns false if none were left. */
   private static boolean migrateSome(LsmStore store) {
     TypedStore<OldKey, OldOrder> source = store.typed("orders", OLD_KEYS, OLD_ORDERS);
@@ -80,7 +105,16 @@ class MigrationExampleTest {
     try (TypedCursor<OldKey, OldOrder> cursor = source.cursor(null, null)) {
       for (cursor.seekToFirst(); cursor.isValid() && moved < ORDERS_PER_STEP; cursor.next()) {
         OldOrder old = cursor.value();
-        batch.put(target, new OrderKey(old.customer(), cursor.key().id()), new Order(old.amount()));
+        OrderKey key = new OrderKey(old.customer(), cursor.key().id());
+        Order order = new Order(old.amount());
+        // snippet: keep the expiry
+        Optional<Instant> until = cursor.expiresAt();
+        if (until.isPresent()) {
+          batch.put(target, key, order, until.get());
+        } else {
+          batch.put(target, key, order);
+        }
+        // end
         moved++;
       }
       batch.deleteRange(source, null, cursor.isValid() ? cursor.key() : null);

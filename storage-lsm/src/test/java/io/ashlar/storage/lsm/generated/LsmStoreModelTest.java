@@ -550,6 +550,7 @@ class LsmStoreModelTest {
       kept.seekToFirst();
       for (Map.Entry<byte[], byte[]> entry : keptContent.at(now).entrySet()) {
         compare(kept, entry);
+        assertThat(kept.expiresAt()).isEqualTo(keptContent.expiresAt(entry.getKey()));
         kept.next();
       }
       compare(kept, null);
@@ -631,6 +632,9 @@ class LsmStoreModelTest {
             }
           }
           compare(iterator, at);
+          if (at != null) {
+            assertThat(iterator.expiresAt()).isEqualTo(expected.expiresAt(at.getKey()));
+          }
         }
       }
     }

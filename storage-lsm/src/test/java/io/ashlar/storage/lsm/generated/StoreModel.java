@@ -2,9 +2,11 @@ package io.ashlar.storage.lsm.generated;
 
 import io.ashlar.storage.lsm.spi.KeyComparator;
 import io.ashlar.storage.lsm.spi.MergeOperator;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,14 @@ public final class StoreModel {
   public byte @Nullable [] get(byte[] key, long now) {
     Held found = held.get(key);
     return found == null ? null : found.at(now);
+  }
+
+  /** The expiry time of a key that has a value. */
+  public Optional<Instant> expiresAt(byte[] key) {
+    Held found = held.get(key);
+    return found.merged != null || found.until == Long.MAX_VALUE
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochMilli(found.until));
   }
 
   /** The keys that have a value at a time. */

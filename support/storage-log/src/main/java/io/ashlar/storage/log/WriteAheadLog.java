@@ -219,6 +219,16 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
+   * Returns how many fsyncs {@link #sync} has made since the log was opened, and how long they
+   * took. Any thread may call it.
+   *
+   * @return the timing, in which an fsync that several callers have shared counts once
+   */
+  public Timing fsyncTiming() {
+    return log.fsyncTiming();
+  }
+
+  /**
    * Releases the segments whose records are no longer needed. Their files are reused, except those
    * of earlier runs, which are deleted. This method also works on a full disk, where it deletes the
    * released files instead of keeping them for reuse.

@@ -7,12 +7,14 @@ import io.ashlar.storage.log.PositionedRecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
 import io.ashlar.storage.log.RecoveryResult;
 import io.ashlar.storage.log.StorageException;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.WriteAheadLog;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.StoreDirectory;
 import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.record.LogLayout;
 import io.ashlar.storage.log.record.SegmentHeader;
+import io.ashlar.storage.log.timing.TimingCounter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -62,6 +64,7 @@ public final class SegmentedLog implements AutoCloseable {
   private final LogOptions options;
   private final SegmentFiles files;
   private final GroupCommit commits;
+  private final TimingCounter fsyncs = new TimingCounter();
 
   /**
    * Ascending. {@link #roll} adds segments, {@link #release} removes them while no fsync is in
@@ -431,8 +434,14 @@ public final class SegmentedLog implements AutoCloseable {
     return commits.synced();
   }
 
+  /** Returns the timing of the fsyncs, each of which may have served many callers. */
+  public Timing fsyncTiming() {
+    return fsyncs.get();
+  }
+
   /** Makes all segments with new records durable, and returns the position up to which it did. */
   private long force() {
+    long beginNanos = System.nanoTime(); // A disk takes real time, whatever a store's ticker says.
     long target = written();
     long synced = commits.synced();
     for (Segment segment : segments) {
@@ -453,6 +462,7 @@ public final class SegmentedLog implements AutoCloseable {
     // Record only the start of the segment, so that the control file is written once per segment
     // instead of once per fsync.
     mode.recordDurable(Positions.of(LogPosition.segment(target), SegmentHeader.END));
+    fsyncs.add(System.nanoTime() - beginNanos);
     return target;
   }
 

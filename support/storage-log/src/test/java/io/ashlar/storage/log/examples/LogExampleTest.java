@@ -7,6 +7,7 @@ import io.ashlar.storage.log.LogOptions;
 import io.ashlar.storage.log.LogReader;
 import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
+import io.ashlar.storage.log.Timing;
 import io.ashlar.storage.log.WriteAheadLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,6 +94,24 @@ class LogExampleTest {
       log.sync(credit);
 
       assertThat(log.synced()).isGreaterThanOrEqualTo(credit);
+    }
+  }
+
+  @Test
+  void timingShowsHowLongTheDiskTakes() {
+    try (WriteAheadLog log = WriteAheadLog.open(folder, LogOptions.synced(), (b, o, l) -> {})) {
+      assertThat(log.fsyncTiming().mean()).isZero();
+      log.sync(log.append("opening balance".getBytes(UTF_8)));
+      Timing before = log.fsyncTiming();
+      long debit = log.append("debit 100".getBytes(UTF_8));
+      long credit = log.append("credit 100".getBytes(UTF_8));
+
+      log.sync(credit);
+      log.sync(debit); // already durable
+
+      Timing period = log.fsyncTiming().minus(before);
+      assertThat(period.count()).isOne();
+      assertThat(period.mean()).isPositive().hasNanos(period.totalNanos());
     }
   }
 
