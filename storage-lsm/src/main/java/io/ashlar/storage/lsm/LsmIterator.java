@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +88,13 @@ public final class LsmIterator implements AutoCloseable {
   private final KeyComparator order;
   private final @Nullable MergeOperator merge;
   private final ExpiryClock clock;
-  private final byte @Nullable [] lower;
-  private final byte @Nullable [] upper;
+
+  // An absent bound is an empty array and not null, because the C2 compiler of JDK 25 can hoist the
+  // load of an array's length out of a loop and above its null check, which crashes the JVM.
+  private final boolean hasLower;
+  private final boolean hasUpper;
+  private final byte[] lower;
+  private final byte[] upper;
 
   /** Null unless the iterator is restricted to an exact prefix. */
   private final @Nullable PrefixScan prefix;
@@ -143,8 +149,10 @@ public final class LsmIterator implements AutoCloseable {
     this.snapshot = snapshot;
     this.merge = merge;
     this.clock = clock;
-    this.lower = lower;
-    this.upper = upper;
+    hasLower = lower != null;
+    hasUpper = upper != null;
+    this.lower = Objects.requireNonNullElse(lower, NOTHING);
+    this.upper = Objects.requireNonNullElse(upper, NOTHING);
     this.prefix = prefix;
     order = state.tables.version.order();
     cursor.limitSkipping(lower, upper);
@@ -158,7 +166,7 @@ public final class LsmIterator implements AutoCloseable {
   /** Moves to the first key. */
   public void seekToFirst() {
     clearPosition();
-    if (lower == null) {
+    if (!hasLower) {
       cursor.seekToFirst();
     } else {
       cursor.seek(lower, 0, lower.length, NEWEST);
@@ -169,7 +177,7 @@ public final class LsmIterator implements AutoCloseable {
   /** Moves to the last key. */
   public void seekToLast() {
     clearPosition();
-    if (upper == null) {
+    if (!hasUpper) {
       cursor.seekToLast();
     } else {
       seekBefore(upper, upper.length, NEWEST);
@@ -184,7 +192,7 @@ public final class LsmIterator implements AutoCloseable {
    */
   public void seek(byte[] target) {
     clearPosition();
-    byte[] from = lower != null && compare(target, lower) < 0 ? lower : target;
+    byte[] from = hasLower && compare(target, lower) < 0 ? lower : target;
     cursor.seek(from, 0, from.length, NEWEST);
     findForward(/* skipRememberedKey= */ false);
   }
@@ -196,7 +204,7 @@ public final class LsmIterator implements AutoCloseable {
    */
   public void seekForPrev(byte[] target) {
     clearPosition();
-    if (upper != null && compare(target, upper) >= 0) {
+    if (hasUpper && compare(target, upper) >= 0) {
       seekBefore(upper, upper.length, NEWEST);
     } else {
       seekBefore(target, target.length, OLDEST);
@@ -359,15 +367,8 @@ public final class LsmIterator implements AutoCloseable {
     int newerEntries = 0;
     deadRun.begin();
     while (cursor.isValid()) {
-      if (Trailer.sequence(cursor.trailer()) > snapshot) {
-        if (hasReachedUpper()) {
-          break;
-        } else if (++newerEntries % STEPS_BEFORE_SEEK == 0) {
-          skipNewerVersions();
-        } else {
-          cursor.next();
-        }
-      } else if (isSkipping && isAtRememberedKey()) {
+      boolean isVisible = Trailer.sequence(cursor.trailer()) <= snapshot;
+      if (isVisible && isSkipping && isAtRememberedKey()) {
         if (++skippedVersions % STEPS_BEFORE_SEEK == 0) {
           cursor.seek(rememberedKey, 0, rememberedLength, OLDEST);
         } else {
@@ -375,6 +376,12 @@ public final class LsmIterator implements AutoCloseable {
         }
       } else if (hasReachedUpper()) {
         break;
+      } else if (!isVisible) {
+        if (++newerEntries % STEPS_BEFORE_SEEK == 0) {
+          skipNewerVersions();
+        } else {
+          cursor.next();
+        }
       } else if (isAtHiddenNote()) {
         deadRun.interrupt(/* forwards= */ true);
         cursor.seek(NoteKeys.END, 0, NoteKeys.END.length, NEWEST);
@@ -646,11 +653,11 @@ public final class LsmIterator implements AutoCloseable {
   }
 
   private boolean hasReachedUpper() {
-    return upper != null && compareCursor(upper) >= 0;
+    return hasUpper && compareCursor(upper) >= 0;
   }
 
   private boolean isBeforeLower() {
-    return lower != null && compareCursor(lower) < 0;
+    return hasLower && compareCursor(lower) < 0;
   }
 
   private int compareCursor(byte[] bound) {

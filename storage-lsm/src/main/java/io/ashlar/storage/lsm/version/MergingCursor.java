@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Pebble does the same.
  */
 public final class MergingCursor extends Cursor {
+  private static final byte[] NO_BOUND = {};
+
   /** Stands for a source index that has not been determined yet. */
   private static final int UNKNOWN = -1;
 
@@ -53,8 +55,10 @@ public final class MergingCursor extends Cursor {
 
   private boolean forward = true;
   private long steppedOver;
-  private byte @Nullable [] lower;
-  private byte @Nullable [] upper;
+
+  // An absent bound is empty and not null, for the reason that LsmIterator gives for its own.
+  private byte[] lower = NO_BOUND;
+  private byte[] upper = NO_BOUND;
 
   /**
    * Merges sources without hiding any entries.
@@ -104,8 +108,8 @@ public final class MergingCursor extends Cursor {
    * @param upper the exclusive upper bound, or null
    */
   public void limitSkipping(byte @Nullable [] lower, byte @Nullable [] upper) {
-    this.lower = lower;
-    this.upper = upper;
+    this.lower = lower == null ? NO_BOUND : lower;
+    this.upper = upper == null ? NO_BOUND : upper;
   }
 
   @Override
@@ -312,7 +316,7 @@ public final class MergingCursor extends Cursor {
 
   private boolean hasLeftRange(Cursor source) {
     byte[] bound = forward ? upper : lower;
-    if (bound == null) {
+    if (bound.length == 0) {
       return false;
     }
     int byKey =
