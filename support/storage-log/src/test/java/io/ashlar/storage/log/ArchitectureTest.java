@@ -8,9 +8,9 @@ class ArchitectureTest extends ModuleArchitecture {
     super("io.ashlar.storage.log", "io.ashlar.network.codec");
   }
 
-  /** These packages use the public exceptions and interfaces of the root package. */
+  /** These packages use the public exceptions, values and interfaces of the root package. */
   @Override
   protected Set<String> cyclesWithRoot() {
-    return Set.of("codec", "file", "record", "segment");
+    return Set.of("codec", "file", "record", "segment", "timing");
   }
 }
