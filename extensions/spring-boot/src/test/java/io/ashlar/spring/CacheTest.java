@@ -39,6 +39,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -48,6 +49,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import reactor.core.publisher.Mono;
 
 class CacheTest {
   record Item(String id) implements Serializable {}
@@ -97,6 +99,34 @@ class CacheTest {
       loads.incrementAndGet();
       return later;
     }
+
+    @Cacheable({"futures", "local"})
+    public CompletableFuture<String> askForThread(String id) {
+      return completedFuture(Thread.currentThread().getName());
+    }
+
+    @CachePut(cacheNames = "futures", key = "#p0")
+    public CompletableFuture<String> tell(String id, String value) {
+      return completedFuture(value);
+    }
+
+    @CacheEvict("futures")
+    public Mono<String> forget(String id) {
+      return Mono.just(id);
+    }
+
+    @CacheEvict(cacheNames = "futures", beforeInvocation = true)
+    public CompletableFuture<String> forgetFirst(String id) {
+      return completedFuture(id);
+    }
+
+    @CacheEvict(cacheNames = "futures", allEntries = true)
+    public CompletableFuture<String> forgetAll() {
+      return completedFuture("");
+    }
+
+    @CacheEvict("futures")
+    public void forgetAndWait(String id) {}
 
     @CacheEvict("items")
     public void evict(String id) {}
@@ -215,36 +245,64 @@ class CacheTest {
     }
   }
 
-  @Test
-  void methodThatReturnsAFutureDoesNotWaitForRedis() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void methodThatReturnsAFutureDoesNotWaitForRedis(boolean isTransactionAware) {
     try (RedisServer redis = RedisServer.startOrSkip();
         RedisClient client = RedisClient.create(redis.uri())) {
       runner
           .withPropertyValues(
               "ashlar.cache.defaults.shared=true",
               "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.transaction-aware=" + isTransactionAware,
               "ashlar.cache.redis.uris=" + redis.uri())
           .run(context -> {
             Items items = context.getBean(Items.class);
             Cache cache = context.getBean(CacheManager.class).getCache("futures");
-            items.ask("rum").join();
-            items.ask("rum").join();
+            cache.put("rum", "old");
+            cache.put("tea", "old");
             var commands = client.connect().async();
             commands.clientPause(2_000).get();
             Future<String> endOfPause = commands.get("any");
 
-            cache.put("gin", "tonic");
-            cache.evict("rum");
+            items.tell("gin", "tonic").join();
+            items.forget("rum").block();
+            items.forgetFirst("tea").join();
             List<CompletableFuture<String>> results =
                 Stream.of("tea", "gin", "rum").map(items::ask).toList();
 
             assertThat(endOfPause).isNotDone();
             assertThat(results).map(CompletableFuture::join).containsExactly("tea", "tonic", "rum");
-            assertThat(items.loads()).isEqualTo(3);
-            cache.clear();
+            assertThat(items.loads()).isEqualTo(2);
+            items.forgetAll().join();
             assertThat(items.ask("gin").join()).isEqualTo("gin");
             redis.kill();
             assertThat(items.ask("ale").join()).isEqualTo("ale");
+            assertThatThrownBy(() -> items.forgetAndWait("ale"))
+                .isInstanceOf(RemoteStoreException.class);
+          });
+    }
+  }
+
+  @Test
+  void missOfASharedCacheRunsTheMethodInAnotherThread() {
+    try (RedisServer redis = RedisServer.startOrSkip();
+        RedisClient client = RedisClient.create(redis.uri())) {
+      runner
+          .withPropertyValues(
+              "ashlar.cache.caches.futures.shared=true",
+              "ashlar.cache.redis.timeout=20s",
+              "ashlar.cache.redis.uris=" + redis.uri())
+          .run(context -> {
+            Items items = context.getBean(Items.class);
+            context.getBean(CacheManager.class).getCache("local").put("rum", "from the next cache");
+            client.connect().sync().clientPause(2_000); // The misses must not arrive too early.
+
+            CompletableFuture<String> inNeither = items.askForThread("tea");
+            CompletableFuture<String> inTheNext = items.askForThread("rum");
+
+            assertThat(inNeither.join()).isEqualTo("ashlar-cache-retrieve");
+            assertThat(inTheNext.join()).isEqualTo("ashlar-cache-retrieve");
           });
     }
   }
@@ -261,7 +319,7 @@ class CacheTest {
         Cache cache = context.getBean(CacheManager.class).getCache("futures");
         cache.put("gin", "tonic");
         assertThat(cache.retrieve("gin").join()).isNotNull();
-        cache.clear();
+        context.getBean(Items.class).forgetAll().join();
       });
 
       instance.run(context ->

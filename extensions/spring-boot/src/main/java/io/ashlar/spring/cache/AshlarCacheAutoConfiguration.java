@@ -81,6 +81,16 @@ class AshlarCacheAutoConfiguration {
         serializer.getIfAvailable(() -> new JavaSerializer(resources.getClassLoader())));
   }
 
+  @Bean
+  SmartInitializingSingleton ashlarNonBlockingCaches(
+      ObjectProvider<AshlarCacheManager> managers,
+      ObjectProvider<CacheAspectSupport> interceptors) {
+    return () ->
+        managers.ifAvailable(manager ->
+            interceptors.forEach(
+                interceptor -> NonBlockingCacheResolver.install(interceptor, manager)));
+  }
+
   /** Only warns, because tests often disable caching and keep the properties. */
   @Bean
   SmartInitializingSingleton ashlarUnusedCacheProperties(

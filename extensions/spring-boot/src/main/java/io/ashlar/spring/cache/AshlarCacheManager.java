@@ -81,7 +81,19 @@ public final class AshlarCacheManager implements CacheManager, HealthCheck, Auto
   @Override
   public Cache getCache(String name) {
     Cache known = caches.get(name);
-    Cache cache = known != null ? known : add(name);
+    return decorated(known != null ? known : add(name));
+  }
+
+  /** Returns the non-blocking view of a shared cache, and any other cache unchanged. */
+  Cache nonBlocking(Cache cache) {
+    Cache target =
+        properties.transactionAware() && cache instanceof TransactionAwareCacheDecorator decorator
+            ? decorator.getTargetCache()
+            : cache;
+    return target instanceof SharedCacheAdapter shared ? decorated(shared.nonBlocking()) : cache;
+  }
+
+  private Cache decorated(Cache cache) {
     return properties.transactionAware() ? new TransactionAwareCacheDecorator(cache) : cache;
   }
 

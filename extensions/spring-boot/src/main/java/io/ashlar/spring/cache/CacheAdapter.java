@@ -12,7 +12,11 @@ import org.springframework.cache.support.AbstractValueAdaptingCache;
 /** Handles null values and failed loads for the adapters of both local and shared caches. */
 abstract class CacheAdapter extends AbstractValueAdaptingCache {
   CacheAdapter(CacheOptions options) {
-    super(options.get(CacheProperties.Settings::cacheNulls, true));
+    this(options.get(CacheProperties.Settings::cacheNulls, true));
+  }
+
+  CacheAdapter(boolean cachesNulls) {
+    super(cachesNulls);
   }
 
   @Override

@@ -28,9 +28,8 @@ import org.springframework.cache.support.NullValue;
  * misses, so the cached method runs. A failed eviction throws, because the old value could be read
  * again later.
  *
- * <p>Spring does not tell a cache whether a put or an eviction belongs to a method that returns a
- * future. Its contract is that they never block in a cache that serves {@link #retrieve}. From its
- * first such call, this cache therefore only starts them, and repairs a failure in the background.
+ * <p>Puts and evictions wait for Redis. A method that returns a future must not, so the {@link
+ * NonBlockingCacheResolver} gives it the {@linkplain #nonBlocking non-blocking view} instead.
  */
 @SuppressWarnings("NullAway") // loaders may return null
 final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
@@ -47,7 +46,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   private final TieredCache<String, Object> cache;
   private final StaleKeys stale;
   private final AtomicLong failures = new AtomicLong();
-  private volatile boolean servesFutures;
 
   SharedCacheAdapter(CacheOptions options, RedisStore redis, CacheSerializer serializer) {
     super(options);
@@ -124,7 +122,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   public @Nullable CompletableFuture<?> retrieve(Object key) {
-    servesFutures = true;
     String text = Keys.text(key);
     if (stale.contains(text)) {
       return null;
@@ -187,11 +184,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   @Override
   void store(Object key, @Nullable Object stored) {
     String text = Keys.text(key);
-    if (servesFutures) {
-      repairIfFailed(
-          text, stored == null ? cache.invalidateAsync(text) : cache.putAsync(text, stored));
-      return;
-    }
     try {
       uninterruptibly(
           stored == null ? () -> cache.invalidate(text) : () -> cache.put(text, stored),
@@ -199,16 +191,6 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
     } catch (RemoteStoreException e) {
       logFailure(e);
     }
-  }
-
-  private void repairIfFailed(String key, CompletableFuture<Void> change) {
-    Object unused =
-        change.whenComplete((done, failure) -> {
-          if (failure != null) {
-            stale.add(key);
-            logFailure(failure);
-          }
-        });
   }
 
   /** Logs the 1st, 2nd, 4th, 8th... failure, so that an outage does not flood the log. */
@@ -221,11 +203,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   public void evict(Object key) {
-    if (servesFutures) {
-      store(key, null);
-    } else {
-      evictIfPresent(key);
-    }
+    evictIfPresent(key);
   }
 
   /** Waits for Redis, because Spring demands an immediate effect. The result is always false. */
@@ -238,11 +216,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
 
   @Override
   public void clear() {
-    if (servesFutures) {
-      stale.addAll();
-    } else {
-      invalidate();
-    }
+    invalidate();
   }
 
   /** Waits for Redis, like {@link #evictIfPresent}. */
@@ -256,5 +230,65 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
   public void close() {
     stale.close();
     cache.close();
+  }
+
+  /** Returns a view that only starts its changes, and repairs a failure in the background. */
+  CacheAdapter nonBlocking() {
+    return new NonBlockingView();
+  }
+
+  private final class NonBlockingView extends CacheAdapter {
+    NonBlockingView() {
+      super(SharedCacheAdapter.this.isAllowNullValues());
+    }
+
+    @Override
+    public TieredCache<String, Object> getNativeCache() {
+      return cache;
+    }
+
+    @Override
+    protected @Nullable Object lookup(Object key) {
+      return SharedCacheAdapter.this.lookup(key);
+    }
+
+    @Override
+    @Nullable Object load(Object key, Callable<@Nullable Object> loader) {
+      return SharedCacheAdapter.this.load(key, loader);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<?> retrieve(Object key) {
+      return SharedCacheAdapter.this.retrieve(key);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+      return SharedCacheAdapter.this.retrieve(key, loader);
+    }
+
+    @Override
+    void store(Object key, @Nullable Object stored) {
+      String text = Keys.text(key);
+      CompletableFuture<Void> change =
+          stored == null ? cache.invalidateAsync(text) : cache.putAsync(text, stored);
+      Object unused =
+          change.whenComplete((done, failure) -> {
+            if (failure != null) {
+              stale.add(text);
+              logFailure(failure);
+            }
+          });
+    }
+
+    @Override
+    public void evict(Object key) {
+      store(key, null);
+    }
+
+    @Override
+    public void clear() {
+      stale.addAll();
+    }
   }
 }
