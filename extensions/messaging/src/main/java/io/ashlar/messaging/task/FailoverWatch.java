@@ -37,6 +37,7 @@ final class FailoverWatch implements Loop.Step {
   @Override
   public long run() {
     Set<String> latest = new HashSet<>();
+    boolean isNewConnection = connection == null;
     try {
       // Without Sentinels in its address, the client connects to the server itself.
       StatefulRedisSentinelConnection<String, String> sentinel =
@@ -55,10 +56,16 @@ final class FailoverWatch implements Loop.Step {
       }
       throw e;
     }
-    if (!latest.equals(epochs)) {
-      epochs = latest;
-      onFailover.run();
+    if (latest.equals(epochs)) {
+      return INTERVAL.toNanos();
+    } else if (!isNewConnection) {
+      // The queue will ask the first reachable Sentinel, which may not know of the failover yet. A
+      // new connection reaches that same Sentinel, so the queue reconnects only once it knows.
+      finish();
+      return 0;
     }
+    epochs = latest;
+    onFailover.run();
     return INTERVAL.toNanos();
   }
 
