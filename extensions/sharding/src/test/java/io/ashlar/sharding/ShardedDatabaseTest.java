@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Level;
 import com.zaxxer.hikari.HikariDataSource;
+import io.ashlar.conventions.LogCapture;
 import io.ashlar.resilience.Deadline;
 import io.ashlar.resilience.FailureKind;
+import io.ashlar.sharding.cluster.ClusterLock;
 import io.ashlar.sharding.jdbc.Jdbc;
 import io.ashlar.sharding.metrics.ShardingMetrics;
 import io.micrometer.core.instrument.Tags;
@@ -28,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -170,6 +174,42 @@ class ShardedDatabaseTest {
       }
       migrate("select 1"); // No lock has stayed behind.
     }
+  }
+
+  @Test
+  void lockThatItsConnectionNoLongerHoldsIsReported() throws SQLException {
+    List<Connection> lockHolders = new CopyOnWriteArrayList<>();
+    DataSource watched =
+        proxy(
+            DataSource.class,
+            (self, method, arguments) -> {
+              Object result = method.invoke(pools.get(1), arguments);
+              return result instanceof Connection connection
+                  ? addingIfItLocks(connection, lockHolders)
+                  : result;
+            });
+    try (ShardedDatabase database = builder(List.of(pools.get(0), watched)).build();
+        LogCapture log = LogCapture.of(ClusterLock.class).level(Level.WARN).quiet()) {
+      database.migrate(shard -> {});
+      assertThat(log.messages()).isEmpty();
+      lockHolders.clear();
+
+      database.migrate(shard -> Jdbc.string(lockHolders.get(0), "select pg_advisory_unlock_all()"));
+
+      assertThat(log.messages()).singleElement().asString().contains("s1 could not be released");
+    }
+  }
+
+  private static Connection addingIfItLocks(Connection connection, List<Connection> lockHolders) {
+    return proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("prepareStatement")
+              && arguments[0].toString().contains("pg_try_advisory_lock")) {
+            lockHolders.add(connection);
+          }
+          return method.invoke(connection, arguments);
+        });
   }
 
   /** Like PgBouncer in transaction mode, holds a session only for a statement or a transaction. */

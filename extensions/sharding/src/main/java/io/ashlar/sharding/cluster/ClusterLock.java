@@ -8,9 +8,11 @@ import io.ashlar.sharding.jdbc.SqlWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that only one migration or rebalancer runs at a time, across all processes. It is an
@@ -18,10 +20,11 @@ import java.util.TreeSet;
  * Not thread-safe.
  */
 public final class ClusterLock implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterLock.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int SESSION_PROBES = 10;
 
-  private final List<Connection> connections = new ArrayList<>();
+  private final Map<String, Connection> connectionsByShard = new LinkedHashMap<>();
 
   private ClusterLock() {}
 
@@ -32,7 +35,7 @@ public final class ClusterLock implements AutoCloseable {
     try {
       for (String shard : new TreeSet<>(cluster.configured())) { // One order, so no deadlock.
         requireSessions(cluster, shard);
-        lock.take(cluster.borrow(shard), deadline);
+        lock.take(shard, cluster.borrow(shard), deadline);
       }
       // Fails if the map has a shard that is not configured here. So every holder has locked all
       // current shards, and two holders cannot overlook each other.
@@ -82,11 +85,12 @@ public final class ClusterLock implements AutoCloseable {
    * Takes the lock on one shard. It polls, because a waiting statement would block the holder's
    * CREATE INDEX CONCURRENTLY.
    */
-  private void take(Connection connection, Deadline deadline) throws SQLException {
-    connections.add(connection);
+  private void take(String shard, Connection connection, Deadline deadline) throws SQLException {
+    connectionsByShard.put(shard, connection);
     while (!Jdbc.exists(connection, "SELECT WHERE pg_try_advisory_lock(?)", Jdbc.CLUSTER_LOCK)) {
       if (deadline.hasPassed()) {
-        connections.remove(connections.size() - 1).close();
+        connectionsByShard.remove(shard);
+        connection.close();
         throw Errors.unavailable(
             "Another rebalancer or migration is running. Retry when it has ended.", null);
       }
@@ -96,10 +100,20 @@ public final class ClusterLock implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Connection connection : connections) {
-      Jdbc.closeQuietly(
-          () -> Jdbc.update(connection, "SELECT pg_advisory_unlock(?)", Jdbc.CLUSTER_LOCK));
+    connectionsByShard.forEach((shard, connection) -> {
+      Jdbc.closeQuietly(() -> unlock(shard, connection));
       Jdbc.closeQuietly(connection);
+    });
+  }
+
+  private static void unlock(String shard, Connection connection) throws SQLException {
+    if (!Jdbc.exists(connection, "SELECT WHERE pg_advisory_unlock(?)", Jdbc.CLUSTER_LOCK)) {
+      LOG.warn(
+          "The cluster's lock on shard {} could not be released, because its connection no longer"
+              + " holds it, as behind PgBouncer in transaction mode. If later migrations are"
+              + " rejected, end the session that pg_locks shows with an advisory lock. Migrate and"
+              + " rebalance through direct connections, or in session mode",
+          shard);
     }
   }
 }
