@@ -43,8 +43,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <!-- Reads and writes CSV; on the class path of the launcher. -->
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.tukaani</groupId>

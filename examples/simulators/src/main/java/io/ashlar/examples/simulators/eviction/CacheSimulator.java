@@ -121,6 +121,10 @@ public final class CacheSimulator implements Callable<Integer> {
             .detectedFormat()
             .ifPresent(
                 format -> err.println(trace.label() + ": read as " + format + "; see --format"));
+        long headerLines = trace.headerLines();
+        if (headerLines > 0) {
+          err.println(trace.label() + ": lines skipped as titles or a header: " + headerLines);
+        }
         results.add(player.play(trace, new Progress(trace.label(), err, System::nanoTime)));
       } catch (MalformedTraceException | TraceTooLongException | UncheckedIOException e) {
         err.println(e.getMessage());

@@ -38,23 +38,15 @@ record CommaSeparatedText(int column) implements RequestReader {
   /** A value between semicolons that is a number with a decimal comma. */
   private static final Pattern DECIMAL = Pattern.compile("(?<![^;])-?\\d+,\\d+(?![^;])");
 
+  private record Layout(char separator, long headerLines) {}
+
   @Override
   public void read(String file, InputStream in, LongConsumer request) throws IOException {
     byte[] head = in.readNBytes(SAMPLE_BYTES);
-    String sample = new String(head, ISO_8859_1);
-    if (sample.indexOf(0) >= 0) {
-      throw new MalformedTraceException(file, 0, "zero bytes, as in UTF-16", "text in UTF-8");
-    }
-    String wholeLines =
-        head.length < SAMPLE_BYTES || !sample.contains("\n")
-            ? sample
-            : sample.substring(0, sample.lastIndexOf('\n'));
-    char separator = separatorOf(file, wholeLines);
+    Layout layout = layoutOf(file, head);
+    char separator = layout.separator();
     long line = 0;
     try {
-      long headerLine =
-          headerLine(
-              rows(new ByteArrayInputStream(head, 0, wholeLines.length()), separator).toList());
       // The final line break reveals an unclosed quote in the last line.
       List<InputStream> parts =
           List.of(new ByteArrayInputStream(head), in, new ByteArrayInputStream(new byte[] {'\n'}));
@@ -62,7 +54,7 @@ record CommaSeparatedText(int column) implements RequestReader {
       long firstFooterLine = 0;
       for (CsvRecord row : (Iterable<CsvRecord>) rows(whole, separator)::iterator) {
         line = row.getStartingLineNumber();
-        if (line > headerLine) {
+        if (line > layout.headerLines()) {
           request.accept(key(keyCell(file, row, separator)));
           if (firstFooterLine == 0 && FOOTERS.contains(row.getField(0))) {
             firstFooterLine = line;
@@ -75,12 +67,39 @@ record CommaSeparatedText(int column) implements RequestReader {
             file, line, "a total or another footer", "a request, so delete this row");
       }
     } catch (CsvParseException e) {
-      throw new MalformedTraceException(
-          file,
-          line + 1,
-          "a misplaced quote or a long row",
-          "CSV rows of at most " + MAX_ROW_CHARACTERS + " bytes");
+      throw unreadableRow(file, line + 1);
     }
+  }
+
+  @Override
+  public long headerLines(String file, InputStream in) throws IOException {
+    return layoutOf(file, in.readNBytes(SAMPLE_BYTES)).headerLines();
+  }
+
+  private Layout layoutOf(String file, byte[] head) {
+    String sample = new String(head, ISO_8859_1);
+    if (sample.indexOf(0) >= 0) {
+      throw new MalformedTraceException(file, 0, "zero bytes, as in UTF-16", "text in UTF-8");
+    }
+    String wholeLines =
+        head.length < SAMPLE_BYTES || !sample.contains("\n")
+            ? sample
+            : sample.substring(0, sample.lastIndexOf('\n'));
+    char separator = separatorOf(file, wholeLines);
+    try {
+      InputStream in = new ByteArrayInputStream(head, 0, wholeLines.length());
+      return new Layout(separator, headerLine(rows(in, separator).toList()));
+    } catch (CsvParseException e) {
+      throw unreadableRow(file, 1);
+    }
+  }
+
+  private static MalformedTraceException unreadableRow(String file, long line) {
+    return new MalformedTraceException(
+        file,
+        line,
+        "a misplaced quote or a long row",
+        "CSV rows of at most " + MAX_ROW_CHARACTERS + " bytes");
   }
 
   /** Returns the rows that are neither empty nor comments. */

@@ -16,4 +16,9 @@ sealed interface RequestReader permits TextFormat, CommaSeparatedText, BinaryWor
    * @throws MalformedTraceException at the first line or record that is not of this format
    */
   void read(String file, InputStream in, LongConsumer request) throws IOException;
+
+  /** Returns how many lines at the start of a stream {@link #read} skips as titles or a header. */
+  default long headerLines(String file, InputStream in) throws IOException {
+    return 0;
+  }
 }

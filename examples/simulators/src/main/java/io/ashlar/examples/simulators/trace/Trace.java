@@ -34,6 +34,11 @@ public interface Trace {
     return Optional.empty();
   }
 
+  /** {@return how many lines at the start of a table are skipped as its titles and its header} */
+  default long headerLines() {
+    return 0;
+  }
+
   /**
    * Passes the key of each request to a consumer, in order.
    *

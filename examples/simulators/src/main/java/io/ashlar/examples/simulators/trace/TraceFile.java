@@ -30,8 +30,7 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
   @Override
   public void forEach(LongConsumer request) {
     try (InputStream in = open()) {
-      TraceFormat known = format.isPresent() ? format.get() : detect(in);
-      known.reader().read(path.toString(), in, request);
+      formatOf(in).reader().read(path.toString(), in, request);
     } catch (IOException e) {
       throw new UncheckedIOException(path + ": " + reason(e), e);
     }
@@ -44,6 +43,19 @@ record TraceFile(Path path, Optional<TraceFormat> format) implements Trace {
     } catch (IOException e) {
       throw new UncheckedIOException(path + ": " + reason(e), e);
     }
+  }
+
+  @Override
+  public long headerLines() {
+    try (InputStream in = open()) {
+      return formatOf(in).reader().headerLines(path.toString(), in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(path + ": " + reason(e), e);
+    }
+  }
+
+  private TraceFormat formatOf(InputStream in) throws IOException {
+    return format.isPresent() ? format.get() : detect(in);
   }
 
   /** Opens the content after its byte order mark, if it has one. */

@@ -46,7 +46,8 @@ public final class TraceFormat {
    * semicolons or tabs. A key that is not an integer is replaced with its 64-bit hash. Empty rows
    * and lines that start with {@code #} are skipped, and so are titles and a header, which must
    * have no digit unless the keys are integers. A value in quotes may contain separators. A row
-   * without a key is rejected, and so is a final row of totals.
+   * without a key is rejected, and so is a final row of totals. This format needs the optional
+   * dependency {@code de.siegmar:fastcsv}.
    *
    * @param column the column that contains the key, starting at 1
    * @return the format

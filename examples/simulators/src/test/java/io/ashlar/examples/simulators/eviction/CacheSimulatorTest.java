@@ -243,6 +243,16 @@ class CacheSimulatorTest {
   }
 
   @Test
+  void reportsTheSkippedTitlesOfATable() throws IOException {
+    Path titled = Files.writeString(folder.resolve("titled.csv"), "My trace\nkey\n1\n2\n1\n");
+
+    run("--policies=lru", "--sizes=1", "--format=csv", trace, titled.toString());
+
+    assertThat(err.toString().lines())
+        .containsExactly("titled.csv: lines skipped as titles or a header: 2");
+  }
+
+  @Test
   void csvMarksANameThatLooksLikeAFormulaAsText() throws IOException {
     Path file = Files.writeString(folder.resolve("=1+1"), "1\n2\n1\n");
 
