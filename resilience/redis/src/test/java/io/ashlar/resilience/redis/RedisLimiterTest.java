@@ -452,12 +452,15 @@ class RedisLimiterTest {
   @Tag("long")
   void connectionOfTheReadmeFollowsAPlannedSentinelFailover() {
     try (SentinelGroup group = SentinelGroup.startOrSkip();
-        RedisClient redis = RedisClient.create();
-        var following =
-            MasterReplica.connect(redis, StringCodec.UTF8, RedisURI.create(group.uri()))) {
+        RedisClient redis = RedisClient.create()) {
+      String address = group.uri();
       Limit limit = Limit.slidingLog(Rate.of(3, Duration.ofHours(1)));
+      // snippet: sentinel
+      RedisURI uri = RedisURI.create(address); // redis-sentinel://host:26379#main
+      var primary = MasterReplica.connect(redis, StringCodec.UTF8, uri);
       RedisLimiter limiter =
-          RedisLimiter.builder(following.async(), "logins", limit).rejectWhileUnavailable().build();
+          RedisLimiter.builder(primary.async(), "logins", limit).rejectWhileUnavailable().build();
+      // end
       var promoted = redis.connect(RedisURI.create(group.replica().uri())).sync();
 
       group.failOverDuring(number -> limiter.tryAcquire("user" + number));
