@@ -9,8 +9,11 @@ import io.ashlar.testkit.server.ServerProcess;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,35 @@ class ConsulMaintenanceTest {
   }
 
   @Test
+  void contendersOnBothAgentsNeverOverlapWhileOneLeaves() {
+    ServerProcess agent = startServerAndAgent();
+    CoordinationOptions options = clients.options.withTimeToLive(Duration.ofSeconds(21));
+    List<DistributedLock.Hold> holds = new CopyOnWriteArrayList<>();
+    Function<DistributedLock, Runnable> turns =
+        lock ->
+            () -> {
+              try (DistributedLock.Hold hold = lock.acquire()) {
+                assertThat(holds).noneMatch(DistributedLock.Hold::isHeld);
+                holds.add(hold);
+              }
+            };
+    Coordinator onAgent = clients.coordinator(agentPort, options);
+    Coordinator onServer = clients.coordinator(serverPort, options);
+    CompletableFuture<?> leaving = repeat(turns.apply(onAgent.lock("job")));
+    CompletableFuture<?> staying = repeat(turns.apply(onServer.lock("job")));
+    Clients.eventually().until(() -> holds.size() > 20);
+
+    agent.signal("TERM");
+
+    Clients.eventually()
+        .until(() -> Backend.request(agentPort, "GET", "agent/self", new byte[0]).isEmpty());
+    int before = holds.size();
+    Clients.eventually().until(() -> holds.size() > before + 20 || staying.isDone());
+    assertThat(staying).isNotDone();
+    assertThat(leaving).isNotDone();
+  }
+
+  @Test
   void instanceThatLeavesIsRemovedButNotOneWhoseAgentLeaves() {
     ServerProcess agent = startServerAndAgent();
     ServiceRegistry instances = clients.coordinator(agentPort, clients.options).registry();
@@ -58,6 +90,8 @@ class ConsulMaintenanceTest {
     instances.register("stock", A);
     awaitList(A);
     lists.clear();
+    // Until the agent has exited, each of these registrations puts its node back into the catalog.
+    CompletableFuture<?> traffic = repeat(() -> instances.register("other", B).close());
 
     agent.signal("TERM");
 
@@ -65,6 +99,7 @@ class ConsulMaintenanceTest {
     registry.register("stock", B); // Once the client knows of B, it has also seen A vanish.
     Clients.eventually().until(() -> lists.stream().anyMatch(list -> list.contains(B)));
     assertThat(lists).doesNotContain(List.of());
+    assertThat(traffic).isNotDone();
   }
 
   @Test
@@ -95,6 +130,22 @@ class ConsulMaintenanceTest {
       Clients.eventually().until(() -> blindRequests.get() > before);
     }
     assertThat(lists).doesNotContain(List.of());
+  }
+
+  /** Repeats a call until the test ends. Only a failed assertion ends it earlier. */
+  private CompletableFuture<?> repeat(Runnable call) {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    clients.closing(() -> hasEnded.set(true));
+    return Clients.inThread(() -> {
+      while (!hasEnded.get()) {
+        try {
+          call.run();
+        } catch (CoordinationException e) {
+          // The agent has left.
+        }
+      }
+      return true;
+    });
   }
 
   private Coordinator connect(Supplier<String> tokens) {

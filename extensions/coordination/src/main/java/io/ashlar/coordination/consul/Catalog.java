@@ -35,7 +35,15 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
    */
   private static final String UNHEALTHY = "the instance reports that it is unhealthy";
 
-  private record Listing(Endpoint endpoint, String node) {}
+  private record Listing(Endpoint endpoint, Node node) {}
+
+  /** A node that has left and is registered again has the same name, but a new index. */
+  private record Node(String name, long createIndex) {
+    static Node of(Json parent) {
+      Json node = parent.get("Node");
+      return new Node(node.get("Node").text(), node.get("CreateIndex").number());
+    }
+  }
 
   @Override
   public Feed<List<Instance>> watch(String service) {
@@ -47,7 +55,7 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
           for (Json entry : response.json().items()) {
             endpoint(entry)
                 .ifPresent(endpoint -> {
-                  listed.put(endpoint.id(), new Listing(endpoint, node(entry)));
+                  listed.put(endpoint.id(), new Listing(endpoint, Node.of(entry)));
                   List<Json> failing = checks(entry, "critical");
                   if (failing.stream().noneMatch(Catalog::hasExpired)) {
                     // An instance that has moved to another agent is listed twice for a while.
@@ -71,25 +79,21 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
   }
 
   /**
-   * Returns the vanished instances whose node is still in the catalog. The others may still run,
+   * Returns the vanished instances whose node has stayed in the catalog. The others may still run,
    * because an agent that leaves the cluster takes its services along, and a token that has lost
    * its permissions sees neither services nor nodes.
    */
   private List<Endpoint> deregistered(Collection<Listing> vanished) {
-    Map<String, Boolean> isListedByNode = new HashMap<>();
+    Map<Node, Boolean> isListedByNode = new HashMap<>();
     return vanished.stream()
         .filter(listing -> isListedByNode.computeIfAbsent(listing.node, this::isListed))
         .map(Listing::endpoint)
         .toList();
   }
 
-  private boolean isListed(String node) {
-    String name = URLEncoder.encode(node, StandardCharsets.UTF_8).replace("+", "%20");
-    return api.get("catalog/node-services/" + name).json().get("Node").value() != null;
-  }
-
-  private static String node(Json entry) {
-    return entry.get("Node").get("Node").text();
+  private boolean isListed(Node node) {
+    String name = URLEncoder.encode(node.name, StandardCharsets.UTF_8).replace("+", "%20");
+    return Node.of(api.get("catalog/node-services/" + name).json()).equals(node);
   }
 
   private static List<Json> checks(Json entry, String status) {
@@ -116,7 +120,8 @@ record Catalog(ConsulApi api, CoordinationOptions options) implements Directory 
     Json service = entry.get("Service");
     Map<String, String> metadata = service.get("Meta").strings();
     String id =
-        metadata.getOrDefault(OWN_PREFIX + "id", node(entry) + "/" + service.get("ID").text());
+        metadata.getOrDefault(
+            OWN_PREFIX + "id", Node.of(entry).name + "/" + service.get("ID").text());
     if (!metadata.getOrDefault(OWN_PREFIX + "prefix", options.prefix()).equals(options.prefix())) {
       return Optional.empty();
     } else if (service.get("Port").number() == 0) {
