@@ -348,6 +348,13 @@ class KvToolTest {
   }
 
   @Test
+  void flagIgnoresCase() throws IOException {
+    Path file = config("self=a", "members=a=127.0.0.1:1", "directory=none", "bootstrap=True");
+
+    assertThat(new ServerConfig(file, Map.of()).builder()).isNotNull();
+  }
+
+  @Test
   void configurationKeepsTheEscapesOfPropertiesFiles() throws IOException {
     Path file =
         config(

@@ -82,7 +82,7 @@ final class Discovery {
         : address.getAddress();
   }
 
-  private synchronized void onResolved(String name, List<Endpoint> found) {
+  synchronized void onResolved(String name, List<Endpoint> found) {
     if (!found.isEmpty()) {
       resolved.put(name, found);
       publish();
