@@ -28,9 +28,6 @@ final class ClientCall implements Timeouts.Call {
     RENEWAL
   }
 
-  /** Leaves time for a log of the greatest length that the {@link CongestionWindow} allows. */
-  private static final double OVERDUE_FRACTION = 0.6;
-
   final Request.Kind kind;
   final byte[] bytes;
   final CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
@@ -74,11 +71,6 @@ final class ClientCall implements Timeouts.Call {
 
   long size() {
     return (long) bytes.length + OVERHEAD_BYTES;
-  }
-
-  /** Returns whether so much of the timeout has passed that the call should wait no longer. */
-  boolean isOverdue() {
-    return ticker.getAsLong() - startNanos > timeoutNanos * OVERDUE_FRACTION;
   }
 
   /** Returns the kind of the next attempt. */

@@ -3,7 +3,6 @@ package io.ashlar.raft.client;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.SessionCommand;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Limits a session's commands in flight, so that its backlog waits in the client.
@@ -13,76 +12,36 @@ import java.util.function.LongSupplier;
  * those need a large window. The leader therefore marks the reply to a command that has waited long
  * for its state machine, like TCP's explicit congestion notification (RFC 3168).
  *
+ * <p>While replies are marked, a client has a third of its backlog in flight. All calls then take
+ * about equally long, as in a single queue, so small clients cannot starve a large one. Two bounds
+ * apply, which follow from the client's rate by Little's law:
+ *
  * <ul>
- *   <li>The window starts at its maximum, because a burst must not wait for a slow start.
- *   <li>A marked reply shrinks it to the size that would just have avoided the mark, which keeps
- *       the group busy. As in FAST TCP, every client adds a term to that, and the shares of busy
- *       clients converge to the ratio of these terms. It is a fraction of the client's backlog, so
- *       all calls take about equally long, as in a single queue.
- *   <li>Every other reply widens it by one, which doubles it in each round trip.
- *   <li>No client sends less than one command at a time, so many small clients can take the share
- *       of a large one. An {@linkplain ClientCall#isOverdue overdue} command therefore gets a wider
- *       window, which lets the log grow to 30% of the timeout. All clients then hold their commands
- *       equally long, so the group serves them in the order of their calls.
- *   <li>A client that has recently had to shed calls adds only a small term, and has no wider
- *       window. Otherwise its excess would delay the calls of every client. Only the shedding tells
- *       such a client from one that lacks its share, because both see a long backlog.
+ *   <li>The floor would just have avoided the mark, which keeps the group busy. It starts at the
+ *       maximum, because a burst must not wait for a slow start. Every unmarked reply raises it by
+ *       one, which doubles it in each round trip.
+ *   <li>The ceiling keeps the log's queue near 2.5 seconds, however large the backlog is. Clients
+ *       that have reached it converge to equal shares, because each adds the same few commands to
+ *       it, as in FAST TCP.
  * </ul>
  *
  * <p>Confined to the event loop.
  */
 final class CongestionWindow {
-  private static final double BACKLOG_FRACTION = 1.0 / 16;
-  private static final int MAX_TERM_IN_OVERLOAD = 4;
+  private static final double BACKLOG_FRACTION = 1.0 / 3;
 
-  /** Longer than the time in which a backlog that was shed builds up again. */
-  private static final long OVERLOAD_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** Short enough for the renewals of a default lease. */
+  private static final long LONGEST_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
+  private static final int ADDED_TO_CEILING = 2;
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final double OVERDUE_QUEUEING_FRACTION = 0.3;
+  private double floor = SessionCommand.WINDOW;
+  private double ceiling = SessionCommand.WINDOW;
 
-  /** Short enough for the renewals of a default lease, whatever the client's own timeout is. */
-  private static final long MAX_OVERDUE_QUEUEING_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-  /** Lets a client with few commands in flight catch up within one round trip. */
-  private static final int MIN_OVERDUE_SIZE = 8;
-
-  private int size = SessionCommand.WINDOW;
-  private int overdueSize;
-
-  /** The fraction lost to rounding. Carrying it over gives a small window its exact share. */
-  private double remainder;
-
-  private final LongSupplier ticker;
-  private long overloadedUntil;
-
-  CongestionWindow(LongSupplier ticker) {
-    this.ticker = ticker;
-    overloadedUntil = ticker.getAsLong();
-  }
-
-  /** Returns how many attempts may be in flight, given how many commands are unfinished. */
-  int size(int backlog) {
-    return Math.max(size, (int) term(backlog));
-  }
-
-  /** Returns how many attempts may be in flight if the next command is overdue. */
-  int overdueSize() {
-    return isOverloaded() ? 0 : Math.max(MIN_OVERDUE_SIZE, overdueSize);
-  }
-
-  private double term(int backlog) {
-    double term = backlog * BACKLOG_FRACTION;
-    return term > MAX_TERM_IN_OVERLOAD && isOverloaded() ? MAX_TERM_IN_OVERLOAD : term;
-  }
-
-  private boolean isOverloaded() {
-    return overloadedUntil - ticker.getAsLong() > 0;
-  }
-
-  void onShed() {
-    overloadedUntil = ticker.getAsLong() + OVERLOAD_MEMORY_NANOS;
+  /** Returns whether another attempt may be sent, given how many commands are unfinished. */
+  boolean admits(int inFlight, int backlog) {
+    return inFlight <= Math.max(floor, Math.min(backlog * BACKLOG_FRACTION, ceiling));
   }
 
   /**
@@ -90,28 +49,17 @@ final class CongestionWindow {
    *
    * @param queueingNanos the wait that the leader has reported, or 0 if the reply is not marked
    * @param inFlight how many attempts were in flight when it was sent, including itself
-   * @param timeoutNanos the timeout of its call
    */
-  void onSuccess(
-      long roundTripNanos, long queueingNanos, int inFlight, int backlog, long timeoutNanos) {
+  void onSuccess(long roundTripNanos, long queueingNanos, int inFlight) {
     if (queueingNanos == 0) {
-      size++;
-      overdueSize = 0;
+      floor = Math.min(floor + 1, SessionCommand.WINDOW);
+      ceiling = SessionCommand.WINDOW;
     } else {
       long transitNanos = Math.max(0, roundTripNanos - queueingNanos);
       double rate = (double) inFlight / (transitNanos + queueingNanos);
-      double exact = term(backlog) + rate * (transitNanos + Reply.MAX_QUEUEING_NANOS) + remainder;
-      size = Math.max(1, (int) exact);
-      remainder = Math.max(0, exact - size);
-
-      long limitNanos =
-          Math.min((long) (timeoutNanos * OVERDUE_QUEUEING_FRACTION), MAX_OVERDUE_QUEUEING_NANOS);
-      // A low rate may be due to the narrow window, so only a log beyond its limit shrinks this
-      // one.
-      overdueSize -= queueingNanos > limitNanos ? 1 : 0;
-      overdueSize = Math.max(overdueSize, 1 + (int) (rate * (transitNanos + limitNanos)));
+      floor = rate * (transitNanos + Reply.MAX_QUEUEING_NANOS);
+      ceiling = rate * (transitNanos + LONGEST_QUEUEING_NANOS) + ADDED_TO_CEILING;
     }
-    size = Math.min(size, SessionCommand.WINDOW);
   }
 
   /**
@@ -120,7 +68,7 @@ final class CongestionWindow {
    */
   void onIdle(long idleNanos) {
     if (idleNanos > MAX_IDLE_NANOS) {
-      size = SessionCommand.WINDOW;
+      floor = SessionCommand.WINDOW;
     }
   }
 }

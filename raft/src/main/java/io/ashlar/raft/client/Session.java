@@ -72,7 +72,7 @@ final class Session {
    */
   private long bytesInFlight;
 
-  private final CongestionWindow window;
+  private final CongestionWindow window = new CongestionWindow();
 
   /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
   private long latestLatencyNanos;
@@ -84,7 +84,6 @@ final class Session {
     this.route = route;
     this.windowBytes = windowBytes;
     this.pause = pause;
-    window = new CongestionWindow(ticker);
   }
 
   void add(ClientCall call) {
@@ -140,7 +139,6 @@ final class Session {
         && call.inDoubtAttempts == 0
         && !call.isDone()) {
       call.shed(latestLatencyNanos);
-      window.onShed();
     }
   }
 
@@ -153,15 +151,8 @@ final class Session {
   }
 
   private boolean isCongested(ClientCall call) {
-    if (attemptsInFlight > 0 && bytesInFlight + call.size() > windowBytes) {
-      return true;
-    }
-    return attemptsInFlight >= window.size(backlog())
-        && (attemptsInFlight >= window.overdueSize() || !call.isOverdue());
-  }
-
-  private int backlog() {
-    return attemptsInFlight + unsent.size();
+    return (attemptsInFlight > 0 && bytesInFlight + call.size() > windowBytes)
+        || !window.admits(attemptsInFlight, attemptsInFlight + unsent.size());
   }
 
   private void removeFinished() {
@@ -211,12 +202,7 @@ final class Session {
               lastSucceeded = call.sequence;
               succeededAt = ticker.getAsLong();
               latestLatencyNanos = succeededAt - call.startNanos;
-              window.onSuccess(
-                  succeededAt - sentAt,
-                  reply.queueingNanos(),
-                  inFlight,
-                  backlog() + 1,
-                  call.timeoutNanos());
+              window.onSuccess(succeededAt - sentAt, reply.queueingNanos(), inFlight);
             }
             received(call, sentInRound, reply);
           }

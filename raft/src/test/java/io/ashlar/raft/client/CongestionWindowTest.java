@@ -4,21 +4,20 @@ import static io.ashlar.raft.wire.SessionCommand.WINDOW;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CongestionWindowTest {
-  private static final int BACKLOG = 64;
-
-  private long now;
-  private final CongestionWindow window = new CongestionWindow(() -> now);
+  private final CongestionWindow window = new CongestionWindow();
 
   private void reply(long roundTripMillis, long queueingMillis, int inFlight) {
     window.onSuccess(
-        MILLISECONDS.toNanos(roundTripMillis),
-        MILLISECONDS.toNanos(queueingMillis),
-        inFlight,
-        BACKLOG,
-        MILLISECONDS.toNanos(10_000));
+        MILLISECONDS.toNanos(roundTripMillis), MILLISECONDS.toNanos(queueingMillis), inFlight);
+  }
+
+  /** Returns how many commands of this backlog would be sent. */
+  private long sentOf(int backlog) {
+    return IntStream.range(0, backlog).filter(sent -> window.admits(sent, backlog)).count();
   }
 
   @Test
@@ -26,55 +25,37 @@ class CongestionWindowTest {
     reply(5, 0, 1);
     reply(4_000, 0, WINDOW);
 
-    assertThat(window.size(BACKLOG)).isEqualTo(WINDOW);
+    assertThat(sentOf(WINDOW)).isEqualTo(WINDOW);
   }
 
   @Test
   void markedReplyShrinksItAndOtherRepliesWidenIt() {
-    reply(2_000, 2_000, 80);
-    assertThat(window.size(BACKLOG)).isEqualTo(24);
+    reply(2_000, 2_000, 81);
+    assertThat(sentOf(50)).isEqualTo(21);
 
-    reply(300, 0, 24);
-    assertThat(window.size(BACKLOG)).isEqualTo(25);
+    reply(300, 0, 21);
+    assertThat(sentOf(50)).isEqualTo(22);
   }
 
   @Test
-  void backlogWidensItUnlessCallsWereShedRecently() {
-    reply(2_000, 2_000, 8);
-    assertThat(window.size(1_600)).isEqualTo(100);
+  void thirdOfTheBacklogIsSentUpToTheCeiling() {
+    reply(2_000, 2_000, 81);
 
-    window.onShed();
-    assertThat(window.size(1_600)).isEqualTo(6);
-
-    now += MILLISECONDS.toNanos(30_000);
-    assertThat(window.size(1_600)).isEqualTo(100);
+    assertThat(sentOf(299)).isEqualTo(100);
+    assertThat(sentOf(10_000)).isEqualTo(104);
   }
 
   @Test
-  void overdueCommandsMayLengthenTheLogUnlessCallsWereShedRecently() {
-    reply(1_100, 1_100, 22);
-    assertThat(window.overdueSize()).isBetween(60, 61);
+  void slowestClientStillSendsOneCommand() {
+    reply(60_000, 60_000, 1);
 
-    window.onShed();
-    assertThat(window.overdueSize()).isZero();
-  }
-
-  @Test
-  void onlyALogBeyondItsLimitShrinksTheWindowOfOverdueCommands() {
-    reply(1_100, 1_100, 22);
-    int size = window.overdueSize();
-
-    reply(2_000, 2_000, 1);
-    assertThat(window.overdueSize()).isEqualTo(size);
-
-    reply(4_000, 4_000, 1);
-    assertThat(window.overdueSize()).isEqualTo(size - 1);
+    assertThat(sentOf(2)).isEqualTo(1);
   }
 
   @Test
   void shrunkenWindowStillFillsALongRoundTrip() {
-    reply(3_000, 2_000, 1_000);
+    reply(3_000, 2_000, 1_001);
 
-    assertThat(window.size(BACKLOG)).isEqualTo(504);
+    assertThat(sentOf(WINDOW)).isEqualTo(501);
   }
 }

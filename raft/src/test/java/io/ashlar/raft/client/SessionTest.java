@@ -178,21 +178,6 @@ class SessionTest implements Route {
   }
 
   @Test
-  void overdueCommandExceedsTheNarrowWindow() {
-    start(3);
-    sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
-    ClientCall call = submit(newCall());
-    now = 60;
-    session.pump();
-    assertThat(call.sequence).as("the number of a command that was not sent").isZero();
-
-    now = 61;
-    session.pump();
-
-    assertThat(call.sequence).isEqualTo(4);
-  }
-
-  @Test
   void commandThatHasTimedOutKeepsItsBytesInTheWindowUntilItsReply() {
     start(1);
     respond(Reply.Status.OK);
