@@ -4,6 +4,7 @@ import io.ashlar.network.Addresses;
 import io.ashlar.network.codec.CompactCodec;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.rpc.call.Attempt;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.wire.StatusCodes;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The cause is a {@link java.util.concurrent.CancellationException} if the call ended because
  * the handler that made it was cancelled, or because an inherited deadline passed. It is not after
  * the method's own timeout. A cache uses that difference to let another caller take over a shared
- * load.
+ * load. The cause is a {@link RateLimitedException} if a {@linkplain #retryAfter rate limit} of the
+ * handler has rejected the call.
  */
 public final class RpcException extends ResilienceException {
   private static final long serialVersionUID = 1L;
@@ -102,7 +105,7 @@ public final class RpcException extends ResilienceException {
    */
   @SuppressWarnings("exports")
   public RpcException(Failure failure, Attempt attempt, boolean stackTrace) {
-    super(describe(failure, attempt), failure.cause(), stackTrace);
+    super(describe(failure, attempt), causeOf(failure, attempt), stackTrace);
     this.code = failure.code();
     this.reason = failure.message();
     this.ownDetail = null;
@@ -113,6 +116,13 @@ public final class RpcException extends ResilienceException {
     this.messages = Math.max(attempt.messages(), 0);
     this.idempotent = attempt.idempotent();
     this.hasSource = attempt.hasSource();
+  }
+
+  private static @Nullable Throwable causeOf(Failure failure, Attempt attempt) {
+    OptionalLong delay = failure.retryAfterNanos();
+    return delay.isPresent()
+        ? new RateLimitedException(attempt.method(), /* permits= */ 1, delay.getAsLong())
+        : failure.cause();
   }
 
   private static String describe(Failure failure, Attempt attempt) {
@@ -172,6 +182,19 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
+   * Returns the delay of a rate limit, if the handler has thrown a {@link RateLimitedException}.
+   * Such a failure has the code {@code RESOURCE_EXHAUSTED}, but comes from a working server. It is
+   * not retried, and no circuit breaker counts it.
+   *
+   * @return the time from the rejection until a permit is free, or empty for any other failure
+   */
+  public Optional<Duration> retryAfter() {
+    return getCause() instanceof RateLimitedException limit && code == StatusCode.RESOURCE_EXHAUSTED
+        ? Optional.of(limit.retryAfter())
+        : Optional.empty();
+  }
+
+  /**
    * Returns the server that the last attempt went to.
    *
    * @return its address, or null if there was no connection
@@ -221,6 +244,7 @@ public final class RpcException extends ResilienceException {
   public boolean isRepeatable() {
     return received != null
         && !hasSource
+        && !received.isRateLimit()
         && (code == StatusCode.UNAVAILABLE || code == StatusCode.RESOURCE_EXHAUSTED)
         && (idempotent || !received.maybeExecuted());
   }
@@ -237,18 +261,22 @@ public final class RpcException extends ResilienceException {
   }
 
   /**
-   * Returns how this failure counts toward the server's health. Rejecting an invalid request does
-   * not count against the server.
+   * Returns how this failure counts toward the server's health. Rejecting an invalid request, or
+   * one above a rate limit, does not count against the server.
    */
   @Override
   public Outcome outcome() {
-    Outcome outcome = StatusCodes.outcomeOf(code);
+    Outcome outcome = serverOutcome();
     return outcome == Outcome.SUCCESS ? Outcome.NONE : outcome;
   }
 
-  /** Returns whether the code is one with which a working server rejects a request. */
+  /** Returns whether a working server has rejected the request. */
   @Override
   public boolean isErrorReply() {
-    return StatusCodes.outcomeOf(code) == Outcome.SUCCESS;
+    return serverOutcome() == Outcome.SUCCESS;
+  }
+
+  private Outcome serverOutcome() {
+    return retryAfter().isPresent() ? Outcome.SUCCESS : StatusCodes.outcomeOf(code);
   }
 }

@@ -11,7 +11,6 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -54,15 +53,6 @@ public final class RpcMetrics implements MeterBinder {
       DoubleStream.of(0.25, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
           .mapToObj(millis -> Duration.ofNanos((long) (millis * 1e6)))
           .toArray(Duration[]::new);
-  private static final List<StatusCode> ERRORS =
-      List.of(
-          StatusCode.UNKNOWN,
-          StatusCode.DEADLINE_EXCEEDED,
-          StatusCode.RESOURCE_EXHAUSTED,
-          StatusCode.UNIMPLEMENTED,
-          StatusCode.INTERNAL,
-          StatusCode.UNAVAILABLE,
-          StatusCode.DATA_LOSS);
   private static final String BUFFERED = "ashlar.rpc.server.buffered";
   private static final String ENDED = "Calls that have ended";
 
@@ -143,7 +133,7 @@ public final class RpcMetrics implements MeterBinder {
           tags,
           "Calls that failed through no fault of the caller",
           stats,
-          s -> (double) ERRORS.stream().mapToLong(s::count).sum());
+          CallStats::errors);
       Timer.Builder histogram =
           Timer.builder(prefix + "duration")
               .tags(tags)

@@ -85,7 +85,8 @@ public final class RpcServer implements AutoCloseable {
    * Shuts down gracefully. The server stops accepting connections, tells clients to send new calls
    * elsewhere, and waits up to the {@linkplain RpcServerBuilder#drainTime drain time} for in-flight
    * calls. For calls whose client has disconnected, it waits for the handlers to return, but not
-   * for their futures. If another thread is already closing the server, this method waits too.
+   * for their futures. A {@link PushStream} is ended immediately. If another thread is already
+   * closing the server, this method waits too.
    *
    * <p>When called from a handler, this method does not wait, because the handler's own call is
    * running. A transport or an executor that was given to the builder stays open.

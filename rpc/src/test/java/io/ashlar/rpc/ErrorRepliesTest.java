@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.resilience.breaker.CircuitTransition;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ class ErrorRepliesTest {
     return Stream.of(
         new NullPointerException("no database"),
         new RpcException(StatusCode.NOT_FOUND, "no item"),
+        new RateLimitedException("quota", 1, 1),
         new IOException("declared"));
   }
 

@@ -379,13 +379,13 @@ public final class Bulkhead implements Guard {
     context.beginWait();
     try {
       admit(waiter);
+      long end = System.nanoTime() + waitNanos; // The ticker of a test stands still meanwhile.
       for (long left = waitNanos; left > 0 && waiter.state() == Waiter.State.WAITING; ) {
         LockSupport.parkNanos(this, left);
         if (Thread.interrupted()) {
           throw Calls.interrupted(new InterruptedException());
         }
-        left =
-            waiter.state() == Waiter.State.WAITING ? waiter.deadlineNanos - ticker.getAsLong() : 0;
+        left = end - System.nanoTime();
       }
     } catch (RuntimeException | Error interrupt) {
       if (leave(waiter) == Waiter.State.ADMITTED) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Bounded waits, which obey interrupts and the current {@link Deadline}. */
@@ -90,6 +91,19 @@ public final class Waits {
       throw new DeadlineExceededException(backend.toString());
     }
     return left;
+  }
+
+  /**
+   * Parks for a time, or until the thread is interrupted. The time is real, because a guard's
+   * ticker may be a test's clock, which never moves while that test waits.
+   */
+  public static void park(long nanos) {
+    long end = System.nanoTime() + nanos;
+    for (long left = nanos;
+        left > 0 && !Thread.currentThread().isInterrupted();
+        left = end - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
   }
 
   /** Sleeps before another attempt, at most until the current deadline. */

@@ -15,8 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +46,6 @@ public final class RateLimiter implements Guard {
   private final String name;
   private final Schedule schedule;
   private final ScheduledExecutorService scheduler;
-  private final LongSupplier ticker;
   private final LongAdder rejected = new LongAdder();
 
   /** The option, or null for as long as the limit allows. */
@@ -59,11 +56,10 @@ public final class RateLimiter implements Guard {
   RateLimiter(RateLimiterBuilder options) {
     Limit limit = options.limit;
     this.name = options.name;
-    this.ticker = options.ticker;
     this.schedule =
         limit.isSlidingLog()
-            ? new Schedule.OfLog(limit, ticker)
-            : new Schedule.OfBucket(limit, ticker);
+            ? new Schedule.OfLog(limit, options.ticker)
+            : new Schedule.OfBucket(limit, options.ticker);
     this.scheduler = options.scheduler;
     this.maxWait =
         options.maxWait == null && !limit.isLeakyBucket() ? Duration.ZERO : options.maxWait;
@@ -227,12 +223,9 @@ public final class RateLimiter implements Guard {
     CallContext context = CallContext.current();
     context.beginWait();
     try {
-      long end = ticker.getAsLong() + nanos;
-      for (long left = nanos; left > 0; left = end - ticker.getAsLong()) {
-        LockSupport.parkNanos(this, left);
-        if (Thread.interrupted()) {
-          throw Calls.interrupted(new InterruptedException());
-        }
+      Waits.park(nanos);
+      if (Thread.interrupted()) {
+        throw Calls.interrupted(new InterruptedException());
       }
     } finally {
       context.endWait();

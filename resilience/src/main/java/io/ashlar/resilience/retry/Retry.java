@@ -413,13 +413,8 @@ public final class Retry implements Guard {
 
   /** Waits for the delay. Returns false if the thread is interrupted; the flag stays set. */
   private boolean tryWait(long delay) {
-    long waitStartNanos = delay > 0 ? options.ticker().getAsLong() : 0;
-    for (long left = delay; left > 0; ) {
-      if (Thread.currentThread().isInterrupted()) {
-        return false;
-      }
-      options.park().accept(left);
-      left = delay - (options.ticker().getAsLong() - waitStartNanos);
+    if (delay > 0) {
+      options.park().accept(delay);
     }
     return !Thread.currentThread().isInterrupted();
   }

@@ -3,13 +3,13 @@ package io.ashlar.resilience.retry;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.call.Arguments;
 import io.ashlar.resilience.call.SharedThreads;
+import io.ashlar.resilience.concurrent.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -59,7 +59,7 @@ public final class RetryBuilder {
   private final List<Consumer<? super GiveUpEvent>> giveUpListeners = new ArrayList<>();
   private LongSupplier ticker = System::nanoTime;
   private RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
-  private LongConsumer park = LockSupport::parkNanos;
+  private LongConsumer park = Waits::park;
   private ScheduledExecutorService scheduler = SharedThreads.TIMER;
 
   RetryBuilder() {}
@@ -262,7 +262,7 @@ public final class RetryBuilder {
     return this;
   }
 
-  /** Sets how a thread waits for nanoseconds; may return early. For tests in virtual time. */
+  /** Sets how a thread waits for nanoseconds, or an interrupt. For tests in virtual time. */
   RetryBuilder park(LongConsumer park) {
     this.park = park;
     return this;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -238,13 +239,19 @@ class LimiterModelTest {
     RateLimiter limiter =
         RateLimiter.builder(Limit.leakyBucket(Rate.perSecond(1_000), 5)).ticker(clock).build();
     limiter.acquire();
-    Background<Long> patient = Background.run(() -> limiter.call(clock::now)).awaitBlocked();
-    Background<Long> interrupted = Background.run(() -> limiter.call(clock::now)).awaitBlocked();
+    RateLimiter hourly =
+        RateLimiter.builder(Limit.leakyBucket(Rate.of(1, Duration.ofHours(1)), 5))
+            .ticker(clock)
+            .build();
+    hourly.acquire();
+    Background<Long> interrupted = Background.run(() -> hourly.call(clock::now)).awaitBlocked();
+    long moment = System.nanoTime() + Duration.ofMillis(1).toNanos(); // A wait takes real time.
 
+    LockSupport.unpark(Thread.currentThread()); // A spurious wake-up must not shorten it.
+    long proceeded = limiter.call(System::nanoTime);
     interrupted.interrupt();
-    clock.advance(Duration.ofMillis(1));
 
-    assertThat(patient.result()).isEqualTo(clock.now());
+    assertThat(proceeded - moment).isNotNegative();
     assertThat(interrupted.failure()).isInstanceOf(CallAbandonedException.class);
     assertThatThrownBy(
             () -> Deadline.after(Duration.ofNanos(1), clock).call(() -> limiter.call(() -> 1)))

@@ -6,6 +6,7 @@ import io.ashlar.rpc.Metadata;
 import io.ashlar.rpc.StatusCode;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,14 @@ public abstract class CallScope extends DeadlineWheel.Timer implements IncomingC
 
   /** Runs code that depends on the response to one of the handler's calls. */
   public abstract void resume(Runnable continuation);
+
+  /**
+   * Notes that publishers feed this call's result, so that a closing server must not wait for its
+   * end. Does nothing unless the result is a stream.
+   *
+   * @param isCompleted returns whether they have ended the stream normally
+   */
+  public void markSubscription(BooleanSupplier isCompleted) {}
 
   /** Returns whether the caller has left, so that it needs no response. */
   public final boolean isAbandoned() {

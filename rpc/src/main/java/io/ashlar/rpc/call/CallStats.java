@@ -5,6 +5,7 @@ import io.ashlar.rpc.wire.StatusCodes;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ public final class CallStats {
   }
 
   private final AtomicLongArray counts = new AtomicLongArray(CODES);
+  private final LongAdder errors = new LongAdder();
   private volatile Listener[] listeners = {};
 
   public synchronized void addListener(Listener listener) {
@@ -34,11 +36,15 @@ public final class CallStats {
   /**
    * Adds a call.
    *
-   * @param code null for a success
+   * @param failure null for a success
    * @param spanExecutor runs the listeners within the call's tracing span (see {@link Traced}), or
    *     null if the call has no span
    */
-  public void add(@Nullable StatusCode code, long nanos, @Nullable Executor spanExecutor) {
+  public void add(@Nullable Failure failure, long nanos, @Nullable Executor spanExecutor) {
+    StatusCode code = failure == null ? null : failure.code();
+    if (failure != null && failure.outcome().isFailure()) {
+      errors.increment();
+    }
     counts.getAndIncrement(code == null ? 0 : StatusCodes.numberOf(code));
     for (Listener listener : listeners) {
       try {
@@ -56,6 +62,11 @@ public final class CallStats {
   /** Returns the number of calls that ended with a code, or successfully for null. */
   public long count(@Nullable StatusCode code) {
     return counts.get(code == null ? 0 : StatusCodes.numberOf(code));
+  }
+
+  /** Returns the number of calls that failed through no fault of their caller. */
+  public long errors() {
+    return errors.sum();
   }
 
   public long total() {

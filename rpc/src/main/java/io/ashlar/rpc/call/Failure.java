@@ -4,10 +4,13 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.codec.Format;
+import io.ashlar.resilience.Outcome;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.wire.StatusCodes;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,12 @@ public record Failure(
    * frame.
    */
   private static final int MAX_DETAIL = 20_000;
+
+  /**
+   * The type of a rate limit's detail, which is its delay. No class has such a name, so a client
+   * that does not know it sees a failure without a detail.
+   */
+  private static final String RATE_LIMIT = "retry after";
 
   /** The deadline has passed after the request was sent, or perhaps sent. */
   public static final Failure NO_RESPONSE =
@@ -79,6 +88,38 @@ public record Failure(
             + Duration.ofNanos(nanos)
             + "; see streamIdleTimeout of the client",
         null);
+  }
+
+  /** Returns the failure of a call that a rate limiter in its handler has rejected. */
+  public static Failure rateLimited(String method, long retryAfterNanos) {
+    String delay =
+        retryAfterNanos == Long.MAX_VALUE ? "never" : Duration.ofNanos(retryAfterNanos).toString();
+    return new Failure(
+        StatusCode.RESOURCE_EXHAUSTED,
+        "a rate limit of " + method + " rejected the call, retryAfter=" + delay,
+        true,
+        RATE_LIMIT,
+        ByteBuffer.allocate(Long.BYTES).putLong(retryAfterNanos).array(),
+        null);
+  }
+
+  /** Returns the nanoseconds until a rate limit has a permit, or empty for any other failure. */
+  public OptionalLong retryAfterNanos() {
+    return code == StatusCode.RESOURCE_EXHAUSTED
+            && RATE_LIMIT.equals(detailType)
+            && detail != null
+            && detail.length >= Long.BYTES
+        ? OptionalLong.of(Math.max(0, ByteBuffer.wrap(detail).getLong()))
+        : OptionalLong.empty();
+  }
+
+  public boolean isRateLimit() {
+    return retryAfterNanos().isPresent();
+  }
+
+  /** Returns what this failure says about the server. One that enforces a rate limit is working. */
+  public Outcome outcome() {
+    return isRateLimit() ? Outcome.SUCCESS : StatusCodes.outcomeOf(code);
   }
 
   /** Returns a failure for a call whose handler has not run. */

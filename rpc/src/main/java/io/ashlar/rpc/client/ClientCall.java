@@ -16,7 +16,6 @@ import io.ashlar.rpc.call.CallScope;
 import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.stream.Duplex;
-import io.ashlar.rpc.wire.StatusCodes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
@@ -361,22 +360,22 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /**
    * Ends the call, and reports that to the load balancer and the statistics.
    *
-   * @param code the reason for a failure, or null for a success
+   * @param failure null for a success
    * @return the previous state, which is {@code ENDED} if another thread was faster
    */
-  private State end(@Nullable StatusCode code, Outcome outcome, long now) {
+  private State end(@Nullable Failure failure, long now) {
     State previous = (State) STATE.getAndSet(this, State.ENDED);
     if (previous != State.ENDED) {
-      closeLease(outcome);
+      closeLease(failure == null ? Outcome.SUCCESS : failure.outcome());
       method
           .stats()
-          .add(code, now - startNanos, intercepted == null ? null : intercepted.spanExecutor());
+          .add(failure, now - startNanos, intercepted == null ? null : intercepted.spanExecutor());
     }
     return previous;
   }
 
   final void onResult(Decoder<Object> results, ByteInput result, long now) {
-    if (end(null, Outcome.SUCCESS, now) != State.ENDED) {
+    if (end(null, now) != State.ENDED) {
       decoder = results;
       succeed(result);
     }
@@ -385,14 +384,13 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
   /** Ends the call with a failure that the server has sent. */
   final void onErrorReply(Failure failure, long now) {
     // A request that makes each handler throw must not get all servers ejected.
-    Outcome outcome =
-        failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : StatusCodes.outcomeOf(failure.code());
+    Outcome outcome = failure.code() == StatusCode.UNKNOWN ? Outcome.NONE : failure.outcome();
     Objects.requireNonNull(lease).closeWithErrorReply(outcome);
     onFailure(failure, now);
   }
 
   final void onFailure(Failure failure, long now) {
-    if (end(failure.code(), StatusCodes.outcomeOf(failure.code()), now) != State.ENDED) {
+    if (end(failure, now) != State.ENDED) {
       fail(failure);
     }
   }
@@ -403,7 +401,7 @@ abstract class ClientCall extends DeadlineWheel.Timer implements CallScope.Child
     State previous =
         hasEnded()
             ? State.ENDED // The usual case, which needs no reading of the clock.
-            : end(failure.code(), StatusCodes.outcomeOf(failure.code()), router.now());
+            : end(failure, router.now());
     if (previous != State.ENDED) {
       Carrier carrier = connection;
       if (carrier != null) {

@@ -198,9 +198,7 @@ public abstract class CallContext extends CallScope implements Traced {
   /** Adds the call to its method's statistics, and returns its duration in nanoseconds. */
   final long recordOutcome() {
     long nanos = now() - startNanos;
-    method
-        .stats()
-        .add(failure == null ? null : failure.code(), nanos, maybeSampled ? spanExecutor : null);
+    method.stats().add(failure, nanos, maybeSampled ? spanExecutor : null);
     return nanos;
   }
 

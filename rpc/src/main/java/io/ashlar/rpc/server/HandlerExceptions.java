@@ -8,12 +8,15 @@ import io.ashlar.resilience.DeadlineExceededException;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.Outcome;
 import io.ashlar.resilience.ResilienceException;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.HiddenFields;
 import io.ashlar.rpc.call.MethodFormats;
 import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +52,9 @@ final class HandlerExceptions {
       if (cause instanceof RpcException exception) {
         // An exception with attempts comes from an outgoing call. The handler created any other.
         return exception.attempts() > 0 ? nested(exception, method) : ofHandler(exception, cause);
+      }
+      if (cause instanceof RateLimitedException limit) {
+        return Failure.rateLimited(method, limit.retryAfterNanos());
       }
       if (isPassedDeadline(cause)) {
         return Failure.of(StatusCode.DEADLINE_EXCEEDED, method + " timed out", thrown);
@@ -109,9 +115,14 @@ final class HandlerExceptions {
   /**
    * Returns the failure for a handler whose own call to another service failed. Most codes become
    * {@code INTERNAL}, so that the caller neither attributes them to this service nor repeats the
-   * retries that were already made here.
+   * retries that were already made here. A rate limit stays one, because this service is working
+   * too.
    */
   private static Failure nested(RpcException exception, String method) {
+    Optional<Duration> delay = exception.retryAfter();
+    if (delay.isPresent()) {
+      return Failure.rateLimited(method, delay.get().toNanos());
+    }
     StatusCode code =
         switch (exception.code()) {
           case CANCELLED, DEADLINE_EXCEEDED -> exception.code();

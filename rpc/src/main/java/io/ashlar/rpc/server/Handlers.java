@@ -34,6 +34,7 @@ public final class Handlers {
   private final Runnable onIdle;
   private final LoadMeter meter;
   private final MemoryBudget budget;
+  private final Subscriptions subscriptions = new Subscriptions();
   private volatile boolean measuring;
 
   /** The tasks that have a thread of the executor, or wait for one. */
@@ -65,6 +66,10 @@ public final class Handlers {
 
   public MemoryBudget budget() {
     return budget;
+  }
+
+  public Subscriptions subscriptions() {
+    return subscriptions;
   }
 
   boolean hasInterceptors() {

@@ -12,6 +12,7 @@ import io.ashlar.rpc.call.StreamType;
 import io.ashlar.rpc.stream.Duplex;
 import io.ashlar.rpc.stream.Inbound;
 import io.ashlar.rpc.stream.Outbound;
+import io.ashlar.rpc.stream.PushQueue;
 import io.ashlar.rpc.wire.FrameLayout;
 import io.ashlar.rpc.wire.ProtocolException;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * waiting for a peer is not load.
  */
 public final class ServedStream extends ServedCall implements Inbound.Receiver {
+  private static final Failure SERVER_CLOSING =
+      Failure.of(StatusCode.UNAVAILABLE, "the server is shutting down; subscribe again", null);
+
   private final Duplex duplex;
   private final AtomicInteger openStreams;
   private final Handlers handlers;
@@ -149,7 +154,23 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
       super.onReturn(result);
     } else {
       releaseRequest();
+      if (result instanceof PushQueue<?> queue) {
+        markSubscription(queue::isCompleted);
+      }
       results.start((CloseableIterator<?>) result);
+    }
+  }
+
+  @Override
+  public void markSubscription(BooleanSupplier isCompleted) {
+    if (results != null) {
+      Runnable end =
+          () -> {
+            if (!isCompleted.getAsBoolean()) {
+              abortLater(SERVER_CLOSING);
+            }
+          };
+      handlers.subscriptions().add(this, connectionExecutor, end);
     }
   }
 
@@ -166,6 +187,7 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   void finish(@Nullable Failure reason) {
     Failure rejection = malformedMessage;
     super.finish(rejection == null ? reason : rejection);
+    handlers.subscriptions().remove(this);
   }
 
   @Override
@@ -199,6 +221,11 @@ public final class ServedStream extends ServedCall implements Inbound.Receiver {
   @Override
   public void onMalformed(Failure reason) {
     malformedMessage = reason;
+    abortLater(reason);
+  }
+
+  /** Aborts the call in its connection's thread. Called by any thread. */
+  private void abortLater(Failure reason) {
     try {
       connectionExecutor.execute(() -> abort(reason));
     } catch (RejectedExecutionException e) {

@@ -258,6 +258,7 @@ public final class ServerEngine {
     if (closed.compareAndSet(false, true)) {
       listener.close();
       connections().forEach(Drainable::beginShutdown);
+      handlers.subscriptions().close(); // Afterwards, so that clients subscribe again elsewhere.
       endIfDrained();
       if (drained.getCount() > 0) {
         endAfterDrainTime();

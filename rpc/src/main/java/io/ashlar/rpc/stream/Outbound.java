@@ -52,6 +52,10 @@ public final class Outbound {
   private @Nullable ByteOutput scratch;
   private int lastSize;
 
+  /** The source if it is a push stream, which is advanced only when it need not wait. */
+  @GuardedBy("this")
+  private @Nullable PushQueue<?> pushed;
+
   // The three counters are positions in the stream's bytes.
   @GuardedBy("this")
   private long granted;
@@ -118,8 +122,14 @@ public final class Outbound {
       finish(new IllegalArgumentException("the stream is null"));
       return;
     }
+    PushQueue<?> queue = iterator instanceof PushQueue<?> own ? own : null;
+    if (queue != null && !queue.tryConsume(this::resume)) {
+      finish(new IllegalArgumentException("the PushStream is in use; each call needs a new one"));
+      return;
+    }
     source = iterator;
     synchronized (this) {
+      pushed = queue;
       pumping = false;
     }
     resume();
@@ -128,7 +138,10 @@ public final class Outbound {
   /** Returns whether the iterator must be advanced or closed. */
   @GuardedBy("this")
   private boolean hasWork() {
-    return cancelled || (encoded < granted && encoded - sent < MAX_UNSENT);
+    return cancelled
+        || (encoded < granted
+            && encoded - sent < MAX_UNSENT
+            && (pushed == null || pushed.isReady()));
   }
 
   /** Starts a task for the iterator, unless one is running or there is nothing to do. */

@@ -237,6 +237,9 @@ class FailureTableTest {
     if (row.startsWith("RpcException")) {
       Failure failure =
           row.contains("timed out") ? Failure.NO_RESPONSE : Failure.lost(false, "refused", null);
+      if (row.contains("rate limit")) {
+        failure = Failure.rateLimited("Bank.pay", 1);
+      }
       return row.contains("NOT_FOUND")
           ? new RpcException(StatusCode.NOT_FOUND, "no item")
           : new RpcException(

@@ -30,6 +30,11 @@ record Rejection(HttpStatus status, @Nullable String retryAfter) {
         || cause instanceof CallAbandonedException) {
       return new Rejection(HttpStatus.GATEWAY_TIMEOUT, null);
     }
+    if (cause instanceof ResilienceException reply
+        && reply.isErrorReply()
+        && reply.getCause() instanceof RateLimitedException remoteLimit) { // of an rpc handler
+      cause = remoteLimit;
+    }
     if (!(cause instanceof CallRejectedException rejected)) {
       return null;
     }

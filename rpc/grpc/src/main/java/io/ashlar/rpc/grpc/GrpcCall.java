@@ -273,6 +273,9 @@ final class GrpcCall extends ServerCall.Listener<ByteInput> implements StreamCar
     if (failure == null && signature.resultStream() == null) {
       send(new ByteInput(call.response().array(), 0, call.response().size()));
     }
+    if (failure != null) {
+      failure.retryAfterNanos().ifPresent(nanos -> GrpcHeaders.putPushback(trailers, nanos));
+    }
     sendStatus(failure == null ? Status.OK : GrpcHeaders.statusOf(failure), trailers);
   }
 

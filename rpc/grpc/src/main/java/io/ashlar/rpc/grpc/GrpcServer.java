@@ -187,6 +187,11 @@ public final class GrpcServer implements AutoCloseable {
   @Override
   public void close() {
     server.shutdown();
+    engine
+        .handlers()
+        .subscriptions()
+        .endIf(
+            connection -> connection instanceof EventExecutor loop && loops.equals(loop.parent()));
     CompletableFuture<?> ended =
         terminated
             .copy()

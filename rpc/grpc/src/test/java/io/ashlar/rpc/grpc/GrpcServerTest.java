@@ -8,7 +8,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import io.ashlar.network.Tls;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.rpc.CloseableIterator;
+import io.ashlar.rpc.PushStream;
 import io.ashlar.rpc.RpcException;
 import io.ashlar.rpc.RpcName;
 import io.ashlar.rpc.RpcServer;
@@ -21,6 +23,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCredentials;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
@@ -299,6 +302,47 @@ class GrpcServerTest {
 
     assertThat(running.results()).hasSize(1);
     closer.join();
+  }
+
+  @Test
+  void rateLimitCarriesItsDelayAsPushback() throws Exception {
+    builder.service(
+        Probe.class,
+        () -> CompletableFuture.failedFuture(new RateLimitedException("quota", 1, 1_500_000)));
+    start();
+
+    ReflectiveClient.Exchange<?> exchange = client.start("Probe/ask", "");
+
+    assertThat(exchange.finish().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(
+            exchange.trailers.get(
+                Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER)))
+        .isEqualTo("2");
+  }
+
+  @RpcName("demo.Feed")
+  interface Feed {
+    CloseableIterator<String> subscribe();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closingEndsASubscriptionWithoutDrainingIt(boolean closesOnlyThePort) throws Exception {
+    PushStream<String> events = PushStream.withCapacity(1);
+    events.push("first");
+    builder.drainTime(Duration.ofHours(1)).service(Feed.class, () -> events);
+    start();
+    ReflectiveClient.Exchange<?> exchange = client.start("Feed/subscribe", "");
+    exchange.call.request(1);
+    await().until(() -> exchange.responses.size() == 1);
+
+    if (closesOnlyThePort) {
+      grpc.close();
+    } else {
+      server.close();
+    }
+
+    assertThat(exchange.finish().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
   }
 
   @Test
