@@ -8,10 +8,12 @@ import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.RequestCounts;
 import io.ashlar.cache.table.Entry;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
@@ -139,6 +141,27 @@ final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
   @Override
   public void put(K key, @NonNull V value) {
     writes.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
+  }
+
+  @Override
+  public void put(K key, @NonNull V value, Duration timeToLive) {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
+    if (timeToLive.isNegative() || timeToLive.isZero()) {
+      throw new IllegalArgumentException("timeToLive=" + timeToLive + ", must be > 0");
+    }
+    if (!store.acceptsOwnLifetimes()) {
+      throw new IllegalStateException(
+          "cache="
+              + name
+              + " stores no time to live for each entry: give its builder a default with timeToLive((key, value) -> duration)");
+    }
+    writes.put(key, value, store.prepare(key, value, timeToLive));
+  }
+
+  @Override
+  public Optional<Duration> expiresIn(K key) {
+    return store.expiresIn(key, reader.hash(Objects.requireNonNull(key, "key")));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.ashlar.cache;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
@@ -184,6 +186,29 @@ public sealed interface Cache<K, V extends @Nullable Object> extends MinimalCach
    */
   @Override
   void put(K key, @NonNull V value);
+
+  /**
+   * Sets the value for {@code key} as {@link #put(Object, Object)} does, with its own time to live.
+   * That duration replaces the builder's for this value only, and gets no jitter. {@link
+   * CacheBuilder#expireAfterAccess} can still end it earlier.
+   *
+   * @param key the key
+   * @param value the value
+   * @param timeToLive a positive duration; more than 292 years means never
+   * @throws IllegalArgumentException if the duration is not positive, or the weight is negative
+   * @throws IllegalStateException unless the cache was built with {@link CacheBuilder#timeToLive},
+   *     or with {@link CacheBuilder#expireAfterWrite} and without {@code refreshAfterWrite}
+   */
+  void put(K key, @NonNull V value, Duration timeToLive);
+
+  /**
+   * Returns how long the entry for {@code key} has left, unless it is used or written again. Counts
+   * as neither a use nor a request.
+   *
+   * @param key the key
+   * @return a positive duration, or empty if there is no entry or it never expires
+   */
+  Optional<Duration> expiresIn(K key);
 
   /**
    * Removes the entry for {@code key}, if there is one, with cause {@link RemovalCause#EXPLICIT}.

@@ -2,8 +2,10 @@ package io.ashlar.kv;
 
 import io.ashlar.storage.log.Entries;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullUnmarked;
@@ -154,6 +156,20 @@ public interface Bucket<K, V> {
    * @throws KvException as {@link #put(Object, Object)} does
    */
   void put(K key, V value, Duration timeToLive);
+
+  /**
+   * Returns when the value of a key expires, by the clocks of the nodes. It is as consistent as
+   * {@link #get}.
+   *
+   * @param key the key
+   * @return the time, or empty if the key has no value or its value never expires
+   * @throws IllegalArgumentException if the key cannot be stored
+   * @throws KvException as {@link #get} does
+   * @throws UnsupportedOperationException in the default implementation, which is for test doubles
+   */
+  default Optional<Instant> expiresAt(K key) {
+    throw new UnsupportedOperationException(getClass().getName() + " reports no expiry");
+  }
 
   /**
    * Sets the value of a key for a limited time, without waiting for it.

@@ -167,13 +167,19 @@ class BucketTest {
                   String.class,
                   String.class,
                   DEFAULTS.withTimeToLive(Duration.ofHours(1)));
+      Instant before = clock.instant();
       bucket.put("usual", "v");
       bucket.putAsync("longer", "v", Duration.ofHours(3)).join();
       bucket.put("longest", "v", Duration.ofSeconds(Long.MAX_VALUE));
 
+      Instant after = clock.instant();
       clockOffset.addAndGet(Duration.ofHours(2).toMillis());
 
       assertThat(bucket.get("usual")).isNull();
+      assertThat(bucket.expiresAt("longer").orElseThrow().minus(Duration.ofHours(3)))
+          .isBetween(before.minusSeconds(60), after.plusSeconds(60));
+      assertThat(List.of("usual", "longest", "absent"))
+          .allMatch(key -> bucket.expiresAt(key).isEmpty());
       assertThat(bucket.explain("usual").toString()).contains("no value");
       assertThat(bucket.entries().stream().map(Map.Entry::getKey))
           .containsExactlyInAnyOrder("longer", "longest");

@@ -1,6 +1,7 @@
 package io.ashlar.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.kv.coordinator.KeyContext;
 import io.ashlar.kv.version.SiblingSet;
@@ -58,6 +59,7 @@ class DefaultMethodsTest {
 
     fake.withQuorums(1, 1).putAsync("k", "v").join();
     assertThat(fake.getAsync("k")).isCompletedWithValue("v");
+    assertThatThrownBy(() -> fake.expiresAt("k")).isInstanceOf(UnsupportedOperationException.class);
     fake.deleteAsync("k").join();
 
     assertThat(map).isEmpty();

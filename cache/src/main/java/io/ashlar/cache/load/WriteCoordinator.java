@@ -87,8 +87,12 @@ public final class WriteCoordinator<K, V> {
    * @return the previous value, or null
    */
   public @Nullable V put(K key, @Nullable V value) {
+    return put(key, value, value == null ? null : store.prepare(key, value));
+  }
+
+  /** Does the same with a value whose weight and lifetime are already determined. */
+  public @Nullable V put(K key, @Nullable V value, @Nullable PreparedValue<V> prepared) {
     int hash = reader.hash(key);
-    PreparedValue<V> prepared = value == null ? null : store.prepare(key, value);
     V before;
     long now = lockWhenFree(key, hash, Claims::ownerOf);
     try {

@@ -10,12 +10,14 @@ import io.ashlar.cache.table.HashTable;
 import io.ashlar.cache.table.Hashing;
 import io.ashlar.cache.table.WeakKey;
 import java.lang.ref.ReferenceQueue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -186,12 +188,43 @@ public final class EntryStore<K, V> {
 
   /** Determines the weight and the lifetime of a value. */
   public PreparedValue<V> prepare(K key, V value) {
+    int valueWeight = weigh(key, value);
+    Lifetime lifetime = lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
+    return new PreparedValue<>(value, valueWeight, lifetime);
+  }
+
+  /** Determines the weight of a value with {@linkplain #acceptsOwnLifetimes its own lifetime}. */
+  public PreparedValue<V> prepare(K key, V value, Duration timeToLive) {
+    int valueWeight = weigh(key, value);
+    Lifetime lifetime = Objects.requireNonNull(lifetimes).lifetime(key, value, timeToLive);
+    return new PreparedValue<>(value, valueWeight, lifetime);
+  }
+
+  private int weigh(K key, V value) {
     int valueWeight = weigher == null ? 1 : weigher.weigh(key, value);
     if (valueWeight < 0) {
       throw new IllegalArgumentException("weight=" + valueWeight + ", must be >= 0");
     }
-    Lifetime lifetime = lifetimes == null ? Lifetime.FOREVER : lifetimes.lifetime(key, value);
-    return new PreparedValue<>(value, valueWeight, lifetime);
+    return valueWeight;
+  }
+
+  /** Returns whether a write may choose the time to live of its value. */
+  public boolean acceptsOwnLifetimes() {
+    return lifetimes != null && lifetimes.acceptsOwnLifetimes();
+  }
+
+  /** Returns the time that an entry has left, or empty if there is none or it never expires. */
+  public Optional<Duration> expiresIn(K key, int hash) {
+    long now = lockAt(reader.now()); // Without the lock, a replaced entry could seem to be absent.
+    try {
+      Entry<K, V> entry = table.find(key, hash);
+      long end = entry == null ? now : entry.expiresAt();
+      return end <= now || end >= ExpirationPolicy.MAX_LIFETIME
+          ? Optional.empty()
+          : Optional.of(Duration.ofNanos(end - now));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import io.ashlar.cache.expiry.Durations;
 import io.ashlar.cache.expiry.TimerWheel;
 import io.ashlar.cache.store.EvictionOrder.ExpiryLayout;
 import io.ashlar.cache.table.Entry;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,21 @@ public final class ExpirationPolicy<K, V> {
     long now = now();
     long nanosToLive = nanos(rule, key, value, common.nanosToLive());
     return new Lifetime(nanosToLive, nanos(refreshRule, key, value, FOREVER), now);
+  }
+
+  /** Returns the lifetime of a value whose write has chosen its time to live. */
+  Lifetime lifetime(K key, V value, Duration timeToLive) {
+    long now = now();
+    return new Lifetime(
+        Durations.saturatedNanos(timeToLive), nanos(refreshRule, key, value, FOREVER), now);
+  }
+
+  /**
+   * Returns whether values can differ in their time to live. They cannot if their age is derived
+   * from their end, or if a use would extend the only time that they store.
+   */
+  boolean acceptsOwnLifetimes() {
+    return refreshNanos == 0 && (idleNanos == FOREVER || layout != ExpiryLayout.ONE);
   }
 
   private static <K, V> long nanos(

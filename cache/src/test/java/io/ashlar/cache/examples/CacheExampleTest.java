@@ -56,6 +56,24 @@ class CacheExampleTest {
   }
 
   @Test
+  void oneEntryHasItsOwnTimeToLive() {
+    AtomicLong nanos = new AtomicLong();
+    Cache<String, Integer> prices =
+        Cache.builder()
+            .maximumSize(10_000)
+            .expireAfterWrite(Duration.ofMinutes(5))
+            .ticker(nanos::get)
+            .build();
+    prices.put("tea", 3);
+    prices.put("offer", 1, Duration.ofHours(1));
+
+    nanos.set(Duration.ofMinutes(20).toNanos());
+
+    assertThat(prices.expiresIn("offer")).contains(Duration.ofMinutes(40));
+    assertThat(prices.asMap()).containsOnlyKeys("offer");
+  }
+
+  @Test
   void evictionKeepsTheEntryThatWasRead() {
     Cache<String, Integer> ages = Cache.builder().maximumSize(2).build();
     ages.put("Ann", 31);

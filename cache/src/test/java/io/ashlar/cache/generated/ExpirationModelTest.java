@@ -1,6 +1,7 @@
 package io.ashlar.cache.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +109,8 @@ class ExpirationModelTest {
     @Weight(25)
     PUT,
     @Weight(8)
+    PUT_WITH_TIME_TO_LIVE,
+    @Weight(8)
     INVALIDATE,
     INVALIDATE_ALL,
     SET_MAXIMUM,
@@ -170,6 +174,9 @@ class ExpirationModelTest {
       if (present != null && present.end - now[0] <= 0) {
         present = null;
       }
+      assertThat(cache.expiresIn(key))
+          .isEqualTo(
+              Optional.ofNullable(present).map(dated -> Duration.ofNanos(dated.end - now[0])));
       switch (Choices.sample(random, Step.class)) {
         case GET_IF_PRESENT -> {
           assertThat(cache.getIfPresent(key)).isSameAs(present == null ? null : present.value);
@@ -186,6 +193,15 @@ class ExpirationModelTest {
         case PUT -> {
           model.put(key, new Dated(value, now[0], lifetime, idle));
           cache.put(key, value);
+        }
+        case PUT_WITH_TIME_TO_LIVE -> {
+          Duration own = Duration.ofNanos(1 + random.nextLong(1L << random.nextInt(1, 42)));
+          if (limited) {
+            model.put(key, new Dated(value, now[0], own.toNanos(), idle));
+            cache.put(key, value, own);
+          } else {
+            assertThatIllegalStateException().isThrownBy(() -> cache.put(key, value, own));
+          }
         }
         case INVALIDATE -> {
           model.remove(key);

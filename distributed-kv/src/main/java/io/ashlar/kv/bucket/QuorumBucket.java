@@ -12,9 +12,11 @@ import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.coordinator.WriteOperation;
 import io.ashlar.kv.version.Cell;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +110,13 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   @Override
   public CompletableFuture<@Nullable Void> putAsync(K key, V value, Duration duration) {
     return access.<@Nullable Void>begin(() -> putting(key, value, checked(duration)));
+  }
+
+  @Override
+  public Optional<Instant> expiresAt(K key) {
+    ReadOperation.Result result = access.runtime.call(reading(key));
+    long millis = result.isLive() ? Objects.requireNonNull(result.cell()).expiresAt() : Cell.NEVER;
+    return millis == Cell.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
   @Override

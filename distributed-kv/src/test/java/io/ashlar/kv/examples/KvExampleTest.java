@@ -134,6 +134,8 @@ class KvExampleTest {
       // end
 
       assertThat(sessions.size()).isEqualTo(2);
+      assertThat(sessions.expiresAt("7f3a")).isPresent();
+      assertThat(sessions.expiresAt("91c0")).isEmpty();
 
       skipped.set(Duration.ofMinutes(31));
 
