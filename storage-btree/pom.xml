@@ -79,4 +79,18 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalOptions combine.children="append">
+            <!-- Exported to the command-line tool alone. -->
+            <additionalOption>-Xdoclint/package:-io.ashlar.storage.btree.mvcc</additionalOption>
+          </additionalOptions>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -13,7 +13,7 @@
 
   <artifactId>ashlar-storage-lsm-tool</artifactId>
   <name>Ashlar storage-lsm tool</name>
-  <description>A command-line tool that looks into the files of an LSM store.</description>
+  <description>A command-line tool that reads an LSM store or a B+tree store.</description>
 
   <properties>
     <ashlar.mainClass>io.ashlar.storage.lsm.tool.LsmTool</ashlar.mainClass>
@@ -24,6 +24,15 @@
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-storage-lsm</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-storage-btree</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

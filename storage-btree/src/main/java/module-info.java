@@ -13,4 +13,6 @@ module io.ashlar.storage.btree {
   exports io.ashlar.storage.btree;
   exports io.ashlar.storage.btree.map;
   exports io.ashlar.storage.btree.picture;
+  exports io.ashlar.storage.btree.mvcc to
+      io.ashlar.storage.lsm.tool;
 }

@@ -6,7 +6,9 @@
  * release may change it.
  */
 module io.ashlar.storage.lsm.tool {
+  requires com.fasterxml.jackson.core;
   requires info.picocli;
+  requires io.ashlar.storage.btree;
   requires io.ashlar.storage.log;
   requires io.ashlar.storage.lsm;
   requires static org.jspecify;

@@ -15,7 +15,8 @@ module io.ashlar.storage.log {
   exports io.ashlar.storage.log;
   exports io.ashlar.storage.log.codec to
       io.ashlar.storage.btree,
-      io.ashlar.storage.lsm;
+      io.ashlar.storage.lsm,
+      io.ashlar.storage.lsm.tool;
   exports io.ashlar.storage.log.file to
       io.ashlar.kv,
       io.ashlar.raft,

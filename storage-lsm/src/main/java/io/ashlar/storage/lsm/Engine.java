@@ -91,6 +91,9 @@ final class Engine implements AutoCloseable {
   /** Opens a store: its tables, and the writes in its log that are not in tables yet. */
   Engine(Path path, LsmOptions options) {
     this.options = options;
+    if (options.readOnly) {
+      StoreKind.LSM.requireNoOtherIn(path);
+    }
     try {
       memory = parts.add(memoryBudget().take(options.readOnly ? 0 : options.memTableBytes));
       directory =

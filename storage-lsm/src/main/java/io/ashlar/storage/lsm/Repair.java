@@ -76,6 +76,7 @@ final class Repair {
 
   /** Writes the intact data into a new store. */
   void into(Path target) {
+    StoreKind.LSM.requireNoOtherIn(corrupted);
     StoreDirectory from = StoreDirectory.readOnly(corrupted);
     if (from.numbers(FileKind.TABLE).isEmpty() && from.numbers(FileKind.LOG).isEmpty()) {
       throw new StorageException("there is nothing to save in " + corrupted, null);

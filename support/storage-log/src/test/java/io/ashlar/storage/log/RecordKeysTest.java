@@ -224,13 +224,19 @@ class RecordKeysTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> StorageCodec.recordKeys(Shorter.class).decode(stored))
-        .withMessageContaining("it has more components");
+        .withMessageContaining(
+            "(String, Instant, long), but the record has (String inbox, Instant sentAt)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> StorageCodec.recordKeys(Longer.class).decode(stored))
-        .withMessageContaining("it lacks Longer.part");
+        .withMessageContaining(
+            "(String, Instant, long), but the record has (String inbox, Instant sentAt, long id, int part)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> StorageCodec.recordKeys(Reordered.class).decode(stored))
-        .withMessageContaining("it has a different type for Reordered.id");
+        .withMessageContaining(
+            "(String, Instant, long), but the record has (String inbox, long id, Instant sentAt)");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> messages.decode(StorageCodec.strings().encode("ann")))
+        .withMessageContaining("it is not a record key");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ashlar.storage.lsm.tool;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.storage.btree.BTreeStore;
 import io.ashlar.storage.log.LogPosition;
 import io.ashlar.storage.log.RecordConsumer;
 import io.ashlar.storage.log.RecoveryMode;
@@ -10,6 +11,7 @@ import io.ashlar.storage.log.StorageException;
 import io.ashlar.storage.log.file.FileKind;
 import io.ashlar.storage.log.file.ReadableFile;
 import io.ashlar.storage.log.file.StoreDirectory;
+import io.ashlar.storage.log.file.StoreKind;
 import io.ashlar.storage.log.segment.LogRecovery;
 import io.ashlar.storage.lsm.Compression;
 import io.ashlar.storage.lsm.LsmOptions;
@@ -30,15 +32,22 @@ import io.ashlar.storage.lsm.table.TableOptions;
 import io.ashlar.storage.lsm.table.TableReader;
 import io.ashlar.storage.lsm.version.Manifest;
 import io.ashlar.storage.lsm.version.VersionEdit;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,9 +58,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * A command-line tool that shows the content of a store's files and recovers data from a corrupted
- * store. It never changes the store. The store should not be open for writing meanwhile. If it is,
- * inspect a backup.
+ * A command-line tool that prints the entries of an LSM store or a B+tree store. It also shows the
+ * content of an LSM store's files, and recovers data from a corrupted one. It never changes the
+ * store. The store should not be open for writing meanwhile. If it is, inspect a backup.
  */
 @Command(
     name = "lsm",
@@ -59,16 +68,21 @@ import picocli.CommandLine.Spec;
     versionProvider = LsmTool.Version.class,
     scope = CommandLine.ScopeType.INHERIT,
     description =
-        "Inspects the files of a store. Keys and values are shown as text if they are printable.",
+        "Reads an LSM store or a B+tree store. Only list, get, scan, count and verify apply to both.",
     synopsisSubcommandLabel = "COMMAND",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:no corruption",
-      "1:corruption, or a file that cannot be read",
+      "1:corruption, a file that cannot be read, or an absent key",
       "2:wrong usage"
     })
 public final class LsmTool implements Runnable {
   private static final String DIRECTORY_HELP = "The store's directory.";
+
+  private static final String NAME_HELP =
+      "A tree or a typed view, or '' for the raw keys of an LSM store.";
+  private static final String PREFIX_HELP =
+      "The first components or characters of the keys, as in '[\"ann\"]' or ann.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -107,7 +121,17 @@ public final class LsmTool implements Runnable {
     // of the tool.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     // Picocli's own writer would hide the errors of System.out.
-    System.exit(commandLine().setOut(new PrintWriter(System.out, true, UTF_8)).execute(arguments));
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    System.exit(commandLine(LsmTool::writesToAPipe).setOut(out).execute(arguments));
+  }
+
+  /** Tells a pipe from a file by its lack of a position, since error messages are translated. */
+  private static boolean writesToAPipe() {
+    try (FileChannel out = new FileOutputStream(FileDescriptor.out).getChannel()) {
+      return out.position() < 0;
+    } catch (IOException e) {
+      return true;
+    }
   }
 
   /** Returns the version of this library, which the build writes into the manifest of the jar. */
@@ -120,23 +144,37 @@ public final class LsmTool implements Runnable {
   }
 
   static CommandLine commandLine() {
+    return commandLine(() -> false);
+  }
+
+  static CommandLine commandLine(BooleanSupplier writesToAPipe) {
     return new CommandLine(new LsmTool())
-        .setExecutionStrategy(LsmTool::execute)
+        .setExecutionStrategy(parsed -> execute(parsed, writesToAPipe))
         .setExecutionExceptionHandler((failure, command, parsed) -> {
           if (failure instanceof StorageException || failure instanceof IOException) {
             command.getErr().println(describe(failure));
+            return 1;
+          }
+          if (failure.getCause() instanceof OutOfMemoryError) {
+            command
+                .getErr()
+                .println(
+                    "the heap is too small for the store's log or for one value; raise it with java -Xmx");
             return 1;
           }
           throw failure;
         });
   }
 
-  /** Executes a command, and fails if its output could not be written. */
-  private static int execute(CommandLine.ParseResult parsed) {
+  /**
+   * Executes a command, and fails if its output could not be written. A pipe's reader, such as
+   * {@code head}, may leave early.
+   */
+  private static int execute(CommandLine.ParseResult parsed, BooleanSupplier writesToAPipe) {
     int code = new CommandLine.RunLast().execute(parsed);
     CommandLine command = parsed.commandSpec().commandLine();
-    if (command.getOut().checkError()) {
-      command.getErr().println("cannot write the output: the disk is full, or the pipe is closed");
+    if (command.getOut().checkError() && !writesToAPipe.getAsBoolean()) {
+      command.getErr().println("cannot write the output: the disk may be full");
       return 1;
     }
     return code;
@@ -154,6 +192,66 @@ public final class LsmTool implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "which command?");
+  }
+
+  @Command(
+      name = "list",
+      description = "Prints the names of the trees or typed views, and their codecs.")
+  void list(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory)
+      throws IOException {
+    query(directory, EntryQueries::list);
+  }
+
+  @Command(name = "get", description = "Prints one entry as a line of JSON.")
+  int get(
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
+      @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+      @Parameters(paramLabel = "KEY", description = "The key, as scan prints it.") String key)
+      throws IOException {
+    AtomicBoolean isFound = new AtomicBoolean();
+    query(directory, entries -> isFound.set(entries.get(name, key)));
+    if (!isFound.get()) {
+      spec.commandLine().getErr().println("'" + name + "' has no key " + key);
+    }
+    return isFound.get() ? 0 : 1;
+  }
+
+  @Command(
+      name = "scan",
+      description = "Prints entries as lines of JSON, in the order of their keys.")
+  void scan(
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
+      @Parameters(paramLabel = "NAME", arity = "0..1", description = NAME_HELP + " Default: all.")
+          Optional<String> name,
+      @Option(names = "--prefix", paramLabel = "KEY", description = PREFIX_HELP)
+          Optional<String> prefix,
+      @Option(names = "--limit", paramLabel = "N", description = "Print at most this many entries.")
+          Optional<Long> limit)
+      throws IOException {
+    query(directory, entries -> entries.scan(name, prefix, limit.orElse(Long.MAX_VALUE)));
+  }
+
+  @Command(name = "count", description = "Prints the number of entries.")
+  void count(
+      @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
+      @Parameters(paramLabel = "NAME", arity = "0..1", description = NAME_HELP + " Default: all.")
+          Optional<String> name,
+      @Option(names = "--prefix", paramLabel = "KEY", description = PREFIX_HELP)
+          Optional<String> prefix)
+      throws IOException {
+    query(directory, entries -> out().println(entries.count(name, prefix)));
+  }
+
+  private void query(Path directory, Consumer<EntryQueries> query) throws IOException {
+    try (StoreReader store =
+            StoreKind.BTREE.isIn(directory)
+                ? new BTreeReader(directory)
+                : new LsmReader(open(directory, OperandCollector::new), keyComparator());
+        EntryPrinter printer = new EntryPrinter(out())) {
+      query.accept(
+          new EntryQueries(
+              store, printer, text -> new ParameterException(spec.commandLine(), text)));
+    }
   }
 
   @Command(name = "stats", description = "Shows the levels of the tree.")
@@ -203,14 +301,25 @@ public final class LsmTool implements Runnable {
   }
 
   private static RecoveryResult readLog(Path directory, RecordConsumer consumer) {
+    StoreKind.LSM.requireNoOtherIn(directory);
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       long oldest = files.numbers(FileKind.LOG).stream().findFirst().orElse(1L);
       return LogRecovery.replay(files, oldest, 0, RecoveryMode.SKIP_CORRUPT, consumer);
     }
   }
 
-  @Command(name = "verify", description = "Reads every table and checks all checksums.")
+  @Command(name = "verify", description = "Reads every table or page, and checks all checksums.")
   void verify(@Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
+    if (StoreKind.BTREE.isIn(directory)) {
+      try (BTreeStore store = BTreeReader.open(directory)) {
+        out()
+            .println(
+                "all pages are as they were written, with "
+                    + store.verify().entries()
+                    + " entries");
+      }
+      return;
+    }
     try (LsmStore store = open(directory)) {
       store.verify();
       out().println("all tables are as they were written");
@@ -223,13 +332,15 @@ public final class LsmTool implements Runnable {
   void repair(
       @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory,
       @Parameters(paramLabel = "NEW", description = "Where the new store is made.") Path target) {
-    LsmStore.repair(directory, target, options(directory).build()).forEach(out()::println);
+    LsmStore.repair(directory, target, options(directory, UnknownOperator::new).build())
+        .forEach(out()::println);
     out().println("what could be read is in " + target);
   }
 
   @Command(name = "dump-manifest", description = "Shows each change to the set of tables.")
   void dumpManifest(
       @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY_HELP) Path directory) {
+    StoreKind.LSM.requireNoOtherIn(directory);
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       Manifest.read(files, this::print);
     }
@@ -354,25 +465,32 @@ public final class LsmTool implements Runnable {
   }
 
   private LsmStore open(Path directory) {
-    return LsmStore.open(directory, options(directory).readOnly(true).build());
+    return open(directory, UnknownOperator::new);
   }
 
-  private LsmOptionsBuilder options(Path directory) {
+  private LsmStore open(Path directory, Function<String, MergeOperator> placeholder) {
+    return LsmStore.open(directory, options(directory, placeholder).readOnly(true).build());
+  }
+
+  /**
+   * Returns the options of a store.
+   *
+   * @param placeholder stands in for the merge operator that the manifest names, unless the user
+   *     has supplied it
+   */
+  private LsmOptionsBuilder options(Path directory, Function<String, MergeOperator> placeholder) {
     LsmOptionsBuilder options =
         LsmOptions.builder().comparator(keyComparator()).compression(codec());
     if (mergeOperator.isPresent()) {
       options.mergeOperator(instantiate(mergeOperator.get(), MergeOperator.class));
     } else {
-      storedMergeOperator(directory).ifPresent(options::mergeOperator);
+      storedMergeOperator(directory).map(placeholder).ifPresent(options::mergeOperator);
     }
     return options;
   }
 
-  /**
-   * Returns a placeholder for the merge operator that the manifest names, so that the store can be
-   * opened. The placeholder cannot merge operands, but no command of this tool needs to.
-   */
-  private static Optional<MergeOperator> storedMergeOperator(Path directory) {
+  /** Returns the name of the merge operator in the manifest. */
+  private static Optional<String> storedMergeOperator(Path directory) {
     AtomicReference<@Nullable String> name = new AtomicReference<>();
     try (StoreDirectory files = StoreDirectory.readOnly(directory)) {
       Manifest.read(
@@ -385,9 +503,10 @@ public final class LsmTool implements Runnable {
     } catch (StorageException e) {
       return Optional.empty(); // A corrupted store can be repaired without its manifest.
     }
-    return Optional.ofNullable(name.get()).map(UnknownOperator::new);
+    return Optional.ofNullable(name.get());
   }
 
+  /** Fails, so that a repair keeps the operands as they were written. */
   private record UnknownOperator(String name) implements MergeOperator {
     @Override
     public byte[] merge(byte[] key, byte @Nullable [] older, byte[] newer) {

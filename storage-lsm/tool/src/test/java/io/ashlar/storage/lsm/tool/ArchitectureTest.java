@@ -4,6 +4,10 @@ import io.ashlar.conventions.ModuleArchitecture;
 
 class ArchitectureTest extends ModuleArchitecture {
   ArchitectureTest() {
-    super("io.ashlar.storage.lsm.tool", "io.ashlar.storage..", "picocli..");
+    super(
+        "io.ashlar.storage.lsm.tool",
+        "io.ashlar.storage..",
+        "picocli..",
+        "com.fasterxml.jackson.core..");
   }
 }

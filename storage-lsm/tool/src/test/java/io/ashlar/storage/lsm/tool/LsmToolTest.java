@@ -1,5 +1,6 @@
 package io.ashlar.storage.lsm.tool;
 
+import static io.ashlar.storage.lsm.tool.Tool.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,14 +47,6 @@ class LsmToolTest {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
     }
-  }
-
-  private static String run(int exitCode, String... arguments) {
-    StringWriter text = new StringWriter();
-    CommandLine command = LsmTool.commandLine();
-    command.setOut(new PrintWriter(text, true)).setErr(new PrintWriter(text, true));
-    assertThat(command.execute(arguments)).as(text.toString()).isEqualTo(exitCode);
-    return text.toString();
   }
 
   @Test

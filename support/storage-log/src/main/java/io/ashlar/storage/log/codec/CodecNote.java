@@ -8,9 +8,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The stored description of the codecs of a tree or view: see {@code docs/formats/keys.md}. */
-record CodecNote(Meaning keys, Meaning values) {
+public record CodecNote(Meaning keys, Meaning values) {
   /** Stands for a missing note, and is never stored. */
-  static final CodecNote NONE = new CodecNote(Meaning.UNKNOWN, Meaning.UNKNOWN);
+  public static final CodecNote NONE = new CodecNote(Meaning.UNKNOWN, Meaning.UNKNOWN);
 
   static CodecNote of(StorageCodec<?> keys, StorageCodec<?> values) {
     return new CodecNote(Meaning.of(keys), Meaning.of(values));
@@ -19,7 +19,7 @@ record CodecNote(Meaning keys, Meaning values) {
   /**
    * Returns the key of a name's note. It begins with a hash, so its neighbors are a random sample.
    */
-  static byte[] idOf(String name) {
+  public static byte[] idOf(String name) {
     byte[] bytes = name.getBytes(UTF_8);
     CRC32C hash = new CRC32C();
     hash.update(bytes);
@@ -29,11 +29,11 @@ record CodecNote(Meaning keys, Meaning values) {
         .array();
   }
 
-  static String nameOf(byte[] id) {
+  public static String nameOf(byte[] id) {
     return new String(id, Integer.BYTES, id.length - Integer.BYTES, UTF_8);
   }
 
-  static CodecNote decode(byte @Nullable [] bytes) {
+  public static CodecNote decode(byte @Nullable [] bytes) {
     if (bytes == null) {
       return NONE;
     }

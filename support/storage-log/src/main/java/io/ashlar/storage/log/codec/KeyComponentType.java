@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ public enum KeyComponentType {
   }
 
   /** Returns the name of the Java type, which is a part of the {@linkplain CodecNote notes}. */
-  String javaName() {
+  public String javaName() {
     return unboxed.getSimpleName();
   }
 
@@ -155,6 +156,20 @@ public enum KeyComponentType {
       }
     }
     return -1;
+  }
+
+  /** Returns the types of a key's components, or an empty list unless it is a record key. */
+  public static List<KeyComponentType> typesOf(byte[] key) {
+    List<KeyComponentType> types = new ArrayList<>();
+    for (int index = 0, end; index < key.length; index = end) {
+      end = endOfComponent(key, index, key.length);
+      if (end < 0) {
+        return List.of();
+      }
+      int stored = key[index];
+      ALL.stream().filter(type -> type.code == stored).forEach(types::add);
+    }
+    return types;
   }
 
   private int endOfValue(byte[] key, int index, int limit) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param positions for a record key, the position of each component by its name. After a renaming,
  *     several names have the same position
  */
-record Meaning(String encoding, Map<String, Integer> positions) {
+public record Meaning(String encoding, Map<String, Integer> positions) {
   /** The meaning of raw bytes and of the application's own codecs, which contradicts no other. */
-  static final Meaning UNKNOWN = new Meaning("unknown", Map.of());
+  public static final Meaning UNKNOWN = new Meaning("unknown", Map.of());
 
   /** JSON is text, and {@code recordValues} compares the names of fields in each value itself. */
   private static final Meaning TEXT = new Meaning("text", Map.of());
@@ -55,7 +55,7 @@ record Meaning(String encoding, Map<String, Integer> positions) {
     return new Meaning(words.get(0), Map.copyOf(positions));
   }
 
-  String format() {
+  public String format() {
     return positions.entrySet().stream()
         .map(position -> " " + position.getKey() + "=" + position.getValue())
         .sorted()

@@ -1,5 +1,7 @@
 package io.ashlar.storage.log.codec;
 
+import static java.util.stream.Collectors.joining;
+
 import io.ashlar.storage.log.StorageCodec;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;
@@ -118,10 +120,10 @@ public final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     Object[] values = new Object[components.size()];
     for (int index = 0; index < values.length; index++) {
-      values[index] = read(components.get(index), in);
+      values[index] = read(components.get(index), in, bytes);
     }
     if (in.hasRemaining()) {
-      throw mismatch("it has more components");
+      throw mismatch(bytes);
     }
     try {
       return constructor.newInstance(values);
@@ -130,19 +132,32 @@ public final class RecordKeyCodec<R extends Record> implements StorageCodec<R> {
     }
   }
 
-  private Object read(Component component, ByteBuffer in) {
+  private Object read(Component component, ByteBuffer in, byte[] key) {
     try {
       Object value = component.type.read(in);
       if (value == null) {
-        throw mismatch("it has a different type for " + component.name);
+        throw mismatch(key);
       }
       return value;
     } catch (BufferUnderflowException e) {
-      throw mismatch("it lacks " + component.name);
+      throw mismatch(key);
     }
   }
 
-  private IllegalArgumentException mismatch(String difference) {
+  /** Compares whole keys, because the first component that fails is often not the changed one. */
+  private IllegalArgumentException mismatch(byte[] stored) {
+    List<KeyComponentType> found = KeyComponentType.typesOf(stored);
+    String declared =
+        components.stream()
+            .map(component -> component.type.javaName() + " " + component.accessor.getName())
+            .collect(joining(", "));
+    String difference =
+        found.isEmpty()
+            ? "it is not a record key"
+            : "it has the components (%s), but the record has (%s), so a component was added, removed, moved or given another type"
+                .formatted(
+                    found.stream().map(KeyComponentType::javaName).collect(joining(", ")),
+                    declared);
     return new IllegalArgumentException(
         "the stored key was not written as this version of %s: %s"
             .formatted(type.getSimpleName(), difference));

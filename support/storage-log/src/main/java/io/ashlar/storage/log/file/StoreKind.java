@@ -1,7 +1,10 @@
 package io.ashlar.storage.log.file;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.ashlar.storage.log.StorageException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,6 +25,9 @@ public enum StoreKind {
   private static final List<String> LOG_FILES =
       List.of("OLDEST", "OLDEST.next", "SEGMENT.next", SpaceReserve.NAME);
 
+  /** Below the size of an LSM store's file, which therefore need not be read. */
+  private static final int MAX_ROCKSDB_CURRENT_BYTES = 24;
+
   private final String description;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
@@ -37,6 +43,12 @@ public enum StoreKind {
    * one.
    */
   public void requireNoOtherIn(Path directory) {
+    if (isRocksDb(directory)) {
+      throw new StorageException(
+          "%s holds a RocksDB or LevelDB database, as %s shows, and Ashlar cannot read its files; copy its entries into another directory with that library, or empty the directory if you no longer need them"
+              .formatted(directory, directory.resolve("CURRENT")),
+          null);
+    }
     if (isIn(directory)) {
       return;
     }
@@ -48,6 +60,17 @@ public enum StoreKind {
             null);
       }
     }
+  }
+
+  /** Their file {@code CURRENT} names a manifest as the LSM store's does, but has no checksum. */
+  private static boolean isRocksDb(Path directory) {
+    Path current = directory.resolve("CURRENT");
+    BasicFileAttributes found = StoreDirectory.attributes(current);
+    return found != null
+        && found.isRegularFile()
+        && found.size() <= MAX_ROCKSDB_CURRENT_BYTES
+        && new String(ReadableFile.readAll(current, MAX_ROCKSDB_CURRENT_BYTES), US_ASCII)
+            .matches("MANIFEST-\\d+\n");
   }
 
   /** Returns whether a file or folder holds data of a store that {@link StoreRestore} replaces. */
@@ -70,7 +93,8 @@ public enum StoreKind {
     return this == BTREE && name.equals("log");
   }
 
-  boolean isIn(Path directory) {
+  /** Returns whether a directory has the file by which this kind of store is recognized. */
+  public boolean isIn(Path directory) {
     return signatures.stream()
         .map(name -> StoreDirectory.attributes(directory.resolve(name)))
         .anyMatch(found -> found != null && found.isRegularFile());

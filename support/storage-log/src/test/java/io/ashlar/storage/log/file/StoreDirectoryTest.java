@@ -283,6 +283,21 @@ class StoreDirectoryTest {
   }
 
   @Test
+  void namesRocksDbInsteadOfReportingCorruption() throws IOException {
+    Files.writeString(temporary.resolve("CURRENT"), "MANIFEST-000005\n");
+
+    for (StoreKind kind : StoreKind.values()) {
+      assertThatThrownBy(() -> StoreDirectory.lock(temporary, kind, true))
+          .isExactlyInstanceOf(StorageException.class)
+          .hasMessageContaining("holds a RocksDB or LevelDB database");
+    }
+    assertThat(temporary.resolve("LOCK")).doesNotExist();
+
+    Files.writeString(temporary.resolve("CURRENT"), "MANIFEST-000005"); // ours, but cut short
+    StoreDirectory.lock(temporary, StoreKind.LSM, true).close();
+  }
+
+  @Test
   void readerKeepsWritersOut() {
     StoreDirectory.lockToRead(temporary, StoreKind.LOG).close();
     assertThat(temporary).isEmptyDirectory();

@@ -1,0 +1,81 @@
+package io.ashlar.storage.lsm.tool;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Writes and parses the typed values of a {@link Notation}. Bytes are {@code {"hex":"00ff"}}. */
+final class TypedJson {
+  private static final String HEX = "hex";
+
+  private TypedJson() {}
+
+  static void write(Object value, JsonGenerator json) throws IOException {
+    if (value instanceof List<?> components) {
+      json.writeStartArray();
+      for (Object component : components) {
+        write(component, json);
+      }
+      json.writeEndArray();
+    } else if (value instanceof byte[] bytes) {
+      json.writeStartObject();
+      json.writeStringField(HEX, HexFormat.of().formatHex(bytes));
+      json.writeEndObject();
+    } else if (value instanceof Number || value instanceof Boolean) {
+      json.writeObject(value);
+    } else {
+      json.writeString(value.toString());
+    }
+  }
+
+  /**
+   * Parses an argument, and leaves its scalars in their written form. A scalar on its own needs no
+   * quotation marks, which a shell would remove.
+   *
+   * @throws IllegalArgumentException if it begins like JSON, but is not a typed value
+   */
+  static Object parse(String argument) {
+    if (argument.isEmpty() || "[{\"".indexOf(argument.charAt(0)) < 0) {
+      return argument;
+    }
+    try (JsonParser json = Text.JSON.createParser(argument)) {
+      json.nextToken();
+      Object value = read(json);
+      require(json.nextToken() == null);
+      return value;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          argument
+              + " is not a key as scan prints them, such as '[\"ann\",7]', ann or '{\"hex\":\"00ff\"}'",
+          e);
+    }
+  }
+
+  private static Object read(JsonParser json) throws IOException {
+    if (json.hasToken(JsonToken.START_ARRAY)) {
+      List<Object> components = new ArrayList<>();
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        components.add(read(json));
+      }
+      return components;
+    }
+    if (json.hasToken(JsonToken.START_OBJECT)) {
+      require(HEX.equals(json.nextFieldName()) && json.nextToken() == JsonToken.VALUE_STRING);
+      byte[] bytes = HexFormat.of().parseHex(json.getText());
+      require(json.nextToken() == JsonToken.END_OBJECT);
+      return bytes;
+    }
+    require(!json.hasToken(JsonToken.VALUE_NULL));
+    return json.getText();
+  }
+
+  private static void require(boolean isExpected) {
+    if (!isExpected) {
+      throw new IllegalArgumentException("unexpected JSON");
+    }
+  }
+}
