@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Half of the callers block. Of the others, every fourth calls again from its callback.
  *
  * <p>These tests assert elapsed time, so they have wide margins and belong to the soak tier. They
- * are in this module because it sees all others. Each run prints a row of {@code docs/testing.md}.
+ * are in this module because it sees all others. Each run prints its results.
  */
 final class Traffic {
   /** How long a caller waits for one attempt. */
