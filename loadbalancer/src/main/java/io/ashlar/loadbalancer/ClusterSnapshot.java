@@ -1,6 +1,7 @@
 package io.ashlar.loadbalancer;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -64,7 +65,7 @@ public final class ClusterSnapshot {
    * @return an unmodifiable list in the order of the indices
    */
   public List<Member> members() {
-    return List.of(members);
+    return Collections.unmodifiableList(Arrays.asList(members));
   }
 
   /**

@@ -134,9 +134,10 @@ final class Membership {
   }
 
   Member member(String id) {
-    return members.stream()
-        .filter(member -> member.endpoint().id().equals(id))
-        .findAny()
-        .orElseThrow(() -> new IllegalArgumentException("there is no endpoint " + id));
+    Integer index = indices.get(id);
+    if (index == null) {
+      throw new IllegalArgumentException("there is no endpoint " + id);
+    }
+    return members.get(index);
   }
 }

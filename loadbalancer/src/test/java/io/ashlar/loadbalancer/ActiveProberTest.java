@@ -3,6 +3,7 @@ package io.ashlar.loadbalancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.loadbalancer.health.ActiveChecks;
+import io.ashlar.loadbalancer.policy.BalancingPolicy;
 import io.ashlar.loadbalancer.policy.Policies;
 import io.ashlar.testkit.simulation.Simulation;
 import java.time.Duration;
@@ -10,8 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Probes in virtual time. */
 class ActiveProberTest {
@@ -90,6 +95,40 @@ class ActiveProberTest {
     simulation.runFor(Duration.ofSeconds(1));
 
     assertThat(a.health()).isEqualTo(HealthState.UNHEALTHY);
+  }
+
+  /** Each view visits all members, so one view for each failed probe is quadratic work. */
+  @ParameterizedTest
+  @CsvSource({"3000, 1000", "3000, 1", "101, 1"})
+  void largeClusterPublishesFailedProbesTogetherAndWithoutCalls(int servers, int failing) {
+    AtomicInteger views = new AtomicInteger();
+    LoadBalancer large =
+        LoadBalancer.builder()
+            .source(
+                EndpointSource.fixed(
+                    IntStream.range(0, servers)
+                        .mapToObj(port -> Endpoint.of("e" + port, "127.0.0.1", port))
+                        .toList()))
+            .policy(context -> {
+              BalancingPolicy policy = Policies.roundRobin().create(context);
+              return snapshot -> {
+                views.incrementAndGet();
+                return policy.picker(snapshot);
+              };
+            })
+            .checks(
+                ActiveChecks.by((endpoint, timeout) ->
+                        CompletableFuture.completedFuture(endpoint.port() >= failing))
+                    .every(Duration.ofHours(1), Duration.ofMillis(10)))
+            .scheduler(simulation.executor())
+            .ticker(simulation.ticker())
+            .random(() -> random)
+            .build();
+
+    BrokenLog.during(LoadBalancer.class, () -> simulation.runFor(Duration.ofMillis(111)));
+
+    assertThat(large.snapshot().availableCount()).isEqualTo(servers - failing);
+    assertThat(views.get()).isLessThan(40);
   }
 
   @Test
