@@ -15,10 +15,17 @@ import org.springframework.cloud.client.ServiceInstance;
 /**
  * The servers in one of Spring Cloud's lists. Spring expresses a server's weight by repeating the
  * server in the list, and creates a new list of up to thousands of entries for each choice. An
- * index can be reused for all lists with the same addresses in the same order. Immutable.
+ * index can be reused for all lists with the same addresses in the same order.
+ *
+ * <p>Without weights, Spring's cache returns the same list object until it expires. Such a list is
+ * compared in full only once. A supplier might still change it in place, so each later comparison
+ * reads the next few instances. Thread-safe.
  */
 final class InstanceIndex {
   static final InstanceIndex EMPTY = new InstanceIndex(List.of());
+
+  /** How many instances of a list that has matched before are compared again. */
+  private static final int SAMPLE_SIZE = 8;
 
   /** A server, and its first position in the list. */
   private record Server(String id, String host, int port, int position) {}
@@ -26,7 +33,15 @@ final class InstanceIndex {
   private final List<Server> byPosition;
   private final Map<String, Server> byId = new HashMap<>();
 
+  // The last two lists that have matched, because each choice reads two.
+  private volatile List<ServiceInstance> lastMatch;
+  private volatile List<ServiceInstance> earlierMatch = List.of();
+
+  /** Where the next sample begins. A lost update merely repeats a sample. */
+  private int nextSample;
+
   InstanceIndex(List<ServiceInstance> instances) {
+    lastMatch = instances;
     byPosition = new ArrayList<>(instances.size());
     IdentityHashMap<ServiceInstance, Server> seen = new IdentityHashMap<>();
     Function<ServiceInstance, Server> register =
@@ -45,13 +60,35 @@ final class InstanceIndex {
     return instance.getHost() + ":" + instance.getPort();
   }
 
+  @SuppressWarnings("ReferenceEquality") // equals would read all instances
   boolean matches(List<ServiceInstance> instances) {
     if (instances.size() != byPosition.size()) {
       return false;
+    } else if (instances == lastMatch || instances == earlierMatch) {
+      return sampleMatches(instances);
+    } else if (!matchesBetween(instances, 0, size())) {
+      return false;
     }
-    Iterator<Server> servers = byPosition.iterator();
-    for (ServiceInstance instance : instances) {
-      Server server = servers.next();
+    earlierMatch = lastMatch;
+    lastMatch = instances;
+    return true;
+  }
+
+  private boolean sampleMatches(List<ServiceInstance> instances) {
+    int from = nextSample;
+    int to = Math.min(size(), from + SAMPLE_SIZE);
+    if (!matchesBetween(instances, from, to)) {
+      return false; // The next sample is the same one, so each caller finds the change.
+    }
+    nextSample = to == size() ? 0 : to;
+    return true;
+  }
+
+  private boolean matchesBetween(List<ServiceInstance> instances, int from, int to) {
+    Iterator<ServiceInstance> listed = instances.listIterator(from);
+    for (int position = from; position < to && listed.hasNext(); position++) {
+      ServiceInstance instance = listed.next();
+      Server server = byPosition.get(position);
       if (server.port != instance.getPort() || !server.host.equals(instance.getHost())) {
         return false;
       }

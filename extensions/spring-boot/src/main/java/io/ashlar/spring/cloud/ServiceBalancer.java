@@ -1,5 +1,6 @@
 package io.ashlar.spring.cloud;
 
+import io.ashlar.loadbalancer.ClusterSnapshot;
 import io.ashlar.loadbalancer.EndpointFeed;
 import io.ashlar.loadbalancer.HealthState;
 import io.ashlar.loadbalancer.LoadBalancer;
@@ -8,11 +9,13 @@ import io.ashlar.loadbalancer.Member;
 import io.ashlar.loadbalancer.NoEndpointException;
 import io.ashlar.spring.config.KeylessPolicies;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -43,6 +46,9 @@ import reactor.core.publisher.Mono;
 final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceBalancer.class);
 
+  /** The balancer's members, which stay the same objects while its topology does. */
+  private record MemberIndex(long topology, Map<String, Member> byId) {}
+
   private final EndpointFeed feed = new EndpointFeed(List.of());
   private final LoadBalancer balancer;
 
@@ -54,6 +60,8 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
 
   /** The latest per-request list that differed from {@link #members}. */
   private volatile InstanceIndex narrowed = InstanceIndex.EMPTY;
+
+  private volatile @Nullable MemberIndex memberIndex;
 
   /**
    * The round-robin position for choices that get no lease. It starts at a random value, so that
@@ -138,20 +146,31 @@ final class ServiceBalancer implements ReactorServiceInstanceLoadBalancer, AutoC
    * would never see the load that these choices cause, and would send them all to one server.
    */
   private int pickRoundRobin(InstanceIndex candidates) {
-    Set<String> unhealthy =
-        balancer.snapshot().members().stream()
-            .filter(member -> member.health() != HealthState.HEALTHY)
-            .map(member -> member.endpoint().id())
-            .collect(Collectors.toSet());
+    Map<String, Member> byId = membersById();
     long first = roundRobinCursor.getAndIncrement();
     for (int skipped = 0; skipped < candidates.size(); skipped++) {
       int position = Math.floorMod(first + skipped, candidates.size());
-      if (!unhealthy.contains(candidates.idAt(position))) {
+      Member member = byId.get(candidates.idAt(position));
+      if (member == null || member.health() == HealthState.HEALTHY) {
         roundRobinCursor.addAndGet(skipped);
         return position;
       }
     }
     return pickAny(candidates);
+  }
+
+  private Map<String, Member> membersById() {
+    ClusterSnapshot snapshot = balancer.snapshot();
+    MemberIndex known = memberIndex;
+    if (known == null || known.topology != snapshot.topology()) {
+      known =
+          new MemberIndex(
+              snapshot.topology(),
+              snapshot.members().stream()
+                  .collect(Collectors.toMap(member -> member.endpoint().id(), member -> member)));
+      memberIndex = known;
+    }
+    return known.byId;
   }
 
   /**

@@ -16,9 +16,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
@@ -41,6 +44,7 @@ import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
+import org.springframework.cloud.loadbalancer.core.NoopServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.RandomLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
@@ -57,6 +61,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.CollectionUtils;
+import reactor.core.publisher.Flux;
 
 /** The properties and the choice of instances, with Spring Cloud's own suppliers and no network. */
 class PlugInTest {
@@ -410,6 +415,53 @@ class PlugInTest {
       System.out.printf(
           "A choice allocates %d bytes, and %d with Spring's balancer%n", bytes, springsBytes);
       assertThat(bytes).isLessThan(springsBytes * 5 / 2);
+    }
+  }
+
+  @Test
+  void choiceReadsFewInstancesOfACachedListAndNoticesAChangeInPlace() {
+    AtomicInteger reads = new AtomicInteger();
+    List<ServiceInstance> instances = new ArrayList<>();
+    for (int port = 1; port <= 1_000; port++) {
+      instances.add(
+          new DefaultServiceInstance("at-" + port, "shop", "127.0.0.1", port, false) {
+            @Override
+            public int getPort() {
+              reads.incrementAndGet();
+              return super.getPort();
+            }
+          });
+    }
+    ServiceInstanceListSupplier cache =
+        new NoopServiceInstanceListSupplier() {
+          @Override
+          public Flux<List<ServiceInstance>> get() {
+            return Flux.just(instances);
+          }
+
+          @Override
+          @SuppressWarnings("rawtypes") // as in the interface
+          public Flux<List<ServiceInstance>> get(Request request) {
+            return get();
+          }
+        };
+
+    try (ServiceBalancer ours =
+        new ServiceBalancer(LoadBalancer.builder(), new SimpleObjectProvider<>(cache))) {
+      ours.choose(new DefaultRequest<>()).block();
+      reads.set(0);
+      ours.choose(withCookie("none")).block();
+      ours.choose(new DefaultRequest<>()).block();
+      assertThat(reads.get()).isLessThan(40);
+
+      instances.set(777, Server.instance("shop", 2_000, Map.of()));
+      for (int choice = 0; choice < 125; choice++) {
+        ours.choose(withCookie("none")).block();
+      }
+      assertThat(ours.balancer().snapshot().members())
+          .extracting(member -> member.endpoint().port())
+          .contains(2_000)
+          .doesNotContain(778);
     }
   }
 
