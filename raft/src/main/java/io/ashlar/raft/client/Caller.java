@@ -76,7 +76,7 @@ public final class Caller {
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile boolean isClosing;
   private volatile @Nullable String closeReason;
-  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private final Signal closed = new Signal();
 
   /** Written by the event loop. */
   private volatile int generation;
@@ -116,8 +116,8 @@ public final class Caller {
     return settings;
   }
 
-  /** Returns a future that is completed when this caller has ended. */
-  public CompletableFuture<Boolean> closed() {
+  /** Returns the signal that fires when this caller has ended. */
+  public Signal closed() {
     return closed;
   }
 
@@ -389,7 +389,7 @@ public final class Caller {
     waiting.clear();
     all.forEach(call -> call.abort(reason));
     abortAddedIfClosed();
-    closed.complete(true);
+    closed.fire();
   }
 
   /** Returns a future whose stages run outside the event loop, with an unwrapped exception. */

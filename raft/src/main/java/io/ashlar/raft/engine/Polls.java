@@ -1,10 +1,12 @@
 package io.ashlar.raft.engine;
 
 import io.ashlar.raft.StateMachine;
+import io.ashlar.raft.client.SelectivePoll;
 import io.ashlar.raft.wire.Reply;
 import io.ashlar.raft.wire.Request;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +30,24 @@ final class Polls {
   private static final Reply BUSY =
       Reply.of(Reply.Status.BUSY, "too many large results are due at the same time");
 
-  private record Poll(
-      Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long lastCheck) {}
+  /** A query. It is compared by identity, because two clients may send the same one. */
+  private static final class Poll {
+    final Supplier<byte @Nullable []> result;
+    final Consumer<Reply> onReply;
+    final long lastCheck;
 
-  private final Queue<Poll> waiting = new ArrayDeque<>();
+    Poll(Supplier<byte @Nullable []> result, Consumer<Reply> onReply, long lastCheck) {
+      this.result = result;
+      this.onReply = onReply;
+      this.lastCheck = lastCheck;
+    }
+  }
+
+  private final Set<Poll> waiting = new LinkedHashSet<>();
+
+  /** The waiting polls that the next change evaluates: all but the idle {@link SelectivePoll}s. */
+  private final Set<Poll> awake = new LinkedHashSet<>();
+
   private long checks;
   private long resultBytes;
 
@@ -56,6 +72,11 @@ final class Polls {
       return;
     } else if (waiting.size() < MAX_POLLS) {
       waiting.add(poll);
+      if (poll.result instanceof SelectivePoll selective) {
+        selective.subscribe(() -> awake.add(poll));
+      } else {
+        awake.add(poll);
+      }
       isEmpty = false;
     } else {
       onReply.accept(Reply.of(Reply.Status.BUSY, MAX_POLLS + " queries are waiting already"));
@@ -76,6 +97,8 @@ final class Polls {
       byte[] result = poll.result.get();
       if (result == null && checks < poll.lastCheck) {
         return false;
+      } else if (result == null && poll.result instanceof SelectivePoll selective) {
+        result = selective.progress();
       }
       reply =
           result == null
@@ -91,16 +114,30 @@ final class Polls {
 
   /** Completes the polls that now have a result. */
   void evaluate() {
-    if (!isEmpty) {
-      waiting.removeIf(this::tryComplete);
-      isEmpty = waiting.isEmpty();
+    if (!awake.isEmpty()) {
+      evaluate(awake);
     }
+  }
+
+  private void evaluate(Set<Poll> polls) {
+    for (Poll poll : new ArrayList<>(polls)) {
+      if (tryComplete(poll)) {
+        waiting.remove(poll);
+        awake.remove(poll);
+        if (poll.result instanceof SelectivePoll selective) {
+          selective.unsubscribe();
+        }
+      } else if (poll.result instanceof SelectivePoll) {
+        awake.remove(poll);
+      }
+    }
+    isEmpty = waiting.isEmpty();
   }
 
   /** Counts a check, and completes the polls that have a result or have waited long enough. */
   void check() {
     checks++;
-    evaluate();
+    evaluate(waiting);
   }
 
   /** Called by any thread. */

@@ -2,6 +2,7 @@ package io.ashlar.raft.map;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.raft.client.SelectivePoll;
 import io.ashlar.raft.wire.Fields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,15 +19,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot keeps only the last revision of each recently changed key. After a restart, that is
  * enough to prove that a watch has missed nothing.
+ *
+ * <p>A poll reads the history until it has caught up. It is then <i>idle</i>: it subscribes to its
+ * prefix, and is handed the next few changes of that prefix without reading those of other keys.
  */
 final class ChangeHistory {
   private static final long MAX_BYTES = 16 << 20;
 
-  /**
-   * A poll responds after scanning this many bytes, so that an idle watch keeps up with the
-   * history.
-   */
+  /** A poll responds after scanning this many bytes, because commands wait meanwhile. */
   private static final int BATCH_BYTES = 1 << 18;
+
+  /**
+   * Idle polls report their progress after this many bytes of changes, so that a watch that loses
+   * its connection resumes within the history.
+   */
+  private static final long PROGRESS_BYTES = MAX_BYTES / 8;
+
+  /** An idle poll that gets more changes than this leaves its prefix, and reads the history. */
+  private static final int MAX_OFFERED_CHANGES = 16;
 
   // The first byte of a response. LAGGED: the requested changes are no longer known. CHANGES: the
   // changes follow. TOO_LARGE: one revision exceeds the response size. FUTURE: the map has not
@@ -59,11 +69,26 @@ final class ChangeHistory {
   /** The changes up to this revision come from a snapshot, so they lack their values. */
   private long restoredRevision;
 
+  /** The revision of the latest change. */
+  private long lastRevision;
+
+  /** The size of all changes that were ever added. */
+  private long addedBytes;
+
+  private final Subscribers<String, Poll> polls = new Subscribers<>();
+
   private Change changeAt(int position) {
     return Objects.requireNonNull(changes.get(position));
   }
 
   void add(Change change) {
+    lastRevision = change.entry().revision();
+    offerToPolls(change);
+    long period = addedBytes / PROGRESS_BYTES;
+    addedBytes += change.size();
+    if (addedBytes / PROGRESS_BYTES > period) {
+      polls.forEach(poll -> poll.wake.run());
+    }
     changes.add(change);
     bytes += change.size();
     while (bytes > MAX_BYTES) {
@@ -75,6 +100,27 @@ final class ChangeHistory {
     if (start > changes.size() / 2) {
       changes.subList(0, start).clear();
       start = 0;
+    }
+  }
+
+  /**
+   * Offers a change to the polls of each prefix of its key. All strings between a prefix and the
+   * key begin with that prefix, so each search can skip to the part that the key shares with the
+   * last one found.
+   */
+  private void offerToPolls(Change change) {
+    String key = change.entry().key();
+    for (String found = polls.floor(key); found != null; ) {
+      int shared = 0;
+      int length = Math.min(found.length(), key.length());
+      while (shared < length && found.charAt(shared) == key.charAt(shared)) {
+        shared++;
+      }
+      if (shared == found.length()) {
+        polls.removeIf(found, poll -> !poll.offer(change));
+        shared--;
+      }
+      found = shared < 0 ? null : polls.floor(key.substring(0, shared));
     }
   }
 
@@ -126,6 +172,8 @@ final class ChangeHistory {
   }
 
   void clear(long revision) {
+    polls.forEach(poll -> poll.resumeAfter(lastRevision));
+    lastRevision = revision;
     changes.clear();
     start = 0;
     bytes = 0;
@@ -134,40 +182,107 @@ final class ChangeHistory {
 
   /** Returns a long poll for the changes of a prefix, which never splits a revision. */
   Supplier<byte @Nullable []> poll(String prefix, long afterRevision, long maxBytes) {
-    return new Supplier<>() {
-      private long cursor = afterRevision;
-      private long scannedBytes;
+    return new Poll(prefix, afterRevision, maxBytes);
+  }
 
-      @Override
-      public byte @Nullable [] get() {
-        if (cursor < compactedRevision) {
-          return new byte[] {LAGGED};
-        }
-        List<Change> found = new ArrayList<>();
-        long foundBytes = 0;
-        for (int i = firstAfter(cursor); i < changes.size() && scannedBytes <= BATCH_BYTES; ) {
-          long revision = changeAt(i).entry().revision();
-          int countBeforeRevision = found.size();
-          for (; i < changes.size() && changeAt(i).entry().revision() == revision; i++) {
-            Change change = changeAt(i);
-            scannedBytes += change.size();
-            if (change.entry().key().startsWith(prefix)) {
-              found.add(change);
-              foundBytes += change.entry().size();
-            }
-          }
-          if (!found.isEmpty() && revision <= restoredRevision) {
-            return new byte[] {LAGGED};
-          } else if (foundBytes > maxBytes) {
-            return countBeforeRevision == 0
-                ? new byte[] {TOO_LARGE}
-                : encode(cursor, found.subList(0, countBeforeRevision));
-          }
-          cursor = revision;
-        }
-        return found.isEmpty() && scannedBytes <= BATCH_BYTES ? null : encode(cursor, found);
+  private final class Poll implements SelectivePoll {
+    private final String prefix;
+    private final long afterRevision;
+    private final long maxBytes;
+    private final long firstPeriod = addedBytes / PROGRESS_BYTES;
+    private long cursor;
+    private long scannedBytes;
+    private boolean isIdle;
+    private final List<Change> offered = new ArrayList<>(0);
+    private long offeredBytes;
+    private Runnable wake = () -> {};
+
+    Poll(String prefix, long afterRevision, long maxBytes) {
+      this.prefix = prefix;
+      this.afterRevision = afterRevision;
+      this.maxBytes = maxBytes;
+      this.cursor = afterRevision;
+    }
+
+    @Override
+    public void subscribe(Runnable onChange) {
+      wake = onChange;
+      isIdle = true;
+      polls.add(prefix, this);
+    }
+
+    @Override
+    public void unsubscribe() {
+      polls.remove(prefix, this);
+    }
+
+    /** Takes a change of the prefix. Returns false if the poll needs no further ones. */
+    boolean offer(Change change) {
+      offeredBytes += change.entry().size();
+      if (!isIdle || offered.size() == MAX_OFFERED_CHANGES || offeredBytes > maxBytes) {
+        resumeAfter(change.entry().revision() - 1);
+        return false;
       }
-    };
+      offered.add(change);
+      wake.run();
+      return true;
+    }
+
+    /** Makes the poll read the history again. It has been offered all changes up to a revision. */
+    void resumeAfter(long revision) {
+      if (isIdle) {
+        isIdle = false;
+        cursor =
+            Math.max(cursor, offered.isEmpty() ? revision : offered.get(0).entry().revision() - 1);
+        offered.clear();
+      }
+      wake.run();
+    }
+
+    @Override
+    public byte @Nullable [] get() {
+      if (!isIdle) {
+        return scan();
+      }
+      cursor = Math.max(cursor, lastRevision);
+      boolean isDue = !offered.isEmpty() || addedBytes / PROGRESS_BYTES > firstPeriod;
+      return isDue ? encode(cursor, offered) : null;
+    }
+
+    /** Reports the cursor, so that the next poll does not scan what this one has skipped. */
+    @Override
+    public byte @Nullable [] progress() {
+      return cursor > afterRevision ? encode(cursor, List.of()) : null;
+    }
+
+    private byte @Nullable [] scan() {
+      if (cursor < compactedRevision) {
+        return new byte[] {LAGGED};
+      }
+      List<Change> found = new ArrayList<>();
+      long foundBytes = 0;
+      for (int i = firstAfter(cursor); i < changes.size() && scannedBytes <= BATCH_BYTES; ) {
+        long revision = changeAt(i).entry().revision();
+        int countBeforeRevision = found.size();
+        for (; i < changes.size() && changeAt(i).entry().revision() == revision; i++) {
+          Change change = changeAt(i);
+          scannedBytes += change.size();
+          if (change.entry().key().startsWith(prefix)) {
+            found.add(change);
+            foundBytes += change.entry().size();
+          }
+        }
+        if (!found.isEmpty() && revision <= restoredRevision) {
+          return new byte[] {LAGGED};
+        } else if (foundBytes > maxBytes) {
+          return countBeforeRevision == 0
+              ? new byte[] {TOO_LARGE}
+              : encode(cursor, found.subList(0, countBeforeRevision));
+        }
+        cursor = revision;
+      }
+      return found.isEmpty() && scannedBytes <= BATCH_BYTES ? null : encode(cursor, found);
+    }
   }
 
   private int firstAfter(long revision) {

@@ -135,11 +135,13 @@ public final class FencedLock {
     }
 
     CompletableFuture<Optional<Hold>> start() {
-      unlessDone(
-          caller.closed(),
-          () ->
-              result.completeExceptionally(
-                  new IllegalStateException(caller.settings().name() + " is closed")));
+      caller
+          .closed()
+          .onFire(
+              () ->
+                  result.completeExceptionally(
+                      new IllegalStateException(caller.settings().name() + " is closed")),
+              result);
       caller.schedule(this::joinLease, 0);
       return result;
     }
@@ -154,21 +156,6 @@ public final class FencedLock {
             }
           });
       shared.use((lease, failure) -> request(shared, lease, failure));
-    }
-
-    /**
-     * Runs an action when an event occurs, unless this attempt has finished by then. The event's
-     * future does not keep a finished attempt reachable.
-     */
-    private void unlessDone(CompletableFuture<Boolean> event, Runnable action) {
-      Object unused =
-          event.acceptEither(
-              result.handle((hold, failure) -> true),
-              done -> {
-                if (!result.isDone()) {
-                  action.run();
-                }
-              });
     }
 
     void request(LockLease shared, @Nullable Lease lease, @Nullable Throwable leaseFailure) {
@@ -212,7 +199,7 @@ public final class FencedLock {
         // A wait near Long.MAX_VALUE is unlimited, so only shorter waits need a timer.
         caller.completeOnTimeout(result, Optional.empty(), leftNanos);
       }
-      unlessDone(lease.end(), this::failAsExpired);
+      lease.ended().onFire(this::failAsExpired, result);
       onToken(lease, requestNumber, token);
     }
 
@@ -246,7 +233,7 @@ public final class FencedLock {
       Supplier<CompletableFuture<byte[]>> unlock =
           () ->
               unlock(lease, requestNumber).whenComplete((done, failure) -> finished.complete(true));
-      Object unused = lease.end().acceptEither(finished, done -> finished.complete(true));
+      lease.ended().onFire(() -> finished.complete(true), finished);
       result.complete(Optional.of(new Hold(caller, lease, token, unlock)));
     }
 
@@ -287,9 +274,7 @@ public final class FencedLock {
       this.lease = lease;
       this.token = token;
       this.unlock = unlock;
-      // Mark the hold as lost when the lease ends. With acceptEither, a long-lived lease does not
-      // keep released holds reachable.
-      Object unused = lease.end().acceptEither(end, done -> end.complete(true));
+      lease.ended().onFire(() -> end.complete(true), end); // The hold is lost with its lease.
     }
 
     /** {@return the fencing token, greater than those of all earlier holds of this lock} */

@@ -1,6 +1,7 @@
 package io.ashlar.raft.map;
 
 import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.client.Signal;
 import io.ashlar.raft.wire.Request;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,6 +27,9 @@ public final class Lease implements AutoCloseable {
   /** Completed with true if the lease is lost, and with false if it is closed. */
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
+  /** Follows {@link #end}, for the many locks that may share this lease. */
+  private final Signal ended = new Signal();
+
   /** When the last acknowledged renewal was sent. Written by the event loop. */
   private volatile long renewedAt;
 
@@ -35,6 +39,7 @@ public final class Lease implements AutoCloseable {
     this.generation = caller.generation();
     this.timeToLive = timeToLive;
     this.renewedAt = requestedAt;
+    Object unused = end.thenRun(ended::fire);
   }
 
   static Duration requireTimeToLive(Duration time) {
@@ -63,7 +68,7 @@ public final class Lease implements AutoCloseable {
           }
           Lease lease = new Lease(caller, MapFormat.number(result), timeToLive, sentAt);
           lease.scheduleRenewal();
-          Object unused = caller.closed().acceptEither(lease.end, lost -> lease.finish(true));
+          caller.closed().onFire(() -> lease.finish(true), lease.end);
           return CompletableFuture.completedFuture(lease);
         });
   }
@@ -127,6 +132,10 @@ public final class Lease implements AutoCloseable {
 
   CompletableFuture<Boolean> end() {
     return end;
+  }
+
+  Signal ended() {
+    return ended;
   }
 
   /** {@return the id, which is greater than those of all earlier leases} */

@@ -2,6 +2,7 @@ package io.ashlar.raft.map;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.raft.client.SelectivePoll;
 import io.ashlar.raft.wire.Fields;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks with fencing tokens, granted in the order of the requests. The token is the index of the
@@ -58,6 +60,9 @@ final class Locks {
   /** The requests of each lease, so that ending a lease does not have to scan all locks. */
   private final Map<Long, Set<Claim>> claimsByLease = new HashMap<>();
 
+  /** The wake-up actions of the polls that wait for a request. */
+  private final Subscribers<Claim, Runnable> polls = new Subscribers<>();
+
   private long bytes;
 
   /** Returns the approximate memory of one request, which is charged to the quota. */
@@ -104,17 +109,44 @@ final class Locks {
     return queue.holder().equals(request) ? queue.token : MapFormat.NOT_GRANTED;
   }
 
+  /** Returns a long poll that ends when a request is granted or removed. */
+  SelectivePoll poll(String name, Request request) {
+    Claim claim = new Claim(name, request);
+    return new SelectivePoll() {
+      private Runnable wake = () -> {};
+
+      @Override
+      public byte @Nullable [] get() {
+        long token = token(name, request);
+        return token == MapFormat.NOT_GRANTED ? null : MapFormat.encode(token);
+      }
+
+      @Override
+      public void subscribe(Runnable onChange) {
+        wake = onChange;
+        polls.add(claim, wake);
+      }
+
+      @Override
+      public void unsubscribe() {
+        polls.remove(claim, wake);
+      }
+    };
+  }
+
   void unlock(String name, Request request, long index) {
     LockQueue queue = queues.get(name);
     if (queue == null || !queue.requests.contains(request)) {
       return;
     }
-    if (queue.holder().equals(request)) {
-      queue.token = index;
-    }
+    boolean wasHolder = queue.holder().equals(request);
     queue.requests.remove(request);
+    polls.forEach(new Claim(name, request), Runnable::run);
     if (queue.requests.isEmpty()) {
       queues.remove(name);
+    } else if (wasHolder) {
+      queue.token = index;
+      polls.forEach(new Claim(name, queue.holder()), Runnable::run);
     }
     bytes -= requestBytes(name);
     Set<Claim> claims = Objects.requireNonNull(claimsByLease.get(request.lease));
@@ -152,6 +184,7 @@ final class Locks {
   }
 
   void restore(ByteInput in) {
+    polls.forEach(Runnable::run);
     queues.clear();
     claimsByLease.clear();
     bytes = 0;

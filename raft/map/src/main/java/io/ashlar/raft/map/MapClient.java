@@ -3,6 +3,7 @@ package io.ashlar.raft.map;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.client.Caller;
+import io.ashlar.raft.client.Signal;
 import io.ashlar.raft.wire.Fields;
 import io.ashlar.raft.wire.Request;
 import io.ashlar.resilience.CallAbandonedException;
@@ -19,7 +20,7 @@ final class MapClient implements ReplicatedMap {
   private final Caller caller;
   private final Runnable onClose;
   private final LockLeases lockLeases;
-  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private final Signal closed = new Signal();
 
   MapClient(RaftClient client, Runnable onClose) {
     this.caller = Caller.of(Objects.requireNonNull(client, "client"));
@@ -34,7 +35,7 @@ final class MapClient implements ReplicatedMap {
   private CompletableFuture<byte[]> call(
       Request.Kind kind, Supplier<byte[]> request, long timeoutNanos) {
     try {
-      return closed.isDone()
+      return closed.hasFired()
           ? CompletableFuture.failedFuture(closedException())
           : caller.call(kind, request.get(), timeoutNanos);
     } catch (RuntimeException e) {
@@ -197,12 +198,12 @@ final class MapClient implements ReplicatedMap {
   }
 
   private CompletableFuture<Lease> grant(Duration timeToLive, long timeoutNanos) {
-    if (closed.isDone()) {
+    if (closed.hasFired()) {
       return CompletableFuture.failedFuture(closedException());
     }
     return Lease.grant(caller, timeToLive, timeoutNanos)
         .thenApply(lease -> {
-          Object unused = closed.acceptEither(lease.end(), done -> lease.close());
+          closed.onFire(lease::close, lease.end());
           return lease;
         });
   }
@@ -238,7 +239,7 @@ final class MapClient implements ReplicatedMap {
       throw new IllegalArgumentException("afterRevision=" + afterRevision + ", must be >= 0");
     }
     Watch watch = new Watch(caller, MapFormat.requireUnicode(prefix, "prefix"), afterRevision);
-    Object unused = closed.acceptEither(watch.closed(), done -> watch.close());
+    closed.onFire(watch::close, watch.closed());
     watch.poll();
     return watch;
   }
@@ -268,7 +269,7 @@ final class MapClient implements ReplicatedMap {
 
   @Override
   public void close() {
-    closed.complete(true);
+    closed.fire();
     onClose.run();
   }
 

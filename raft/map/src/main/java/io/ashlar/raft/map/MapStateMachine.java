@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -76,14 +78,24 @@ public final class MapStateMachine implements TimedStateMachine {
   private long entryBytes;
   private long quotaBytes = MapLimits.DEFAULT_QUOTA_BYTES;
 
-  private static final class LeaseState {
+  /** The replicated time that has passed since this object was created. Only differences count. */
+  private long nowMillis;
+
+  /** The leases in the order in which they expire, so that a step of the time skips the others. */
+  private final NavigableSet<LeaseState> expiries =
+      new TreeSet<>(
+          Comparator.<LeaseState>comparingLong(lease -> lease.endMillis)
+              .thenComparingLong(lease -> lease.id));
+
+  private final class LeaseState {
+    final long id;
     final long timeToLiveMillis;
     final SortedSet<String> keys = new TreeSet<>();
-    long leftMillis;
+    long endMillis;
 
-    LeaseState(long timeToLiveMillis) {
+    LeaseState(long id, long timeToLiveMillis) {
+      this.id = id;
       this.timeToLiveMillis = timeToLiveMillis;
-      renew();
     }
 
     /**
@@ -91,7 +103,17 @@ public final class MapStateMachine implements TimedStateMachine {
      * also subtracts time that passed before the renewal.
      */
     void renew() {
-      leftMillis = timeToLiveMillis + MAX_STEP_MILLIS;
+      expireAfter(timeToLiveMillis + MAX_STEP_MILLIS);
+    }
+
+    void expireAfter(long millis) {
+      expiries.remove(this);
+      endMillis = nowMillis + millis;
+      expiries.add(this);
+    }
+
+    long leftMillis() {
+      return endMillis - nowMillis;
     }
   }
 
@@ -160,7 +182,9 @@ public final class MapStateMachine implements TimedStateMachine {
           arguments.first(),
           MapLimits.MAX_TIME_TO_LIVE.toMillis());
       requireQuota(LEASE_BYTES);
-      leases.put(index, new LeaseState(arguments.first()));
+      LeaseState granted = new LeaseState(index, arguments.first());
+      granted.renew();
+      leases.put(index, granted);
       return index;
     }
     LeaseState lease = leases.get(arguments.first());
@@ -338,7 +362,9 @@ public final class MapStateMachine implements TimedStateMachine {
 
   private void revoke(List<Long> ids, long index) {
     for (long id : ids) {
-      Objects.requireNonNull(leases.remove(id)).keys.forEach(key -> delete(key, index));
+      LeaseState lease = Objects.requireNonNull(leases.remove(id));
+      expiries.remove(lease);
+      lease.keys.forEach(key -> delete(key, index));
       locks.revoke(id, index);
     }
   }
@@ -350,14 +376,15 @@ public final class MapStateMachine implements TimedStateMachine {
 
   @Override
   public void elapse(long index, long millis) {
-    List<Long> expired = new ArrayList<>();
-    leases.forEach((id, lease) -> {
-      lease.leftMillis -= millis;
-      if (lease.leftMillis <= 0) {
-        expired.add(id);
-      }
-    });
-    revoke(expired, index);
+    nowMillis += millis;
+    // All releases revoke in the order of the ids, because it decides who gets a lock next.
+    revoke(
+        expiries.stream()
+            .takeWhile(lease -> lease.leftMillis() <= 0)
+            .map(lease -> lease.id)
+            .sorted()
+            .toList(),
+        index);
   }
 
   @Override
@@ -383,12 +410,7 @@ public final class MapStateMachine implements TimedStateMachine {
               ? () -> new byte[] {ChangeHistory.FUTURE}
               : history.poll(
                   name, arguments.first(), Math.min(arguments.second(), Request.MAX_BYTES));
-      case TOKEN ->
-          () -> {
-            long token =
-                locks.token(name, new Locks.Request(arguments.first(), arguments.second()));
-            return token == MapFormat.NOT_GRANTED ? null : MapFormat.encode(token);
-          };
+      case TOKEN -> locks.poll(name, new Locks.Request(arguments.first(), arguments.second()));
     };
   }
 
@@ -433,7 +455,7 @@ public final class MapStateMachine implements TimedStateMachine {
     return new LeaseStatus(
         id,
         Duration.ofMillis(lease.timeToLiveMillis),
-        Duration.ofMillis(Math.min(lease.timeToLiveMillis, lease.leftMillis)),
+        Duration.ofMillis(Math.min(lease.timeToLiveMillis, lease.leftMillis())),
         lease.keys.size(),
         locks.countRequests(id));
   }
@@ -471,7 +493,7 @@ public final class MapStateMachine implements TimedStateMachine {
         lease -> {
           block.writeVarint(lease.getKey());
           block.writeVarint(lease.getValue().timeToLiveMillis);
-          block.writeVarint(lease.getValue().leftMillis);
+          block.writeVarint(lease.getValue().leftMillis());
         });
     locks.write(block);
     List<KeyValue> entries = new ArrayList<>(values.values());
@@ -516,10 +538,11 @@ public final class MapStateMachine implements TimedStateMachine {
       quotaBytes = block.readVarint();
       history.restore(block, revision);
       leases.clear();
+      expiries.clear();
       for (long left = block.readVarint(); left > 0; left--) {
         long id = block.readVarint();
-        LeaseState lease = new LeaseState(block.readVarint());
-        lease.leftMillis = block.readVarint();
+        LeaseState lease = new LeaseState(id, block.readVarint());
+        lease.expireAfter(block.readVarint());
         leases.put(id, lease);
       }
       locks.restore(block);
