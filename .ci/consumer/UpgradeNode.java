@@ -29,6 +29,7 @@ import java.util.TreeSet;
  */
 public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode ranks, Ranking ranking) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String DOCUMENT = "x".repeat(1_000);
 
   public record Order(int number, String item) {
     static Order of(int number) {
@@ -125,10 +126,12 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
     ranks.client().call(Ranking.TYPES, order.number());
     orders().put(order.number(), order);
     sessions().put(order.number(), order.item());
+    documents().put(order.number(), DOCUMENT);
+    documents().put(-order.number(), DOCUMENT, Duration.ofMillis(1));
     return order;
   }
 
-  private void verify(int count) {
+  private void verify(int count) throws InterruptedException {
     for (int number = 1; number <= count; number++) {
       Order order = Order.of(number);
       check(
@@ -137,10 +140,34 @@ public record UpgradeNode(RaftNode raft, ReplicatedMap map, KvNode kv, RaftNode 
       check(order.equals(orders().get(number)), "kv has lost " + order);
       check(order.item().equals(sessions().get(number)), "kv has lost the session of " + order);
     }
+    verifyDocuments(count);
     check(ranks.read(() -> ranking.numbers.size()) == count, "The ranking has lost an order");
     // The next snapshot transfer or restart then reads a snapshot that this build has written.
     raft.snapshotAsync().join();
     ranks.snapshotAsync().join();
+  }
+
+  /** These calls let a replica leave out values, which only some builds do. */
+  private void verifyDocuments(int count) throws InterruptedException {
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    while (documents().containsKey(-count)) {
+      check(Instant.now().isBefore(deadline), "A document does not expire");
+      Thread.sleep(20);
+    }
+    check(documents().containsKey(count), "kv has lost the last document");
+    check(documents().size() == count, "kv miscounts its documents");
+    check(
+        documents().entries().stream().filter(entry -> entry.getValue().equals(DOCUMENT)).count()
+            == count,
+        "A scan has lost a document");
+    Bucket<Integer, String> drafts = kv.bucket("drafts", Integer.class, String.class);
+    drafts.put(count, DOCUMENT);
+    drafts.clear();
+    check(!drafts.containsKey(count), "clear has left a draft");
+  }
+
+  private Bucket<Integer, String> documents() {
+    return kv.bucket("documents", Integer.class, String.class);
   }
 
   private void verifyThatSessionsNeedAnExpiry() {

@@ -85,7 +85,8 @@ public interface Bucket<K, V> {
   }
 
   /**
-   * {@return whether a key has a value} This costs as much as {@link #get}.
+   * {@return whether a key has a value} It is as consistent as {@link #get}, but transfers no large
+   * value if the replicas agree.
    *
    * @param key the key
    * @throws IllegalArgumentException if the key cannot be stored

@@ -57,7 +57,8 @@ public interface SiblingBucket<K, V> {
   Versions<V> get(K key);
 
   /**
-   * {@return whether a key has at least one value} This costs as much as {@link #get}.
+   * {@return whether a key has at least one value} It is as consistent as {@link #get}, but
+   * transfers no large values if the replicas agree.
    *
    * @param key the key
    * @throws IllegalArgumentException if the key cannot be stored

@@ -15,6 +15,7 @@ import io.ashlar.kv.coordinator.TimeToLive;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.ScanOptions;
 import io.ashlar.kv.topology.BucketDefinition;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.topology.Request;
@@ -166,6 +167,10 @@ public final class BucketAccess<K, V> {
     return new ReadOperation(runtime.coordinator(), binding, key, quorum);
   }
 
+  boolean containsKey(K key, int quorum) {
+    return runtime.call(read(key(key), quorum).withoutValue()).isLive();
+  }
+
   /** Returns an explicitly chosen quorum, or throws if this bucket does not allow it. */
   int requireQuorum(String name, int quorum) {
     Binding.Bound bound = binding.resolve(runtime.topology());
@@ -196,12 +201,13 @@ public final class BucketAccess<K, V> {
    * Deletes the live cells page by page, with many deletions in flight. Nothing is decoded, so this
    * also removes entries that this release cannot read.
    *
-   * @param deletion creates the deletion of a cell, from its encoded key
+   * @param deletion creates the deletion of a cell, from its encoded key. Only a cell with siblings
+   *     is certain to have its values
    */
   void clear(int quorum, BiFunction<byte[], Cell, Operation<@Nullable Void>> deletion) {
     try (CompoundCall call = runtime.beginCompound()) {
       for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
-        Scanner.Cells page = scanner.next(call, cursor.get(), quorum);
+        Scanner.Cells page = scanner.next(call, cursor.get(), quorum, ScanOptions.KEYS);
         // A deletion that has seen no sibling replaces an unreadable cell.
         page.unreadable()
             .forEach(

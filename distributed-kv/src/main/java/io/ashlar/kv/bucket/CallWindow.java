@@ -23,10 +23,18 @@ final class CallWindow implements AutoCloseable {
   private final KvRuntime runtime;
   private final CompoundCall compound;
   private final Deque<Call<?>> calls = new ArrayDeque<>();
-  private int limit = MAX_CALLS;
+  private final int maxCalls;
+  private int limit;
 
   /** Creates a window for the steps of a compound call. */
   CallWindow(KvRuntime runtime, CompoundCall compound) {
+    this(runtime, compound, MAX_CALLS);
+  }
+
+  /** Creates a smaller window, for steps that each reserve much memory. */
+  CallWindow(KvRuntime runtime, CompoundCall compound, int maxCalls) {
+    this.maxCalls = maxCalls;
+    this.limit = maxCalls;
     this.runtime = runtime;
     this.compound = compound;
   }
@@ -72,7 +80,7 @@ final class CallWindow implements AutoCloseable {
         runtime.backOff();
         continue;
       }
-      limit = Math.min(MAX_CALLS, limit + 1);
+      limit = Math.min(maxCalls, limit + 1);
       call.onResult.accept(result);
       return;
     }

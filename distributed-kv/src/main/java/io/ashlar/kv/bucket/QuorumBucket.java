@@ -58,6 +58,11 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
   }
 
   @Override
+  public boolean containsKey(K key) {
+    return access.containsKey(key, readQuorum);
+  }
+
+  @Override
   public CompletableFuture<@Nullable V> getAsync(K key) {
     return access.begin(() -> reading(key)).thenApply(this::valueOf);
   }

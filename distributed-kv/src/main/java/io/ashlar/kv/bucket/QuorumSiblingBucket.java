@@ -53,6 +53,11 @@ public final class QuorumSiblingBucket<K, V> implements SiblingBucket<K, V> {
   }
 
   @Override
+  public boolean containsKey(K key) {
+    return access.containsKey(key, readQuorum);
+  }
+
+  @Override
   public CompletableFuture<Versions<V>> getAsync(K key) {
     return CompletableFuture.supplyAsync(() -> access.key(key), Runnable::run)
         .thenCompose(encoded ->

@@ -12,23 +12,35 @@ import io.ashlar.kv.coordinator.UnreadableCellException;
 import io.ashlar.kv.node.KvRuntime;
 import io.ashlar.kv.protocol.Entries;
 import io.ashlar.kv.protocol.KeyLayout;
+import io.ashlar.kv.protocol.ScanOptions;
 import io.ashlar.kv.version.Cell;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all live cells of a bucket, page by page. Thread-safe; its methods block. */
+/**
+ * Reads all live cells of a bucket, page by page. Thread-safe; its methods block.
+ *
+ * <p>A page begins with one partition. Keys are spread evenly, so that partition tells how many
+ * more would fill the page. These are requested together, and a small bucket takes two round trips.
+ */
 final class Scanner {
   /** Small partitions are combined until a page has this many entries. */
   private static final int MIN_ENTRIES = 256;
+
+  /** How many partitions {@link #size} reads at a time, if it cannot merely count them. */
+  private static final int MAX_COUNTING_SCANS = 8;
 
   /**
    * A page.
@@ -66,7 +78,7 @@ final class Scanner {
   Cells next(String cursor, int quorum, Function<byte[], String> names) {
     Cells page;
     try (CompoundCall call = runtime.beginCompound()) {
-      page = next(call, cursor, quorum);
+      page = next(call, cursor, quorum, ScanOptions.ENTRIES);
     }
     if (!page.unreadable.isEmpty()) {
       throw new KvException(
@@ -77,7 +89,7 @@ final class Scanner {
   }
 
   /** Returns the page at a cursor, including its unreadable keys, as a part of a larger call. */
-  Cells next(CompoundCall call, String cursor, int quorum) {
+  Cells next(CompoundCall call, String cursor, int quorum, ScanOptions options) {
     if (cursor.length() > 2 * KeyLayout.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "the cursor has "
@@ -94,30 +106,101 @@ final class Scanner {
       throw new IllegalArgumentException(
           "cursor=" + cursor + ", must be empty or come from Page.next()", e);
     }
-    SortedMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
-    List<byte[]> unreadable = new ArrayList<>();
-    long bytes = 0;
-    while (cells.size() + unreadable.size() < MIN_ENTRIES && bytes < Entries.PAGE_BYTES) {
-      ScanOperation.Result page = read(call, partition, after, quorum);
-      cells.putAll(page.cells());
-      unreadable.addAll(page.unreadable());
-      bytes += page.cells().values().stream().mapToLong(cell -> cell.length).sum();
-      after = page.isLast() ? null : KeyLayout.encoded(page.last());
-      partition += page.isLast() ? 1 : 0;
-      if (partition == page.partitions()) {
-        return new Cells(cells, unreadable, Optional.empty());
-      }
-    }
-    String key =
-        after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
-    return new Cells(cells, unreadable, Optional.of(partition + key));
+    return new PageReader(call, quorum, options, partition, after).read();
   }
 
-  private ScanOperation.Result read(
-      CompoundCall call, int partition, byte @Nullable [] after, int quorum) {
-    ScanOperation.Result page =
-        runtime.call(
-            call.step(new ScanOperation(runtime.coordinator(), binding, partition, after, quorum)));
+  /** Collects the partitions of one page. */
+  private final class PageReader {
+    private final CompoundCall call;
+    private final int quorum;
+    private final ScanOptions options;
+    private final int firstPartition;
+    private final SortedMap<byte[], Cell> cells = new TreeMap<>(KeyLayout.ORDER);
+    private final List<byte[]> unreadable = new ArrayList<>();
+
+    /** The responses for the partitions from {@link #partition} on that were requested early. */
+    private final Queue<ScanOperation.Result> ahead = new ArrayDeque<>();
+
+    private int partition;
+    private byte @Nullable [] after;
+    private long cellBytes;
+    private long responseBytes;
+
+    PageReader(
+        CompoundCall call,
+        int quorum,
+        ScanOptions options,
+        int partition,
+        byte @Nullable [] after) {
+      this.call = call;
+      this.quorum = quorum;
+      this.options = options;
+      this.firstPartition = partition;
+      this.partition = partition;
+      this.after = after;
+    }
+
+    Cells read() {
+      while (count() < MIN_ENTRIES && cellBytes < Entries.PAGE_BYTES) {
+        ScanOperation.Result part = settle(call, nextPart(), quorum);
+        cells.putAll(part.cells());
+        unreadable.addAll(part.unreadable());
+        cellBytes += part.cells().values().stream().mapToLong(cell -> cell.length).sum();
+        responseBytes += part.responseBytes();
+        after = part.isLast() ? null : KeyLayout.encoded(part.last());
+        partition += part.isLast() ? 1 : 0;
+        if (partition == part.partitions()) {
+          return new Cells(cells, unreadable, Optional.empty());
+        }
+      }
+      String key =
+          after == null ? "" : "." + Base64.getUrlEncoder().withoutPadding().encodeToString(after);
+      return new Cells(cells, unreadable, Optional.of(partition + key));
+    }
+
+    private int count() {
+      return cells.size() + unreadable.size();
+    }
+
+    private ScanOperation.Result nextPart() {
+      if (after == null && partition > firstPartition) {
+        if (ahead.isEmpty()) {
+          lookAhead();
+        }
+        ScanOperation.Result early = ahead.poll();
+        if (early != null && early.isLast()) {
+          return early;
+        }
+      }
+      return runtime.call(call.step(scan(partition, after, quorum, options)));
+    }
+
+    /** Requests the partitions that should fill the page. They share the memory of two pages. */
+    private void lookAhead() {
+      int done = partition - firstPartition;
+      long byEntries = (long) done * (MIN_ENTRIES - count()) / (count() + 1) + 1;
+      long byBytes = (long) done * Entries.PAGE_BYTES / (responseBytes + 1);
+      int left = Math.min(MIN_ENTRIES, bound().topology().partitions() - partition);
+      int wanted = (int) Math.min(left, Math.min(byEntries, byBytes));
+      if (wanted < 2) {
+        return;
+      }
+      ScanOptions limited = options.lookingAhead(2 * Entries.PAGE_BYTES / wanted);
+      try (CallWindow window = new CallWindow(runtime, call)) {
+        IntStream.range(partition, partition + wanted)
+            .forEach(next ->
+                window.add(() -> scan(next, /* after= */ null, quorum, limited), ahead::add));
+      }
+    }
+  }
+
+  private ScanOperation scan(
+      int partition, byte @Nullable [] after, int quorum, ScanOptions options) {
+    return new ScanOperation(runtime.coordinator(), binding, partition, after, quorum, options);
+  }
+
+  /** Reads the keys that a scan could not decide, and returns the corrected page. */
+  private ScanOperation.Result settle(CompoundCall call, ScanOperation.Result page, int quorum) {
     try (CallWindow window = new CallWindow(runtime, call)) {
       for (byte[] key : page.undecided()) {
         window.add(
@@ -144,18 +227,28 @@ final class Scanner {
     }
   }
 
-  /** Counts the values. Only partitions whose replicas differ, or have expired values, are read. */
+  /** Counts the values. Where the replicas of a partition differ, it merges their keys. */
   long size() {
     long[] size = {0};
-    try (CompoundCall call = runtime.beginCompound();
-        CallWindow window = new CallWindow(runtime, call)) {
+    List<Integer> differing = new ArrayList<>();
+    ObjIntConsumer<OptionalLong> onCount =
+        (counted, partition) ->
+            counted.ifPresentOrElse(count -> size[0] += count, () -> differing.add(partition));
+    try (CompoundCall call = runtime.beginCompound()) {
       // Partition 0 is counted first, because the bucket's definition, and with it the number of
       // partitions, may be unknown until a call has succeeded.
-      size[0] = sizeOf(call, 0, runtime.call(call.step(count(0))));
-      int partitions = bound().topology().partitions();
-      for (int next = 1; next < partitions; next++) {
-        int partition = next;
-        window.add(() -> count(partition), counted -> size[0] += sizeOf(call, partition, counted));
+      onCount.accept(runtime.call(call.step(count(0))), 0);
+      try (CallWindow window = new CallWindow(runtime, call)) {
+        IntStream.range(1, bound().topology().partitions())
+            .forEach(
+                next -> window.add(() -> count(next), counted -> onCount.accept(counted, next)));
+      }
+      try (CallWindow window = new CallWindow(runtime, call, MAX_COUNTING_SCANS)) {
+        for (int partition : differing) {
+          window.add(
+              () -> scan(partition, /* after= */ null, MAJORITY, ScanOptions.KEYS),
+              first -> size[0] += countFrom(call, partition, first));
+        }
       }
     }
     return size[0];
@@ -165,15 +258,20 @@ final class Scanner {
     return new CountOperation(runtime.coordinator(), binding, partition);
   }
 
-  private long sizeOf(CompoundCall call, int partition, OptionalLong counted) {
-    if (counted.isPresent()) {
-      return counted.getAsLong();
-    }
-    ScanOperation.Result page = read(call, partition, /* after= */ null, MAJORITY);
-    long size = (long) page.cells().size() + page.unreadable().size();
-    while (!page.isLast()) {
-      page = read(call, partition, KeyLayout.encoded(page.last()), MAJORITY);
+  /** Counts the keys of a partition's first page, and of those that follow it. */
+  private long countFrom(CompoundCall call, int partition, ScanOperation.Result first) {
+    long size = 0;
+    Queue<ScanOperation.Result> pages = new ArrayDeque<>(List.of(first));
+    while (!pages.isEmpty()) {
+      ScanOperation.Result page = settle(call, pages.remove(), MAJORITY);
       size += page.cells().size() + page.unreadable().size();
+      if (!page.isLast()) {
+        byte[] after = KeyLayout.encoded(page.last());
+        // A window retries if the scans of other partitions have taken the memory.
+        try (CallWindow window = new CallWindow(runtime, call)) {
+          window.add(() -> scan(partition, after, MAJORITY, ScanOptions.KEYS), pages::add);
+        }
+      }
     }
     return size;
   }

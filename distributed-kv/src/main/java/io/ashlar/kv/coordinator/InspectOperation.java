@@ -69,7 +69,7 @@ public final class InspectOperation extends Operation<Explanation> {
         awaited.add(replica.name);
         ByteOutput batch =
             coordinator.links.to(replica, Lane.of(next.bucket().storage()), key.length);
-        Message.fetch(batch, number, key, /* wantsCell= */ true);
+        Message.fetch(batch, number, key, Message.Detail.CELL);
       }
     }
     tick(/* now= */ 0);

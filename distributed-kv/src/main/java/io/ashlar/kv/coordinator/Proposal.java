@@ -171,7 +171,7 @@ final class Proposal extends QuorumOperation<@Nullable Void> {
       Priority priority = growth > 0 ? Priority.ADMITTED : Priority.URGENT;
       Message.store(to(replica, cell.length), number, key, priority, cell);
     } else if (isQuerying()) {
-      Message.fetch(to(replica, /* size= */ 0), number, key, /* wantsCell= */ true);
+      Message.fetch(to(replica, /* size= */ 0), number, key, Message.Detail.CELL);
     } else {
       Message.write(to(replica, /* size= */ 0), MessageType.PREPARE, number, key, growth, ballot);
     }

@@ -13,12 +13,14 @@ import static io.ashlar.kv.version.Merge.NO_FLOOR;
 
 import io.ashlar.kv.link.Neighbor;
 import io.ashlar.kv.protocol.Message;
+import io.ashlar.kv.protocol.Message.Detail;
 import io.ashlar.kv.protocol.Message.Priority;
 import io.ashlar.kv.protocol.MessageType;
 import io.ashlar.kv.protocol.Swap;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.Merge;
+import io.ashlar.network.bytes.ByteInput;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +59,14 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
 
   private final int readQuorum;
 
-  /** If false, only one replica sends a large cell, and the others send its digest. */
-  private boolean wantsAllCells;
+  /**
+   * What the replicas send of a large cell. With {@link Detail#DIGEST}, one of them still sends the
+   * cell. If the responses differ, the read is repeated with {@link Detail#CELL}.
+   */
+  private Detail detail = Detail.DIGEST;
+
+  /** The header that a replica has sent in place of its cell, or null. */
+  private @Nullable Cell header;
 
   private boolean hasRequestedCell;
   private boolean needsRetry;
@@ -88,6 +96,12 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     this.readQuorum = readQuorum;
   }
 
+  /** Makes this a read whose result may lack the value, and tells only whether there is one. */
+  public ReadOperation withoutValue() {
+    detail = Detail.HEADER;
+    return this;
+  }
+
   @Override
   int size() {
     return encodedKey.length;
@@ -96,6 +110,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   @Override
   void resume() {
     merged = null;
+    header = null;
     value = NO_VALUE;
     mergedDigest = NO_DIGEST;
     purgeFloor = NO_FLOOR;
@@ -111,7 +126,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
    */
   @Override
   boolean tryPrepareRequests() {
-    return tryReserveUpTo(binding.cellBytes);
+    return detail == Detail.HEADER || tryReserveUpTo(binding.cellBytes);
   }
 
   private boolean tryReserveUpTo(int bytes) {
@@ -127,7 +142,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     } else if (isForwarding()) {
       propose(replica, Swap.READ);
     } else {
-      Message.fetch(to(replica, /* size= */ 0), number, key, wantsAllCells || !hasRequestedCell);
+      boolean isFirst = detail == Detail.DIGEST && !hasRequestedCell;
+      Message.fetch(to(replica, /* size= */ 0), number, key, isFirst ? Detail.CELL : detail);
       hasRequestedCell = true;
     }
   }
@@ -143,7 +159,11 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     if (isUpdating()) {
       return;
     } else if (response.type == MessageType.DIGEST) {
-      digests[position] = response.body().readLong();
+      ByteInput body = response.body();
+      digests[position] = body.readLong();
+      if (body.remaining() > 0) {
+        header = Cell.checked(body.array(), body.position(), body.remaining()).copy();
+      }
       digestOnly = union(digestOnly, only(position));
       return;
     }
@@ -195,15 +215,13 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
       return;
     }
     // The holders are the replicas that already have the newest cell.
-    int holders = NONE;
-    for (int position = 0; position < digests.length; position++) {
-      if (contains(responders(), position) && digests[position] == mergedDigest) {
-        holders = union(holders, only(position));
-      }
-    }
-    if (without(digestOnly, holders) != NONE) {
+    int holders = holdersOf(mergedDigest);
+    if (header != null && !header.hasPromise() && isUnanimous()) {
+      coordinator.observe(bound, header);
+      finish(header); // The whole quorum has this cell, so there is nothing to merge or repair.
+    } else if (without(digestOnly, holders) != NONE) {
       // A digest differs from the known cell, and only the cell behind it shows which is newer.
-      wantsAllCells = true;
+      detail = Detail.CELL;
       resume();
     } else if (cell == null || cell.counter() <= purgeFloor) {
       finish(cell); // All replicas have everything up to the purge floor.
@@ -222,6 +240,20 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
       coordinator.observe(bound, cell);
       finish(cell);
     }
+  }
+
+  private int holdersOf(long digest) {
+    int holders = NONE;
+    for (int position = 0; position < digests.length; position++) {
+      if (contains(responders(), position) && digests[position] == digest) {
+        holders = union(holders, only(position));
+      }
+    }
+    return holders;
+  }
+
+  private boolean isUnanimous() {
+    return holdersOf(digests[first(responders())]) == responders();
   }
 
   private void writeBack(int holders) {

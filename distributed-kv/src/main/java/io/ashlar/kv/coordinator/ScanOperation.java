@@ -1,6 +1,5 @@
 package io.ashlar.kv.coordinator;
 
-import static io.ashlar.kv.protocol.Message.NO_NUMBER;
 import static io.ashlar.kv.version.Merge.NO_FLOOR;
 
 import io.ashlar.kv.link.Neighbor;
@@ -9,6 +8,7 @@ import io.ashlar.kv.protocol.Fields;
 import io.ashlar.kv.protocol.KeyLayout;
 import io.ashlar.kv.protocol.Message;
 import io.ashlar.kv.protocol.MessageType;
+import io.ashlar.kv.protocol.ScanOptions;
 import io.ashlar.kv.topology.Model;
 import io.ashlar.kv.version.Cell;
 import io.ashlar.kv.version.Merge;
@@ -36,6 +36,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    *     cells}, because only a read finds out whether other replicas make up for that
    * @param isLast whether the partition has no further keys
    * @param last the stored key up to which the page is complete, unless it is the last one
+   * @param responseBytes the size of the largest response, which includes tombstones
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Result(
@@ -44,24 +45,36 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
       NavigableSet<byte[]> unreadable,
       boolean isLast,
       byte[] last,
+      int responseBytes,
       int partitions) {}
 
-  /** The page that one replica has returned. */
-  private record Part(List<Entries.Entry> entries, boolean isLast) {}
+  /** The page that one replica has returned, and its bytes. */
+  @SuppressWarnings("ArrayRecordComponent") // Equal bytes share one part.
+  private record Part(List<Entries.Entry> entries, boolean isLast, byte[] body) {}
 
   private final int partition;
   private final byte @Nullable [] encodedAfter;
   private final int readQuorum;
+  private final ScanOptions options;
+
+  /**
+   * The distinct responses. Replicas usually agree, and then only one page is decoded and merged.
+   */
   private final List<Part> parts = new ArrayList<>();
 
-  /** Creates a scan after a key, or from the start of a partition if the key is null. */
+  /**
+   * Creates a scan after a key, or from the start of a partition if the key is null. One that looks
+   * ahead returns the whole partition, or an empty page that is not the last.
+   */
   public ScanOperation(
       Coordinator coordinator,
       Binding binding,
       int partition,
       byte @Nullable [] encodedAfter,
-      int readQuorum) {
+      int readQuorum,
+      ScanOptions options) {
     super(coordinator, binding);
+    this.options = options;
     this.partition = partition;
     this.encodedAfter = encodedAfter;
     this.readQuorum = readQuorum;
@@ -74,7 +87,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   @Override
   int size() {
-    return 2 * Entries.PAGE_BYTES;
+    return 2 * options.pageBytes();
   }
 
   @Override
@@ -102,15 +115,25 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   @Override
   void send(Neighbor replica) {
-    Message.write(to(replica, /* size= */ 0), MessageType.SCAN, number, key, NO_NUMBER);
+    Message.write(to(replica, /* size= */ 0), MessageType.SCAN, number, key, options.encode());
   }
 
   @Override
   void accept(int position, Message response) {
-    ByteInput body = response.body();
-    boolean isLast = Fields.readBoolean(body);
-    parts.add(
-        new Part(Entries.read(body, bound.bucket().id(), bound.topology().partitions()), isLast));
+    // An earlier release ignores the limit, and no memory is reserved for its whole page.
+    boolean isTooLarge =
+        options.looksAhead() && response.body().remaining() > options.readableBytes();
+    byte[] body =
+        isTooLarge
+            ? Fields.encode(out -> Fields.writeBoolean(out, false))
+            : Fields.rest(response.body());
+    if (parts.stream().noneMatch(part -> Arrays.equals(part.body, body))) {
+      ByteInput in = Fields.input(body);
+      boolean isLast = Fields.readBoolean(in);
+      List<Entries.Entry> entries =
+          Entries.read(in, bound.bucket().id(), bound.topology().partitions());
+      parts.add(new Part(entries, isLast, body));
+    }
   }
 
   @Override
@@ -118,12 +141,9 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     // The replicas' pages can end at different keys. The merged page ends with the earliest of
     // them, because not all responses cover the keys after it.
     Optional<byte[]> end =
-        parts.stream()
-            .filter(part -> !part.isLast)
-            .map(part -> part.entries.get(part.entries.size() - 1).key())
-            .min(Arrays::compareUnsigned);
-    NavigableMap<byte[], Cell> cells = new TreeMap<>(Arrays::compareUnsigned);
-    NavigableSet<byte[]> unreadable = new TreeSet<>(Arrays::compareUnsigned);
+        parts.stream().filter(part -> !part.isLast).map(this::endOf).min(KeyLayout.ORDER);
+    NavigableMap<byte[], Cell> cells = new TreeMap<>(KeyLayout.ORDER);
+    NavigableSet<byte[]> unreadable = new TreeSet<>(KeyLayout.ORDER);
     for (Part part : parts) {
       for (Entries.Entry entry : part.entries) {
         Cell cell = entry.cell();
@@ -146,7 +166,12 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
             unreadable,
             end.isEmpty(),
             end.orElse(key),
+            parts.stream().mapToInt(part -> part.body.length).max().orElse(0),
             bound.topology().partitions()));
+  }
+
+  private byte[] endOf(Part part) {
+    return options.looksAhead() ? key : part.entries.get(part.entries.size() - 1).key();
   }
 
   /**
@@ -155,7 +180,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    * does not read.
    */
   private List<byte[]> undecidedAmong(SortedMap<byte[], Cell> cells) {
-    Map<byte[], Integer> holders = new TreeMap<>(Arrays::compareUnsigned);
+    Map<byte[], Integer> holders = new TreeMap<>(KeyLayout.ORDER);
     for (Part part : parts) {
       for (Entries.Entry entry : part.entries) {
         Cell newest = cells.get(entry.key());

@@ -41,7 +41,12 @@ public final class Entries {
 
   /** Returns whether a cell fits on this page. The first one always does. */
   public boolean fits(@Nullable Cell cell) {
-    return out.size() == 0 || out.size() + (cell == null ? 0 : cell.length) <= PAGE_BYTES;
+    return fits(cell, PAGE_BYTES);
+  }
+
+  /** Returns whether a cell fits if the page is limited to the given size. */
+  public boolean fits(@Nullable Cell cell, int maxBytes) {
+    return out.size() == 0 || out.size() + (cell == null ? 0 : cell.length) <= maxBytes;
   }
 
   public void add(byte[] key, @Nullable Cell cell) {

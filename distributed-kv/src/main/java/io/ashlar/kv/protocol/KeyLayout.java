@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Comparator;
 
 /**
  * The layout of a key as it is stored and sent. It begins with bits of its hash, so that a shard
@@ -28,6 +29,9 @@ public final class KeyLayout {
 
   /** The right shift that turns the {@link #hash} of a key into its {@link #leaf}. */
   public static final int LEAF_SHIFT = 24;
+
+  /** The order of stored keys. */
+  public static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
   private static final int PARTITION_OFFSET = 4;
 

@@ -42,6 +42,16 @@ public final class Message {
     URGENT
   }
 
+  /**
+   * What a {@code FETCH} wants of a large cell. The order of the constants is part of the format.
+   */
+  public enum Detail {
+    DIGEST,
+    CELL,
+    /** The cell without its value. A release that lacks this constant sends the whole cell. */
+    HEADER
+  }
+
   private static final Rejection[] REJECTIONS = Rejection.values();
   private static final byte[] NONE = {};
 
@@ -105,9 +115,14 @@ public final class Message {
     return number;
   }
 
-  /** Returns whether a {@code FETCH} asks for a large cell itself instead of its digest. */
-  public boolean wantsCell() {
-    return number != 0;
+  /** Returns what a {@code FETCH} asks for. An unknown number counts as {@link Detail#CELL}. */
+  public Detail detail() {
+    return number == 0 ? Detail.DIGEST : number == 2 ? Detail.HEADER : Detail.CELL;
+  }
+
+  /** Returns the options of a {@code SCAN}. */
+  public ScanOptions scanOptions() {
+    return ScanOptions.of(number);
   }
 
   /** Returns the priority of a {@code STORE}. */
@@ -172,8 +187,9 @@ public final class Message {
   }
 
   /** Appends a {@code FETCH}. */
-  public static void fetch(ByteOutput batch, long call, byte[] key, boolean wantsCell) {
-    write(batch, MessageType.FETCH, call, key, wantsCell ? 1 : 0);
+  @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+  public static void fetch(ByteOutput batch, long call, byte[] key, Detail detail) {
+    write(batch, MessageType.FETCH, call, key, detail.ordinal());
   }
 
   /** Appends a {@code STORE}. */

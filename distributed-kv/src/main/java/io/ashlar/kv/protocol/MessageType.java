@@ -5,7 +5,9 @@ public enum MessageType {
   /** The successful response to any request. */
   OK,
 
-  /** The response to a {@link #FETCH} that has the digest of a cell instead of the cell. */
+  /**
+   * The response to a {@link #FETCH} that has a digest, and perhaps a header, instead of the cell.
+   */
   DIGEST,
 
   /** The request had no effect, unless the {@link Rejection} says so. */

@@ -7,6 +7,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -127,21 +129,40 @@ public final class CellTable {
     removeAt(slot);
   }
 
-  /** Implements {@link Shard#scan}. */
-  boolean scan(int leaf, byte[] after, Shard.Visitor visitor) {
-    List<byte[]> found = new ArrayList<>();
+  /**
+   * Implements {@link Shard#scan}. One pass groups the entries, and only visited leaves are sorted.
+   */
+  boolean scan(BitSet leaves, byte[] after, Shard.Visitor visitor) {
+    if (size == 0) {
+      return true;
+    }
+    List<@Nullable List<byte[]>> byLeaf =
+        new ArrayList<>(Collections.nCopies(leaves.length(), null));
     for (int slot = 0; slot < hashes.length; slot++) {
-      byte[] entry = hashes[slot] >>> KeyLayout.LEAF_SHIFT == leaf ? entries[slot] : null;
-      if (entry != null
-          && Arrays.compareUnsigned(entry, KEY_OFFSET, endOfKey(entry), after, 0, after.length)
-              > 0) {
-        found.add(entry);
+      int leaf = hashes[slot] >>> KeyLayout.LEAF_SHIFT;
+      if (entries[slot] != null && leaves.get(leaf)) {
+        List<byte[]> group = byLeaf.get(leaf);
+        if (group == null) {
+          group = new ArrayList<>();
+          byLeaf.set(leaf, group);
+        }
+        group.add(entries[slot]);
       }
     }
+    for (List<byte[]> group : byLeaf) {
+      if (group != null && !visitInOrder(group, after, visitor)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean visitInOrder(List<byte[]> found, byte[] after, Shard.Visitor visitor) {
     found.sort((one, other) ->
         Arrays.compareUnsigned(one, KEY_OFFSET, endOfKey(one), other, KEY_OFFSET, endOfKey(other)));
     for (byte[] entry : found) {
-      if (!visitor.visit(Arrays.copyOfRange(entry, KEY_OFFSET, endOfKey(entry)), cellOf(entry))) {
+      byte[] key = Arrays.copyOfRange(entry, KEY_OFFSET, endOfKey(entry));
+      if (Arrays.compareUnsigned(key, after) > 0 && !visitor.visit(key, cellOf(entry))) {
         return false;
       }
     }

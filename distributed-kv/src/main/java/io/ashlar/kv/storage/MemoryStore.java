@@ -110,8 +110,14 @@ public final class MemoryStore implements ShardStore {
 
     @Override
     public boolean scan(BitSet leaves, byte[] after, Visitor visitor) {
-      return leaves.stream()
-          .allMatch(leaf -> tree.leaf(leaf) == 0 || tableOf(leaf).scan(leaf, after, visitor));
+      int leavesPerTable = MerkleTree.LEAVES / tables.length;
+      for (int leaf = leaves.nextSetBit(0); leaf >= 0; ) {
+        if (!tableOf(leaf).scan(leaves, after, visitor)) {
+          return false;
+        }
+        leaf = leaves.nextSetBit((leaf / leavesPerTable + 1) * leavesPerTable);
+      }
+      return true;
     }
   }
 }

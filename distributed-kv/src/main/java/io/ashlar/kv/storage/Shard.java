@@ -36,6 +36,9 @@ public abstract class Shard {
     boolean visit(byte[] key, Cell cell);
   }
 
+  /** The number of live values, and a Merkle root by which replicas can compare them. */
+  public record Census(long values, long root) {}
+
   public final byte[] prefix;
   public final MerkleTree tree = new MerkleTree();
 
@@ -204,11 +207,48 @@ public abstract class Shard {
     return bytes;
   }
 
-  /** Returns whether a value may have expired without having been swept. */
-  public final boolean mayHaveExpired(long nowMillis) {
-    return expiring > 0
-        && firstExpiry != null
-        && Arrays.stream(firstExpiry).anyMatch(first -> first <= nowMillis);
+  /**
+   * Returns what a sweep at this time would leave, without changing anything. Replicas with the
+   * same writes thus agree, even though they sweep at different times.
+   *
+   * @return null if the leaves that may have expired values have more than about {@code maxBytes}
+   */
+  public final @Nullable Census census(long nowMillis, int maxBytes) {
+    BitSet leaves = new BitSet();
+    for (int leaf = 0; expiring > 0 && leaf < MerkleTree.LEAVES; leaf++) {
+      leaves.set(leaf, needsSweep(leaf, nowMillis));
+    }
+    if (leaves.cardinality() > leavesOf(maxBytes)) {
+      return null;
+    }
+    long[] expired = {0};
+    long[] root = {tree.root()};
+    scan(
+        leaves,
+        prefix,
+        (key, cell) -> {
+          if (isDue(cell, nowMillis)) {
+            Cell next = swept(cell);
+            expired[0] += cell.isTombstone() ? 0 : 1;
+            root[0] += (next == null ? 0 : MerkleTree.hash(key, next)) - MerkleTree.hash(key, cell);
+          }
+          return true;
+        });
+    return new Census(values - expired[0], root[0]);
+  }
+
+  private boolean needsSweep(int leaf, long nowMillis) {
+    return (firstExpiry != null && firstExpiry[leaf] <= nowMillis)
+        || (firstTombstone != null && firstTombstone[leaf] <= purged);
+  }
+
+  private boolean isDue(Cell cell, long nowMillis) {
+    return cell.isTombstone() ? cell.ballot().counter() <= purged : !cell.isLive(nowMillis);
+  }
+
+  /** Returns what replaces a cell that is due, or null if nothing does. */
+  private @Nullable Cell swept(Cell cell) {
+    return cell.ballot().counter() <= purged ? null : cell.expired();
   }
 
   /**
@@ -222,8 +262,7 @@ public abstract class Shard {
     long left =
         expiring + tombstones == 0 ? 0 : Math.min(MAX_SWEPT_LEAVES, leavesOf(MAX_SWEPT_BYTES));
     for (int leaf = fromLeaf; leaf < MerkleTree.LEAVES && left > 0; leaf++) {
-      if ((firstExpiry != null && firstExpiry[leaf] <= nowMillis)
-          || (firstTombstone != null && firstTombstone[leaf] <= purged)) {
+      if (needsSweep(leaf, nowMillis)) {
         leaves.set(leaf);
         left--;
       } else if (!leaves.isEmpty() && tree.leaf(leaf) != 0) {
@@ -248,7 +287,7 @@ public abstract class Shard {
           leaves,
           prefix,
           (key, cell) -> {
-            if (cell.isTombstone() ? cell.ballot().counter() <= purged : !cell.isLive(nowMillis)) {
+            if (isDue(cell, nowMillis)) {
               return due.add(key);
             }
             kept[0]++;
@@ -257,7 +296,7 @@ public abstract class Shard {
           });
       for (byte[] key : due) {
         Cell cell = Objects.requireNonNull(get(key));
-        replace(key, cell, cell.ballot().counter() <= purged ? null : cell.expired());
+        replace(key, cell, swept(cell));
       }
     } catch (RuntimeException e) {
       setBounds(leaves, 0); // The next sweep tries again.

@@ -247,7 +247,7 @@ public final class Cell {
     return Murmur3.hash64(array, offset, offset + length);
   }
 
-  /** Returns a copy of the header and the type version. The cell must have a single value. */
+  /** Returns a copy of the header and the type version. The cell must have a payload. */
   public Cell copyWithoutValue() {
     return of(Arrays.copyOfRange(array, offset, payloadOffset() + TYPE_SIZE));
   }

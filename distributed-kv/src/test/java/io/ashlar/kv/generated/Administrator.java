@@ -114,7 +114,8 @@ final class Administrator {
   }
 
   private static String valueOf(int key) {
-    return "value " + key;
+    // Every other value is so large that replicas may send its digest or its header instead.
+    return "value " + key + ".".repeat(key % 2 == 0 ? 0 : 300);
   }
 
   private static String nameOf(Model model) {

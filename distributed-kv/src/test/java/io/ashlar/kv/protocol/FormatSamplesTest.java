@@ -148,8 +148,8 @@ class FormatSamplesTest {
         KeyLayout.of(bucket, 1, new byte[] {2}),
         Message.Priority.URGENT,
         Cell.tombstone().stamp(counter + 3, 5, 0));
-    Message.fetch(calls, 5, key, false);
-    Message.fetch(calls, 6, key, true);
+    Message.fetch(calls, 5, key, Message.Detail.DIGEST);
+    Message.fetch(calls, 6, key, Message.Detail.CELL);
     Message.count(calls, 7, prefix, MILLIS);
     Message.write(calls, MessageType.SCAN, 8, prefix, 0);
     Message.write(

@@ -102,6 +102,29 @@ class ShardTest {
     assertThat(budget.used()).isZero();
   }
 
+  @Seeds(3)
+  @Tag("generated")
+  void censusPredictsTheSweepUnlessThatReadsTooMuch(SeededRandom random) {
+    Shard shard = new MemoryStore(new MemoryBudget(1 << 30)).open(1, 0, BucketStorage.MEMORY);
+    for (int now = 1; now < 50; now++) {
+      for (int i = 0; i < 100; i++) {
+        byte[] key = key(random.nextInt(3_000));
+        long expiry = random.nextBoolean() ? Cell.NEVER : now + random.nextInt(5);
+        Cell next = random.nextInt(5) == 0 ? Cell.tombstone() : Cell.value(new byte[9], expiry);
+        shard.replace(key, shard.get(key), next.stamp(shard.high() + 1, 1, 0));
+      }
+      shard.raisePurgeFloor(random.nextLong(shard.high()));
+      assertThat(shard.census(now + 5, /* maxBytes= */ 1)).isNull();
+
+      Shard.Census census = shard.census(now, Integer.MAX_VALUE);
+      for (BitSet due; !(due = shard.nextToSweep(0, now)).isEmpty(); ) {
+        shard.sweep(due, now);
+      }
+
+      assertThat(census).isEqualTo(new Shard.Census(shard.values(), shard.tree.root()));
+    }
+  }
+
   /** More commits than a journal holds, so the crash finds a checkpoint and a part of a journal. */
   @Seeds(1)
   @Tag("generated")

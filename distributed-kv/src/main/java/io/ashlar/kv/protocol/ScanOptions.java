@@ -1,0 +1,42 @@
+package io.ashlar.kv.protocol;
+
+/**
+ * What a {@code SCAN} lets a replica leave out. A replica of an earlier release ignores the
+ * options, and sends an ordinary page.
+ *
+ * @param omitsValues whether a cell with a single value may be cut off after its type version
+ * @param lookAheadBytes if positive, the sender wants the shard only if it fits into about this
+ *     size. Otherwise the response is an empty page that is not the last
+ */
+public record ScanOptions(boolean omitsValues, int lookAheadBytes) {
+  public static final ScanOptions ENTRIES = new ScanOptions(/* omitsValues= */ false, 0);
+  public static final ScanOptions KEYS = new ScanOptions(/* omitsValues= */ true, 0);
+
+  static ScanOptions of(long number) {
+    return new ScanOptions((number & 1) != 0, (int) Math.min(Entries.PAGE_BYTES, number >>> 1));
+  }
+
+  /** Returns the number field of the message. */
+  public long encode() {
+    return (long) lookAheadBytes << 1 | (omitsValues ? 1 : 0);
+  }
+
+  /** Returns these options for a shard that is requested before it is known to be needed. */
+  public ScanOptions lookingAhead(int maxBytes) {
+    return new ScanOptions(omitsValues, maxBytes);
+  }
+
+  public boolean looksAhead() {
+    return lookAheadBytes > 0;
+  }
+
+  /** Returns the size beyond which a page is not extended. */
+  public int pageBytes() {
+    return looksAhead() ? lookAheadBytes : Entries.PAGE_BYTES;
+  }
+
+  /** Bounds the work for a page that leaves out most of what it reads, such as the values. */
+  public int readableBytes() {
+    return 16 * pageBytes();
+  }
+}
