@@ -135,7 +135,7 @@ final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
 
   @Override
   public ConcurrentMap<K, @NonNull V> asMap() {
-    return new CacheMap<>(this, writes);
+    return new CacheMap<>(this, reader, writes);
   }
 
   @Override

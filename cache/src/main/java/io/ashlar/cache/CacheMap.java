@@ -1,6 +1,7 @@
 package io.ashlar.cache;
 
 import io.ashlar.cache.load.WriteCoordinator;
+import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.table.HashTable;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every change that depends on user code, be it a function or a value's {@code equals}, runs
  * while it owns its key ({@link WriteCoordinator#update}). Comparing first and swapping afterwards
- * would not do, because a function may change the value in place.
+ * would not do, because a function may change the value in place. It does suffice if the outcome of
+ * the comparison cannot change, as for a string or for the very same object.
  *
  * <p>The views override every bulk operation of the inherited classes, because some of those assume
  * that nothing changes while they run.
@@ -36,10 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
   private final BoundedCache<K, V> cache;
+  private final EntryReader<K, V> reader;
   private final WriteCoordinator<K, V> writes;
 
-  CacheMap(BoundedCache<K, V> cache, WriteCoordinator<K, V> writes) {
+  CacheMap(BoundedCache<K, V> cache, EntryReader<K, V> reader, WriteCoordinator<K, V> writes) {
     this.cache = cache;
+    this.reader = reader;
     this.writes = writes;
   }
 
@@ -88,40 +92,55 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   @Override
   public boolean remove(Object key, @Nullable Object value) {
-    return replaceIf(unchecked(key), present -> present.equals(value), null) != null;
+    K typed = unchecked(key);
+    return value != null && replaceIf(typed, value, null) != null;
   }
 
   @Override
   public @Nullable V replace(K key, V value) {
-    return replaceIf(key, present -> true, Objects.requireNonNull(value, "value"));
+    return replaceIf(key, /* expected= */ null, Objects.requireNonNull(value, "value"));
   }
 
   @Override
   public boolean replace(K key, V oldValue, V newValue) {
     Objects.requireNonNull(oldValue, "oldValue");
     Objects.requireNonNull(newValue, "newValue");
-    return replaceIf(key, oldValue::equals, newValue) != null;
+    return replaceIf(key, oldValue, newValue) != null;
   }
 
   /**
    * Replaces a value that is present and matches.
    *
+   * @param expected the value to replace, or null for any value
    * @param next the new value, or null to remove the key
    * @return the replaced value, or null if nothing has changed
    */
-  private @Nullable V replaceIf(K key, Predicate<V> condition, @Nullable V next) {
-    if (!containsKey(key)) {
+  private @Nullable V replaceIf(K key, @Nullable Object expected, @Nullable V next) {
+    int hash = reader.hash(Objects.requireNonNull(key, "key"));
+    io.ashlar.cache.table.Entry<K, V> found = reader.find(key, hash);
+    V seen = found == null ? null : found.value();
+    if (seen != null && alwaysMatches(expected, seen) && writes.tryReplace(key, hash, seen, next)) {
+      return seen;
+    } else if (found == null || cache.peek(key, found) == null) {
       return null;
     }
     return writes.updateIfPresent(
         key,
         (entry, present) -> {
-          if (!condition.test(present)) {
+          if (expected != null && !expected.equals(present)) {
             return null;
           }
           entry.set(next);
           return present;
         });
+  }
+
+  /** Returns whether a value matches now, and would match whatever a function does to it. */
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean alwaysMatches(@Nullable Object expected, Object value) {
+    boolean isImmutable =
+        value instanceof String || value instanceof Long || value instanceof Integer;
+    return expected == null || expected == value || (isImmutable && value.equals(expected));
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +37,27 @@ class BulkLoadTest {
     Map<String, Integer> lengths = new HashMap<>();
     keys.forEach(key -> lengths.put(key, key.length()));
     return lengths;
+  }
+
+  @Test
+  void hitsShareOneReadingOfTheClock() {
+    AtomicLong readings = new AtomicLong();
+    Cache<String, Integer> expiring =
+        Cache.builder()
+            .maximumSize(100)
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .ticker(readings::incrementAndGet)
+            .build();
+    List<String> keys = List.of("a", "bb", "a", "ccc");
+    expiring.getAll(keys, this::lengths);
+    long before = readings.get();
+
+    assertThat(expiring.getAll(keys, this::lengths).values()).containsExactly(1, 2, 3);
+    assertThat(expiring.async().getAll(keys, missing -> null).join().values())
+        .containsExactly(1, 2, 3);
+
+    assertThat(readings.get() - before).isEqualTo(2);
+    assertThat(expiring.stats().hits()).isEqualTo(6);
   }
 
   /** Another thread that is loading "a", which will be 7. */

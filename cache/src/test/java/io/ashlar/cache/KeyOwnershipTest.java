@@ -48,7 +48,7 @@ class KeyOwnershipTest {
 
   @Test
   void conditionalRemovalDoesNotWaitForALoadThatHasJustBegun() {
-    Cache<Object, Integer> values = Cache.builder().maximumSize(10).build();
+    Cache<Object, List<Integer>> values = Cache.builder().maximumSize(10).build();
     Queue<Runnable> onHash = new ArrayDeque<>();
     Object key =
         new Object() {
@@ -58,15 +58,16 @@ class KeyOwnershipTest {
             return 1;
           }
         };
-    values.put(key, 1);
-    // The removal hashes its key twice: to see that it is present, and to own it.
+    values.put(key, List.of(1));
+    // The removal must call equals, so it hashes its key twice: to see that it is present, and to
+    // own it.
     onHash.add(() -> {});
     onHash.add(() -> {
       values.invalidate(key);
       values.async().get(key, same -> new CompletableFuture<>());
     });
 
-    assertThat(Caller.start(() -> values.asMap().remove(key, 1)).join()).isFalse();
+    assertThat(Caller.start(() -> values.asMap().remove(key, List.of(1))).join()).isFalse();
     assertThat(onHash).isEmpty();
   }
 

@@ -283,16 +283,43 @@ public final class LoadCoordinator<K, V> {
 
   /** Returns the values of several keys, in their order. */
   public Map<K, V> getAll(Collection<? extends K> keys, BulkLoader<? super K, ? extends V> loader) {
-    Map<K, Ticket<K, V>> tickets = claimAll(keys);
-    tickets.values().forEach(this::recordHitOrMiss);
-    Map<K, V> found = new LinkedHashMap<>();
-    for (Map<K, Ticket<K, V>> open = tickets; !open.isEmpty(); ) {
-      List<K> unserved = serve(open, loader, found);
-      open = claimAll(unserved);
+    List<K> missing = new ArrayList<>();
+    Map<K, V> found = serveFresh(keys, missing);
+    if (!missing.isEmpty()) {
+      Map<K, Ticket<K, V>> open = claimAll(missing);
+      open.values().forEach(this::recordHitOrMiss);
+      while (!open.isEmpty()) {
+        open = claimAll(serve(open, loader, found));
+      }
+      missing.forEach(key -> found.remove(key, null));
     }
-    Map<K, V> inOrder = new LinkedHashMap<>();
-    tickets.keySet().forEach(key -> putUnlessNull(inOrder, key, found.get(key)));
-    return inOrder;
+    return found;
+  }
+
+  /**
+   * Serves the keys that have a fresh value, and counts those hits. All entries are found first, so
+   * that one reading of the clock follows all of them.
+   *
+   * @param missing receives the other keys
+   * @return all distinct keys in their order. The missing ones hold their places with null
+   */
+  @SuppressWarnings("unchecked") // The map holds entries at first, and then their values.
+  Map<K, V> serveFresh(Collection<? extends K> keys, List<K> missing) {
+    Map<K, @Nullable Object> found = new LinkedHashMap<>((int) (keys.size() / 0.75f) + 1);
+    for (K key : keys) {
+      found.put(key, reader.find(Objects.requireNonNull(key, "key"), reader.hash(key)));
+    }
+    long now = reader.now();
+    for (Map.Entry<K, @Nullable Object> place : found.entrySet()) {
+      Entry<K, V> entry = (Entry<K, V>) place.getValue();
+      V value = entry == null ? null : reader.useIfFresh(entry, now);
+      place.setValue(value);
+      if (value == null) {
+        missing.add(place.getKey());
+      }
+    }
+    requests.addHits(found.size() - missing.size());
+    return (Map<K, V>) found;
   }
 
   /**
@@ -342,12 +369,11 @@ public final class LoadCoordinator<K, V> {
     return loader.loadAll(Collections.unmodifiableSet(keys));
   }
 
-  /** Returns a ticket for each of several keys, in their order. */
-  Map<K, Ticket<K, V>> claimAll(Collection<? extends K> keys) {
-    Set<K> distinct = new LinkedHashSet<>(keys);
+  /** Returns a ticket for each of several distinct keys, in their order. */
+  Map<K, Ticket<K, V>> claimAll(List<K> distinct) {
     // Listeners run before any key is claimed, because they may request the keys of this batch.
     for (K key : distinct) {
-      store.removeIfExpired(Objects.requireNonNull(key, "key"), reader.hash(key));
+      store.removeIfExpired(key, reader.hash(key));
     }
     Map<K, Ticket<K, V>> tickets = new LinkedHashMap<>();
     try {

@@ -5,6 +5,7 @@ import io.ashlar.cache.AsyncLoader;
 import io.ashlar.cache.store.EntryReader;
 import io.ashlar.cache.store.EntryStore;
 import io.ashlar.cache.store.RequestCounts;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -62,7 +63,12 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
       Collection<? extends K> keys,
       Function<? super Set<K>, ? extends CompletionStage<? extends Map<K, @Nullable V>>> loader) {
     Objects.requireNonNull(loader, "loader");
-    Map<K, Ticket<K, V>> tickets = loads.claimAll(keys);
+    List<K> missing = new ArrayList<>();
+    Map<K, V> found = loads.serveFresh(keys, missing);
+    if (missing.isEmpty()) {
+      return CompletableFuture.completedFuture(found);
+    }
+    Map<K, Ticket<K, V>> tickets = loads.claimAll(missing);
     tickets.values().forEach(loads::recordHitOrMiss);
     List<Claim<K, V>> batch = loads.ownClaims(tickets.values());
     if (!batch.isEmpty()) {
@@ -74,19 +80,19 @@ public final class LocalAsyncCache<K, V> implements AsyncCache<K, @Nullable V> {
     // A key is loaded alone if another caller's result cannot be shared.
     AsyncLoader<K, @Nullable V> alone =
         key -> loader.apply(Set.of(key)).thenApply(loaded -> loaded.get(key));
-    return LoadCoordinator.abandonable(caller -> joinOrTakeOverAll(tickets, alone, caller));
+    return LoadCoordinator.abandonable(caller -> joinOrTakeOverAll(tickets, found, alone, caller));
   }
 
   private CompletableFuture<Map<K, V>> joinOrTakeOverAll(
       Map<K, Ticket<K, V>> tickets,
+      Map<K, V> found,
       AsyncLoader<K, @Nullable V> loader,
       CompletableFuture<?> caller) {
     Map<K, CompletableFuture<@Nullable V>> values = new LinkedHashMap<>();
     tickets.forEach((key, ticket) -> values.put(key, joinOrTakeOver(ticket, key, loader, caller)));
     return CompletableFuture.allOf(values.values().toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> {
-          Map<K, V> found = new LinkedHashMap<>();
-          values.forEach((key, value) -> LoadCoordinator.putUnlessNull(found, key, value.join()));
+          values.forEach((key, value) -> found.compute(key, (same, none) -> value.join()));
           return found;
         });
   }

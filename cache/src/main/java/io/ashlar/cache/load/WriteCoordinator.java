@@ -124,6 +124,31 @@ public final class WriteCoordinator<K, V> {
     return null;
   }
 
+  /**
+   * Replaces or removes the value of a key if it is the very object that is expected.
+   *
+   * @param value the new value, or null to remove the key
+   */
+  @SuppressWarnings("ReferenceEquality") // equals is user code, which would need ownership
+  public boolean tryReplace(K key, int hash, V expected, @Nullable V value) {
+    PreparedValue<V> prepared = value == null ? null : store.prepare(key, value);
+    boolean matches;
+    long now = lockWhenFree(key, hash, Claims::ownerOf);
+    try {
+      store.tidy(now);
+      Entry<K, V> entry = store.findLive(key, hash, now);
+      matches = entry != null && entry.value() == expected;
+      if (matches) {
+        claims.discardLoad(key, hash, value);
+        store.replace(entry, key, hash, prepared, now);
+      }
+    } finally {
+      store.lock.unlock();
+    }
+    store.report();
+    return matches;
+  }
+
   /** Runs a function while it owns a key, and returns its result. */
   public @Nullable V update(K key, Function<OwnedEntry<K, V>, @Nullable V> function) {
     return update(key, Claims::blockerOf, function);

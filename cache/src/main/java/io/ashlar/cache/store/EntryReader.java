@@ -69,10 +69,11 @@ public final class EntryReader<K, V> {
   /** Returns the value of a key and counts a use, or returns null unless the value is fresh. */
   public @Nullable V useIfFresh(K key, int hash) {
     Entry<K, V> entry = table.find(key, hash);
-    if (entry == null) {
-      return null;
-    }
-    long now = now();
+    return entry == null ? null : useIfFresh(entry, now());
+  }
+
+  /** Returns the value of an entry and counts a use, or returns null unless the value is fresh. */
+  public @Nullable V useIfFresh(Entry<K, V> entry, long now) {
     return isStale(entry, now) ? null : use(entry, now);
   }
 

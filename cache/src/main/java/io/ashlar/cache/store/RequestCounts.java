@@ -78,11 +78,15 @@ public final class RequestCounts {
   private volatile @Nullable Shared shared;
 
   public void hit() {
+    addHits(1);
+  }
+
+  public void addHits(int count) {
     Cell cell = findOrClaimCell();
     if (cell == null) {
-      shared().hits.increment();
+      shared().hits.add(count);
     } else {
-      HITS.setOpaque(cell, cell.hits + 1);
+      HITS.setOpaque(cell, cell.hits + count);
     }
   }
 
