@@ -3,7 +3,10 @@ package io.ashlar.cache.jcache;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Supplier;
+import javax.cache.expiry.CreatedExpiryPolicy;
+import javax.cache.expiry.EternalExpiryPolicy;
 import javax.cache.expiry.ExpiryPolicy;
+import javax.cache.expiry.ModifiedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,18 @@ final class Expirations {
 
   Expirations(ExpiryPolicy policy) {
     this.policy = policy;
+  }
+
+  /** Returns whether the policy is known to let no entry expire. */
+  boolean isEternal() {
+    return policy instanceof EternalExpiryPolicy;
+  }
+
+  /** Returns whether the policy is known to ignore reads. Any other policy must be asked. */
+  boolean ignoresAccess() {
+    return isEternal()
+        || policy instanceof CreatedExpiryPolicy
+        || policy instanceof ModifiedExpiryPolicy;
   }
 
   void close() {

@@ -10,7 +10,11 @@ import java.time.Duration;
  */
 record ExpiringValue<V>(V value, Duration lifetime, long sinceNanos, long writtenNanos) {
   ExpiringValue(V value, Duration lifetime) {
-    this(value, lifetime, System.nanoTime(), System.nanoTime());
+    this(value, lifetime, System.nanoTime());
+  }
+
+  private ExpiringValue(V value, Duration lifetime, long nowNanos) {
+    this(value, lifetime, nowNanos, nowNanos);
   }
 
   /** Returns the same value with the lifetime that a read has given it. */

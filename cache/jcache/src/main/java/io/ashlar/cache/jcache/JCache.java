@@ -71,7 +71,7 @@ final class JCache<K, V> implements Cache<K, V> {
     for (Object argument : Objects.requireNonNull(arguments, "arguments")) {
       Objects.requireNonNull(argument, "neither keys nor values may be null");
     }
-    return System.nanoTime();
+    return statistics.start();
   }
 
   private void requireOpen() {
@@ -83,20 +83,15 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   @SuppressWarnings("NullAway") // JSR-107 returns null for an absent key
   public V get(K key) {
-    long startNanos = begin(key);
-    V value = find(key, startNanos);
+    requireOpen();
+    V value = find(Objects.requireNonNull(key, "key"), statistics.start());
     return value == null && loaderWriter.readsThrough() ? loadOnce(key) : value;
   }
 
   private @Nullable V find(K key, long startNanos) {
-    return slots.reading(
-        key,
-        slot -> {
-          statistics.recordGet(slot.isPresent(), startNanos);
-          V value = slot.value();
-          slot.recordAccess();
-          return value;
-        });
+    V stored = slots.access(key);
+    statistics.recordGet(stored != null, startNanos);
+    return slots.copyOrNull(stored);
   }
 
   /** Loads a missing value, or waits for another thread that is loading it. */
@@ -136,7 +131,7 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   public boolean containsKey(K key) {
     begin(key);
-    return slots.reading(key, JCacheEntryStore.Slot::isPresent);
+    return slots.peek(key) != null;
   }
 
   @Override
@@ -489,7 +484,7 @@ final class JCache<K, V> implements Cache<K, V> {
   @Override
   public Iterator<Entry<K, V>> iterator() {
     requireOpen();
-    Iterator<K> keys = slots.keys().iterator();
+    Iterator<K> keys = slots.keyIterator();
     return new Iterator<>() {
       private @Nullable Entry<K, V> next;
       private @Nullable Entry<K, V> last;
@@ -498,7 +493,7 @@ final class JCache<K, V> implements Cache<K, V> {
       public boolean hasNext() {
         while (next == null && keys.hasNext()) {
           K key = keys.next();
-          V value = slots.reading(key, JCacheEntryStore.Slot::value);
+          V value = slots.copyOrNull(slots.peek(key));
           next = value == null ? null : new JCacheEntry<>(slots.copy(key), value);
         }
         return next != null;
@@ -506,17 +501,15 @@ final class JCache<K, V> implements Cache<K, V> {
 
       @Override
       public Entry<K, V> next() {
-        long startNanos = begin();
+        requireOpen();
+        long startNanos = statistics.start();
         if (!hasNext()) {
           throw new NoSuchElementException();
         }
         Entry<K, V> current = Objects.requireNonNull(next);
-        slots.withLock(
-            current.getKey(),
-            slot -> {
-              slot.recordAccess();
-              return null;
-            });
+        if (!expirations.ignoresAccess()) {
+          slots.access(current.getKey());
+        }
         statistics.recordGet(true, startNanos);
         last = current;
         next = null;

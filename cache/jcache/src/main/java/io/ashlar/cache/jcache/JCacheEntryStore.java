@@ -7,6 +7,7 @@ import io.ashlar.cache.RemovalCause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,8 +86,11 @@ final class JCacheEntryStore<K, V> {
         Cache.builder()
             .name(owner.getName())
             .maximumSize(limits.maximumSize())
-            .timeToLive((K key, ExpiringValue<V> stored) -> limits.cap(stored))
             .removalListener(this::onRemoval);
+    // Without lifetimes, a hit does not read the clock.
+    if (!expirations.isEternal() || limits.expireAfterWrite() != null) {
+      builder.timeToLive((K key, ExpiringValue<V> stored) -> limits.cap(stored));
+    }
     Optional.ofNullable(limits.expireAfterAccess()).ifPresent(builder::expireAfterAccess);
     this.entries = builder.build();
   }
@@ -118,6 +122,22 @@ final class JCacheEntryStore<K, V> {
   /** Returns a copy of the keys. */
   Set<K> keys() {
     return callInEventOrder(() -> new HashSet<>(entries.asMap().keySet()));
+  }
+
+  /** Returns a weakly consistent iterator over the keys, which are not copied. */
+  Iterator<K> keyIterator() {
+    Iterator<K> keys = entries.asMap().keySet().iterator();
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return callInEventOrder(keys::hasNext); // It may remove expired entries.
+      }
+
+      @Override
+      public K next() {
+        return callInEventOrder(keys::next);
+      }
+    };
   }
 
   /** Runs an action on the entries, holding {@link #expirationLock} if that is needed. */
@@ -199,6 +219,35 @@ final class JCacheEntryStore<K, V> {
       locks.acquire(key);
       return applyAndRelease(key, operation);
     });
+  }
+
+  /**
+   * Returns the stored value of a key, or null. It takes the key's lock only if an operation is
+   * using the key, or if a listener must hear of an expiry in the order of the changes.
+   */
+  @Nullable V peek(K key) {
+    long stamp = locks.tryOptimisticRead(key);
+    if (stamp != KeyLocks.LOCKED && !listeners.anyWants(EventType.EXPIRED)) {
+      ExpiringValue<V> stored = entries.getIfPresent(key);
+      if (locks.validate(key, stamp)) {
+        return stored == null ? null : stored.value();
+      }
+    }
+    return this.<@Nullable V>reading(key, Slot::storedValue);
+  }
+
+  /** Returns the stored value as {@link #peek} does, and records an access. */
+  @Nullable V access(K key) {
+    if (expirations.ignoresAccess()) {
+      return peek(key);
+    }
+    return this.<@Nullable V>reading(
+        key,
+        slot -> {
+          V value = slot.storedValue();
+          slot.recordAccess();
+          return value;
+        });
   }
 
   /**
@@ -285,7 +334,9 @@ final class JCacheEntryStore<K, V> {
 
   private void supersedeLoadsOf(K key) {
     loads.changed(key);
-    sharedLoads.invalidate(key);
+    if (owner.settings().isReadThrough()) {
+      sharedLoads.invalidate(key);
+    }
   }
 
   private @Nullable ExpiringValue<V> find(K key) {
@@ -320,7 +371,11 @@ final class JCacheEntryStore<K, V> {
 
     /** Returns a copy of the value, or null if there is none. */
     @Nullable V value() {
-      return stored == null ? null : copy(stored.value());
+      return copyOrNull(storedValue());
+    }
+
+    private @Nullable V storedValue() {
+      return stored == null ? null : stored.value();
     }
 
     /** Returns whether the entry is present and equal to the given value. */

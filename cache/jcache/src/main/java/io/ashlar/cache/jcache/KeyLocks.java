@@ -1,9 +1,11 @@
 package io.ashlar.cache.jcache;
 
+import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,15 @@ final class KeyLocks<K> {
   private static final long RECHECK_MILLIS = 10;
   private static final long DEADLOCK_CHECK_MILLIS = 200;
 
+  private static final int STRIPES = 64;
+
+  /** The stamp of a key that is locked. No valid stamp is negative. */
+  static final long LOCKED = -1;
+
   private final ConcurrentHashMap<K, KeyLock> locks = new ConcurrentHashMap<>();
+
+  /** How often a key of each stripe has been about to be locked. */
+  private final AtomicLongArray stamps = new AtomicLongArray(STRIPES);
 
   private static final class KeyLock extends ReentrantLock {
     private static final long serialVersionUID = 1L;
@@ -140,13 +150,45 @@ final class KeyLocks<K> {
   }
 
   private KeyLock addUser(K key) {
-    return locks.compute(
-        key,
-        (k, present) -> {
-          KeyLock keyLock = present == null ? new KeyLock() : present;
-          keyLock.users++;
-          return keyLock;
-        });
+    KeyLock lock =
+        locks.compute(
+            key,
+            (k, present) -> {
+              KeyLock keyLock = present == null ? new KeyLock() : present;
+              keyLock.users++;
+              return keyLock;
+            });
+    // A reader that has missed the new lock has read its stamp before this.
+    stamps.incrementAndGet(stripeOf(key));
+    return lock;
+  }
+
+  private static int stripeOf(Object key) {
+    int hash = key.hashCode();
+    return (hash ^ hash >>> 16) & (STRIPES - 1);
+  }
+
+  /**
+   * Begins an optimistic read, as {@link java.util.concurrent.locks.StampedLock} does.
+   *
+   * @param key the key
+   * @return the stamp for {@link #validate}
+   */
+  long tryOptimisticRead(K key) {
+    long stamp = stamps.get(stripeOf(key));
+    return locks.containsKey(key) ? LOCKED : stamp;
+  }
+
+  /**
+   * {@return whether no thread has held a key since a stamp was issued} It may also be false
+   * because of another key.
+   *
+   * @param key the key
+   * @param stamp from {@link #tryOptimisticRead}
+   */
+  boolean validate(K key, long stamp) {
+    VarHandle.acquireFence();
+    return stamps.get(stripeOf(key)) == stamp;
   }
 
   /**

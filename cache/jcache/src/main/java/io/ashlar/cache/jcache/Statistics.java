@@ -6,6 +6,7 @@ import javax.cache.management.CacheStatisticsMXBean;
 /** The JSR-107 statistics of a cache. Nothing is recorded while statistics are disabled. */
 final class Statistics implements CacheStatisticsMXBean {
   private static final float NANOS_PER_MICRO = 1_000;
+  private static final long NOT_TIMED = Long.MIN_VALUE;
 
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -21,24 +22,34 @@ final class Statistics implements CacheStatisticsMXBean {
     isEnabled = enabled;
   }
 
+  /** Returns the start time of an operation. Reading the clock would cost more than a hit. */
+  long start() {
+    return isEnabled ? System.nanoTime() : NOT_TIMED;
+  }
+
+  /** An operation that began before the statistics were enabled counts, but takes no time. */
+  private static long nanosSince(long startNanos) {
+    return startNanos == NOT_TIMED ? 0 : System.nanoTime() - startNanos;
+  }
+
   void recordGet(boolean found, long startNanos) {
     if (isEnabled) {
       (found ? hits : misses).increment();
-      getNanos.add(System.nanoTime() - startNanos);
+      getNanos.add(nanosSince(startNanos));
     }
   }
 
   void recordPut(long startNanos) {
     if (isEnabled) {
       puts.increment();
-      putNanos.add(System.nanoTime() - startNanos);
+      putNanos.add(nanosSince(startNanos));
     }
   }
 
   void recordRemoval(long startNanos) {
     if (isEnabled) {
       removals.increment();
-      removeNanos.add(System.nanoTime() - startNanos);
+      removeNanos.add(nanosSince(startNanos));
     }
   }
 

@@ -148,6 +148,53 @@ class ConcurrentChangesTest {
   }
 
   @Test
+  void readDoesNotSeeAnIntermediateValueOfAProcessor() throws InterruptedException {
+    Cache<String, Object> cache = manager.createCache("plain", new MutableConfiguration<>());
+    CompletableFuture<Object> seen = new CompletableFuture<>();
+
+    race(
+        () ->
+            cache.invoke(
+                "key",
+                (entry, arguments) -> {
+                  cache.put("key", "intermediate");
+                  pauseOnce();
+                  entry.setValue("final");
+                  return null;
+                }),
+        () -> seen.complete(cache.get("key")));
+
+    assertThat(seen).isCompletedWithValue("final");
+  }
+
+  @Test
+  void firstStepOfAnIteratorDoesNotVisitAllKeys() {
+    AtomicInteger hashed = new AtomicInteger();
+    final class Key {
+      @Override
+      public boolean equals(Object other) {
+        return this == other;
+      }
+
+      @Override
+      public int hashCode() {
+        hashed.incrementAndGet();
+        return super.hashCode();
+      }
+    }
+    Cache<Key, String> cache =
+        manager.createCache("keys", new MutableConfiguration<Key, String>().setStoreByValue(false));
+    for (int i = 0; i < 1_000; i++) {
+      cache.put(new Key(), "value");
+    }
+    hashed.set(0);
+
+    assertThat(cache.iterator().next().getValue()).isEqualTo("value");
+
+    assertThat(hashed.get()).isLessThan(10);
+  }
+
+  @Test
   void getAfterRemoveDoesNotJoinAnOlderLoad() throws InterruptedException {
     Cache<String, Object> cache = overDatabase();
     store.put("k", 1);

@@ -50,4 +50,17 @@ class KeyLocksTest {
     locks.release("a");
     assertThat(locks.size()).isZero();
   }
+
+  @Test
+  void optimisticReadFailsIfTheKeyIsOrWasLocked() {
+    KeyLocks<String> locks = new KeyLocks<>();
+    long stamp = locks.tryOptimisticRead("a");
+    assertThat(locks.validate("a", stamp)).isTrue();
+
+    locks.acquire("a");
+    assertThat(locks.tryOptimisticRead("a")).isEqualTo(KeyLocks.LOCKED);
+    locks.release("a");
+
+    assertThat(locks.validate("a", stamp)).isFalse();
+  }
 }
