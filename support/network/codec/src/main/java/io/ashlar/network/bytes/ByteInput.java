@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class ByteInput {
-  private static final int MAX_VARINT_BYTES = 10;
+  static final int MAX_VARINT_BYTES = 10;
 
   /** What the UTF-8 decoder returns for malformed bytes. */
   private static final int REPLACEMENT = 0xFFFD;
@@ -139,10 +139,7 @@ public final class ByteInput {
     require(4);
     int at = position;
     position = at + 4;
-    return bytes[at] << 24
-        | (bytes[at + 1] & 0xFF) << 16
-        | (bytes[at + 2] & 0xFF) << 8
-        | (bytes[at + 3] & 0xFF);
+    return (int) ByteOutput.INTS.get(bytes, at);
   }
 
   /**
@@ -151,8 +148,9 @@ public final class ByteInput {
    * @return the number
    */
   public long readLong() {
-    long high = readInt();
-    return high << 32 | (readInt() & 0xFFFFFFFFL);
+    require(Long.BYTES);
+    position += Long.BYTES;
+    return (long) ByteOutput.LONGS.get(bytes, position - Long.BYTES);
   }
 
   /**

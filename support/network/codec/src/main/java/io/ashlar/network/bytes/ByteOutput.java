@@ -1,5 +1,8 @@
 package io.ashlar.network.bytes;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -20,6 +23,14 @@ public final class ByteOutput {
 
   /** Some JVMs cannot allocate larger arrays. */
   private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
+
+  /** How many varints share one check of the capacity, which must assume the longest encoding. */
+  private static final int NUMBERS_PER_BATCH = 32;
+
+  static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes;
   private int position;
@@ -114,7 +125,7 @@ public final class ByteOutput {
    */
   public void writeInt(int value) {
     ensure(4);
-    putInt(position, value);
+    INTS.set(bytes, position, value);
     position += 4;
   }
 
@@ -124,8 +135,9 @@ public final class ByteOutput {
    * @param value any number
    */
   public void writeLong(long value) {
-    writeInt((int) (value >>> 32));
-    writeInt((int) value);
+    ensure(Long.BYTES);
+    LONGS.set(bytes, position, value);
+    position += Long.BYTES;
   }
 
   /**
@@ -140,12 +152,7 @@ public final class ByteOutput {
       return;
     }
     ensure(sizeOfVarint(value));
-    long rest = value;
-    while ((rest & ~0x7FL) != 0) {
-      bytes[position++] = (byte) (rest | CONTINUATION_BIT);
-      rest >>>= 7;
-    }
-    bytes[position++] = (byte) rest;
+    position = putVarint(bytes, position, value);
   }
 
   /**
@@ -155,7 +162,40 @@ public final class ByteOutput {
    * @param value any number
    */
   public void writeSigned(long value) {
-    writeVarint((value << 1) ^ (value >> 63));
+    writeVarint(zigzag(value));
+  }
+
+  /**
+   * Writes each number as {@link #writeSigned(long)} does.
+   *
+   * @param values any numbers
+   */
+  public void writeAllSigned(long[] values) {
+    for (int from = 0; from < values.length; from += NUMBERS_PER_BATCH) {
+      int to = from + Math.min(NUMBERS_PER_BATCH, values.length - from);
+      ensure((long) (to - from) * ByteInput.MAX_VARINT_BYTES);
+      byte[] target = bytes;
+      int at = position;
+      for (int i = from; i < to; i++) {
+        at = putVarint(target, at, zigzag(values[i]));
+      }
+      position = at;
+    }
+  }
+
+  /**
+   * Writes the four bytes of {@link Float#floatToIntBits} for each number.
+   *
+   * @param values any numbers
+   */
+  public void writeFloats(float[] values) {
+    ensure((long) values.length * Float.BYTES);
+    byte[] target = bytes;
+    int start = position;
+    for (int i = 0; i < values.length; i++) {
+      INTS.set(target, start + i * Float.BYTES, Float.floatToIntBits(values[i]));
+    }
+    position += values.length * Float.BYTES;
   }
 
   /**
@@ -294,16 +334,25 @@ public final class ByteOutput {
     return (bits + 6) / 7;
   }
 
-  private void putInt(int index, int value) {
-    bytes[index] = (byte) (value >>> 24);
-    bytes[index + 1] = (byte) (value >>> 16);
-    bytes[index + 2] = (byte) (value >>> 8);
-    bytes[index + 3] = (byte) value;
+  /** Stores a varint for which there is capacity, and returns the index after it. */
+  private static int putVarint(byte[] target, int index, long value) {
+    int at = index;
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
+      target[at++] = (byte) (rest | CONTINUATION_BIT);
+      rest >>>= 7;
+    }
+    target[at] = (byte) rest;
+    return at + 1;
   }
 
-  private void ensure(int more) {
+  private static long zigzag(long value) {
+    return (value << 1) ^ (value >> 63);
+  }
+
+  private void ensure(long more) {
     if (bytes.length - position < more) {
-      long needed = (long) position + more;
+      long needed = position + more;
       if (needed > MAX_CAPACITY) {
         throw new CodecException("the value needs more than " + needed + " bytes");
       }

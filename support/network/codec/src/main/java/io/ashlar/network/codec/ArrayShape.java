@@ -2,11 +2,12 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
+import io.ashlar.network.bytes.CodecException;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** An array of anything but bytes: its length plus one, then the elements. */
@@ -25,11 +26,22 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
       out.writeByte(0);
       return;
     }
-    int length = Array.getLength(array);
-    out.writeVarint(length + 1L);
-    for (int i = 0; i < length; i++) {
-      component.write(Array.get(array, i), out);
+    out.writeVarint(Array.getLength(array) + 1L);
+    if (array instanceof Object[] objects) {
+      for (Object each : objects) {
+        component.write(each, out);
+      }
+    } else {
+      PrimitiveArrays.write(requireOwnType(array), component, out);
     }
+  }
+
+  private Object requireOwnType(Object primitives) {
+    if (primitives.getClass().getComponentType() != componentType) {
+      throw new CodecException(
+          primitives.getClass().getSimpleName() + " is not an array of " + componentType.getName());
+    }
+    return primitives;
   }
 
   @Override
@@ -51,8 +63,10 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
       return fromElements(elements);
     }
     Object array = Array.newInstance(componentType, length);
-    for (int i = 0; i < length; i++) {
-      Array.set(array, i, decoder.read(in));
+    if (!decoder.equals(component) || !PrimitiveArrays.tryRead(array, in)) {
+      for (int i = 0; i < length; i++) {
+        PrimitiveArrays.set(array, i, decoder.read(in));
+      }
     }
     return array;
   }
@@ -80,14 +94,22 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
 
   @Override
   public Collection<?> elementsOf(Object array) {
-    return IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)).toList();
+    if (array instanceof Object[] objects) {
+      return Arrays.asList(objects.clone());
+    }
+    Object[] elements = new Object[Array.getLength(requireOwnType(array))];
+    Arrays.setAll(elements, i -> PrimitiveArrays.get(array, i));
+    return Arrays.asList(elements);
   }
 
   @Override
   public Object fromElements(List<@Nullable Object> elements) {
     Object array = Array.newInstance(componentType, elements.size());
+    if (array instanceof Object[] objects) {
+      return elements.toArray(objects);
+    }
     for (int i = 0; i < elements.size(); i++) {
-      Array.set(array, i, elements.get(i));
+      PrimitiveArrays.set(array, i, elements.get(i));
     }
     return array;
   }

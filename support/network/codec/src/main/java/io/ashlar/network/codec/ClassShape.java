@@ -1,7 +1,9 @@
 package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
-import io.ashlar.network.bytes.ByteOutput;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -31,6 +33,9 @@ final class ClassShape extends StructShape {
 
   /** The only instance of a Kotlin object, or null. */
   private @Nullable Object singleton;
+
+  /** Null if the class has final fields or constructor parameters, which need {@link #create}. */
+  private @Nullable MethodHandle beanReader;
 
   ClassShape(Class<?> type) {
     super(type);
@@ -183,7 +188,7 @@ final class ClassShape extends StructShape {
   }
 
   @Override
-  void prepare() throws ReflectiveOperationException {
+  List<MethodHandle> prepare() throws ReflectiveOperationException {
     constructor.setAccessible(true);
     declared.forEach(field -> field.setAccessible(true));
     for (Field field : type.getFields()) {
@@ -192,18 +197,40 @@ final class ClassShape extends StructShape {
         singleton = field.get(null);
       }
     }
-  }
-
-  @Override
-  void writeFields(Object value, ByteOutput out) throws IllegalAccessException {
-    requireExactClass(value);
-    for (int i = 0; i < declared.size(); i++) {
-      fields.get(i).shape().write(declared.get(i).get(value), out);
+    boolean isBean =
+        singleton == null
+            && constructor.getParameterCount() == 0
+            && declared.stream().noneMatch(field -> Modifier.isFinal(field.getModifiers()));
+    beanReader = isBean ? newBeanReader() : null;
+    List<MethodHandle> getters = new ArrayList<>();
+    for (Field field : declared) {
+      getters.add(MethodHandles.lookup().unreflectGetter(field));
     }
+    return getters;
+  }
+
+  /** Returns a handle that creates an object, and then reads each field into it. */
+  private MethodHandle newBeanReader() throws ReflectiveOperationException {
+    MethodHandles.Lookup lookup = MethodHandles.lookup();
+    MethodType step = MethodType.methodType(void.class, Object.class, ByteInput.class);
+    List<MethodHandle> steps = new ArrayList<>();
+    for (int i = 0; i < declared.size(); i++) {
+      MethodHandle read = FieldHandles.reader(declared.get(i).getType(), fields.get(i).shape());
+      MethodHandle set = lookup.unreflectSetter(declared.get(i));
+      steps.add(MethodHandles.filterArguments(set, 1, read).asType(step));
+    }
+    MethodHandle returnBean =
+        MethodHandles.dropArguments(MethodHandles.identity(Object.class), 1, ByteInput.class);
+    return MethodHandles.foldArguments(
+        MethodHandles.foldArguments(returnBean, FieldHandles.inOrder(steps, step)),
+        lookup.unreflectConstructor(constructor).asType(MethodType.methodType(Object.class)));
   }
 
   @Override
-  Object readFields(ByteInput in) throws ReflectiveOperationException {
+  Object readFields(ByteInput in) throws Throwable {
+    if (beanReader != null) {
+      return beanReader.invokeExact(in);
+    }
     @Nullable Object[] values = new @Nullable Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
       values[i] = fields.get(i).shape().read(in);
@@ -239,10 +266,5 @@ final class ClassShape extends StructShape {
       throws IllegalAccessException {
     Object current = field.get(owner);
     return field.getType().isPrimitive() ? current.equals(value) : current == value;
-  }
-
-  @Override
-  @Nullable Object field(Object value, int index) throws IllegalAccessException {
-    return declared.get(index).get(value);
   }
 }

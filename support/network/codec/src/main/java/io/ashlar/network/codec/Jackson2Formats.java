@@ -81,7 +81,7 @@ final class Jackson2Formats implements Function<Type, Format<Object>> {
     @Override
     public @Nullable Object read(ByteInput in) {
       try {
-        ByteInput text = JacksonCodec.withoutTrailingBytes(in);
+        ByteInput text = JsonTokens.withoutTrailingBytes(in);
         Object value = reader.readValue(text.array(), text.position(), text.remaining());
         in.skip(in.remaining());
         return value;

@@ -82,7 +82,7 @@ final class Jackson3Formats implements Function<Type, Format<Object>> {
     @Override
     public @Nullable Object read(ByteInput in) {
       try {
-        ByteInput text = JacksonCodec.withoutTrailingBytes(in);
+        ByteInput text = JsonTokens.withoutTrailingBytes(in);
         Object value = reader.readValue(text.array(), text.position(), text.remaining());
         in.skip(in.remaining());
         return value;

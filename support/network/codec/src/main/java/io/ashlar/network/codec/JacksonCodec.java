@@ -2,7 +2,6 @@ package io.ashlar.network.codec;
 
 import io.ashlar.network.bytes.ByteInput;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -40,22 +39,14 @@ public final class JacksonCodec implements Codec {
     return usesJackson3() ? Jackson3Formats.ofTrees() : Jackson2Formats.ofTrees();
   }
 
+  /** Returns the generators of the same version that {@link #untyped} uses. */
+  static JsonSink.Factory sinks() {
+    return usesJackson3() ? Jackson3Sink.factory() : Jackson2Sink.factory();
+  }
+
   /** Returns the parser of the same version that {@link #untyped} uses. */
   static Function<ByteInput, JsonTokens> parser() {
     return usesJackson3() ? Jackson3Tokens::new : Jackson2Tokens::new;
-  }
-
-  /**
-   * Returns the remaining bytes of an input in a slice that ends where its array ends, which may
-   * take a copy. Without a table of names, Jackson 2 and 3.0 mistake the end of a slice of more
-   * than 8 KiB for its length. They then read as many bytes too far as precede the text, which
-   * includes a byte order mark.
-   */
-  static ByteInput withoutTrailingBytes(ByteInput in) {
-    int end = in.position() + in.remaining();
-    return end == in.array().length
-        ? in
-        : new ByteInput(Arrays.copyOfRange(in.array(), in.position(), end), 0, in.remaining());
   }
 
   private static boolean usesJackson3() {

@@ -28,12 +28,12 @@ public final class JsonCodec implements Codec {
   private static final int ID = 2;
 
   private final CompactCodec types;
-  private final Format<Object> trees;
+  private final JsonSink.Factory sinks;
   private final Function<ByteInput, JsonTokens> parser;
 
-  JsonCodec(CompactCodec types, Format<Object> trees, Function<ByteInput, JsonTokens> parser) {
+  JsonCodec(CompactCodec types, JsonSink.Factory sinks, Function<ByteInput, JsonTokens> parser) {
     this.types = types;
-    this.trees = trees;
+    this.sinks = sinks;
     this.parser = parser;
   }
 
@@ -54,7 +54,7 @@ public final class JsonCodec implements Codec {
    */
   public static JsonCodec of(CompactCodec types) {
     return new JsonCodec(
-        Objects.requireNonNull(types, "types"), JacksonCodec.untyped(), JacksonCodec.parser());
+        Objects.requireNonNull(types, "types"), JacksonCodec.sinks(), JacksonCodec.parser());
   }
 
   /** {@return the codec whose types and converters this one uses} */
@@ -69,7 +69,7 @@ public final class JsonCodec implements Codec {
 
   @Override
   public Format<Object> format(Type type) {
-    return new JsonFormat(types.shape(type), null, Renames.IGNORED);
+    return new JsonFormat(types.shape(type), Renames.IGNORED);
   }
 
   /**
@@ -85,14 +85,14 @@ public final class JsonCodec implements Codec {
    */
   @SuppressWarnings("unchecked") // The shape is that of T.
   public <T> Format<T> storageFormat(Class<T> type) {
-    return (Format<T>) new JsonFormat(types.shape(type), null, Renames.REJECTED);
+    return (Format<T>) new JsonFormat(types.shape(type), Renames.REJECTED);
   }
 
   @Override
   @SuppressWarnings("unchecked") // The values of this shape are arrays.
   public Format<@Nullable Object[]> parameters(List<NamedType> parameters) {
     return (Format<@Nullable Object[]>)
-        (Format<?>) new JsonFormat(types.parametersShape(parameters), null, Renames.IGNORED);
+        (Format<?>) new JsonFormat(types.parametersShape(parameters), Renames.IGNORED);
   }
 
   @Override
@@ -124,22 +124,29 @@ public final class JsonCodec implements Codec {
     private final @Nullable Description writer;
 
     private final Renames renames;
+    private final JsonWriter values;
 
-    JsonFormat(Shape shape, @Nullable Description writer, Renames renames) {
+    JsonFormat(Shape shape, Renames renames) {
+      this(shape, new JsonWriter(shape, sinks), /* writer= */ null, renames);
+    }
+
+    private JsonFormat(
+        Shape shape, JsonWriter values, @Nullable Description writer, Renames renames) {
       this.renames = renames;
       this.shape = shape;
       this.writer = writer;
+      this.values = values;
     }
 
     @Override
     public void write(@Nullable Object value, ByteOutput out) {
-      trees.write(JsonTreeWriter.treeOf(shape, value, out), out);
+      values.write(value, out);
     }
 
     @Override
     public @Nullable Object read(ByteInput in) {
       requireUtf8(in); // Jackson would replace invalid bytes without an error.
-      try (JsonTokens tokens = parser.apply(JacksonCodec.withoutTrailingBytes(in))) {
+      try (JsonTokens tokens = parser.apply(JsonTokens.withoutTrailingBytes(in))) {
         Object value = new JsonReader(tokens, in, renames).read(shape, writer);
         in.skip(in.remaining());
         return value;
@@ -155,7 +162,7 @@ public final class JsonCodec implements Codec {
     public Decoder<Object> decoderOf(byte[] description) {
       return description.length == 0 || Arrays.equals(description, description())
           ? this
-          : new JsonFormat(shape, Description.decode(description), renames);
+          : new JsonFormat(shape, values, Description.decode(description), renames);
     }
   }
 }

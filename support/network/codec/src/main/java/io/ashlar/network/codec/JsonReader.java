@@ -38,7 +38,7 @@ final class JsonReader {
   private final Renames renames;
   private final @Nullable CollectionKinds kinds;
 
-  /** The place of the last array or object that has begun; see {@link JsonTreeWriter#treeOf}. */
+  /** The place of the last array or object that has begun; see {@link JsonWriter}. */
   private int kindPlace;
 
   /** The values around the current token, with the innermost first. */
@@ -209,7 +209,7 @@ final class JsonReader {
       members = struct.members();
       values = new @Nullable Object[members.size()];
       isPresent = new boolean[values.length];
-      depth = JsonTreeWriter.depthWithin(struct, depth);
+      depth = JsonWriter.depthWithin(struct, depth);
     }
 
     @Override
@@ -509,7 +509,7 @@ final class JsonReader {
     boolean isFloatingPoint = type == Float.class || type == Double.class;
     if (isFloatingPoint
         && token == Token.STRING
-        && JsonTreeWriter.QUOTED_NUMBERS.contains(tokens.string())) {
+        && JsonWriter.QUOTED_NUMBERS.contains(tokens.string())) {
       return (Number) fromText(tokens.string(), scalar, place);
     }
     require(token == Token.NUMBER, place, "be a number");

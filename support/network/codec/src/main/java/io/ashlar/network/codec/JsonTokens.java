@@ -1,5 +1,8 @@
 package io.ashlar.network.codec;
 
+import io.ashlar.network.bytes.ByteInput;
+import java.util.Arrays;
+
 /**
  * The tokens of one JSON document, from either version of Jackson. Each method throws a {@link
  * io.ashlar.network.bytes.CodecException} if the text is malformed or exceeds a limit, such as that
@@ -36,4 +39,17 @@ interface JsonTokens extends AutoCloseable {
   /** Returns the parser's buffers to their pool. */
   @Override
   void close();
+
+  /**
+   * Returns the remaining bytes of an input in a slice that ends where its array ends, which may
+   * take a copy. Without a table of names, Jackson 2 and 3.0 mistake the end of a slice of more
+   * than 8 KiB for its length. They then read as many bytes too far as precede the text, which
+   * includes a byte order mark.
+   */
+  static ByteInput withoutTrailingBytes(ByteInput in) {
+    int end = in.position() + in.remaining();
+    return end == in.array().length
+        ? in
+        : new ByteInput(Arrays.copyOfRange(in.array(), in.position(), end), 0, in.remaining());
+  }
 }

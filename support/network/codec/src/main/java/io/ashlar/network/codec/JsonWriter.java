@@ -3,97 +3,138 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
 import io.ashlar.network.bytes.CollectionKinds;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a value into the maps, lists, strings, numbers and booleans of JSON. */
-final class JsonTreeWriter {
+/**
+ * Passes the values of one type to Jackson's generator. It examines the type once, and keeps a
+ * {@link Step} for each of its parts. Immutable and thread-safe.
+ */
+final class JsonWriter {
   /** The floating-point values that a decimal number cannot represent. */
   static final Set<String> QUOTED_NUMBERS = Set.of("NaN", "Infinity", "-Infinity", "-0.0");
 
   /** Keeps the exponent of a decimal within an {@code int}, beyond which parsers reject it. */
   private static final int MAX_SCALE = 999_999_999;
 
-  /** The kind of the collection behind each array or object; null unless kinds are kept. */
-  private final @Nullable IdentityHashMap<Object, CollectionKind> kinds;
+  /** Jackson escapes other names differently if it encodes them in advance. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
 
-  private JsonTreeWriter(@Nullable IdentityHashMap<Object, CollectionKind> kinds) {
-    this.kinds = kinds;
+  /** Writes the values of one part of the type. */
+  @FunctionalInterface
+  private interface Step {
+    /** Writes a value that has {@code depth} records around it. */
+    void write(@Nullable Object value, Document document, int depth) throws IOException;
+  }
+
+  /** A {@link Step} that is spared null. */
+  @FunctionalInterface
+  private interface PresentStep {
+    void write(Object value, Document document, int depth) throws IOException;
+  }
+
+  private final JsonSink.Factory sinks;
+
+  /**
+   * The steps of records and sealed types, which may contain themselves. Changed only by the
+   * constructor.
+   */
+  private final Map<TypeModel, Step> recursive = new HashMap<>();
+
+  private final Step root;
+
+  JsonWriter(Shape shape, JsonSink.Factory sinks) {
+    this.sinks = sinks;
+    this.root = stepOf(shape);
+  }
+
+  void write(@Nullable Object value, ByteOutput out) {
+    try (JsonSink sink = sinks.open(out)) {
+      root.write(value, new Document(sink, out), 0);
+    } catch (IOException e) {
+      throw failed(e);
+    } catch (RuntimeException e) {
+      throw sinks.hasThrown(e) ? failed(e) : e;
+    }
+  }
+
+  private static CodecException failed(Exception cause) {
+    return new CodecException("JSON: " + cause.getMessage(), cause);
   }
 
   /**
-   * Returns the tree of a value that is about to be written to an output. The place of a
-   * collection's kind is the start of the document plus the number of arrays and objects before it.
+   * The document that is being written. The place of a collection's kind is the start of the
+   * document plus the number of arrays and objects before it.
    */
-  static @Nullable Object treeOf(Shape shape, @Nullable Object value, ByteOutput out) {
-    CollectionKinds notes = out.collectionKinds();
-    JsonTreeWriter writer = new JsonTreeWriter(notes == null ? null : new IdentityHashMap<>());
-    Object tree = writer.write(shape, value, 0);
-    if (notes != null) {
-      writer.noteKinds(tree, notes, out.size());
+  private static final class Document {
+    final JsonSink sink;
+    private final @Nullable CollectionKinds notes;
+    private int nextPlace;
+
+    Document(JsonSink sink, ByteOutput out) {
+      this.sink = sink;
+      this.notes = out.collectionKinds();
+      this.nextPlace = out.size();
     }
-    return tree;
+
+    /** Notes the kind of the collection that the next array or object stands for. */
+    void noteKind(TypeModel model, Object value) {
+      if (notes != null) {
+        ((Shape) model).kindOf(value).noteIn(notes, nextPlace);
+      }
+    }
+
+    void startArray() throws IOException {
+      nextPlace++;
+      sink.startArray();
+    }
+
+    void startObject() throws IOException {
+      nextPlace++;
+      sink.startObject();
+    }
   }
 
-  /** Notes the kinds within a node, and returns the next place. */
-  private int noteKinds(@Nullable Object node, CollectionKinds notes, int place) {
-    Object parts = node instanceof Map<?, ?> members ? members.values() : node;
-    if (kinds == null || !(parts instanceof Collection<?> children)) {
-      return place;
-    }
-    kinds.getOrDefault(node, CollectionKind.PLAIN).noteIn(notes, place);
-    int next = place + 1;
-    for (Object child : children) {
-      next = noteKinds(child, notes, next);
-    }
-    return next;
-  }
-
-  private Object withKindOf(Object value, TypeModel model, Object node) {
-    if (kinds != null) {
-      kinds.put(node, ((Shape) model).kindOf(value));
-    }
-    return node;
-  }
-
-  /**
-   * Returns the tree of a value.
-   *
-   * @param depth the number of records around the value
-   */
-  private @Nullable Object write(TypeModel model, @Nullable Object value, int depth) {
-    if (model instanceof TypeModel.Adapter adapter) {
-      return write(adapter.substitute(), adapter.toSubstitute(value), depth);
-    } else if (value == null) {
-      return null;
+  private Step stepOf(TypeModel model) {
+    Step known = recursive.get(model);
+    if (known != null) {
+      return known;
+    } else if (model instanceof TypeModel.Adapter adapter) {
+      Step substitute = stepOf(adapter.substitute());
+      return (value, document, depth) ->
+          substitute.write(adapter.toSubstitute(value), document, depth);
     } else if (model instanceof TypeModel.Struct struct) {
-      return struct(struct, value, depthWithin(struct, depth));
+      return struct(struct);
     } else if (model instanceof TypeModel.Sequence sequence) {
-      List<@Nullable Object> elements = new ArrayList<>();
-      sequence
-          .elementsOf(value)
-          .forEach(each -> elements.add(write(sequence.element(), each, depth)));
-      return withKindOf(value, model, elements);
+      return sequence(sequence);
     } else if (model instanceof TypeModel.Mapping mapping) {
-      return withKindOf(value, model, map(mapping, mapping.entriesOf(value), depth));
+      return map(mapping);
     } else if (model instanceof TypeModel.Union union) {
-      TypeModel.Member variant = union.variants().get(union.indexOf(value));
-      return Collections.singletonMap(variant.name(), write(variant.model(), value, depth));
+      return union(union);
     } else if (model instanceof TypeModel.Enumeration enumeration) {
-      return enumeration.nameOf(value);
+      return orNull((value, document, depth) -> document.sink.string(enumeration.nameOf(value)));
     }
-    return scalar(value);
+    return (value, document, depth) -> writeScalar(value, document.sink);
+  }
+
+  private static Step orNull(PresentStep step) {
+    return (value, document, depth) -> {
+      if (value == null) {
+        document.sink.nothing();
+      } else {
+        step.write(value, document, depth);
+      }
+    };
   }
 
   /** Applies the nesting limit of the compact format, which counts records but not parameters. */
@@ -104,47 +145,190 @@ final class JsonTreeWriter {
     return struct instanceof ParametersShape ? depth : depth + 1;
   }
 
-  private Object struct(TypeModel.Struct struct, Object value, int depth) {
-    @Nullable Object[] values = struct.valuesOf(value);
-    Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    for (int i = 0; i < values.length; i++) {
-      TypeModel.Member member = struct.members().get(i);
-      members.put(member.name(), write(member.model(), values[i], depth));
+  /** A field or a variant. */
+  private record MemberStep(String name, @Nullable Object encodedName, Step step) {
+    void write(@Nullable Object value, Document document, int depth) throws IOException {
+      if (encodedName == null) {
+        document.sink.name(name);
+      } else {
+        document.sink.encodedName(encodedName);
+      }
+      step.write(value, document, depth);
     }
-    return members;
   }
 
-  private Object map(TypeModel.Mapping mapping, List<Map.Entry<?, ?>> entries, int depth) {
-    List<List<@Nullable Object>> pairs = new ArrayList<>();
-    Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    for (Map.Entry<?, ?> entry : entries) {
-      Object key = write(mapping.key(), entry.getKey(), depth);
-      Object value = write(mapping.value(), entry.getValue(), depth);
-      pairs.add(Arrays.<@Nullable Object>asList(key, value));
-      if (key instanceof String name && !hasUnpairedSurrogate(name)) {
-        members.put(name, value);
-      }
+  private MemberStep stepOf(TypeModel.Member member) {
+    String name = member.name();
+    Object encoded = PLAIN_NAME.matcher(name).matches() ? sinks.encode(name) : null;
+    return new MemberStep(name, encoded, stepOf(member.model()));
+  }
+
+  private Step struct(TypeModel.Struct struct) {
+    MemberStep[] members = new MemberStep[struct.members().size()];
+    Step step =
+        orNull((value, document, depth) -> {
+          int inner = depthWithin(struct, depth);
+          @Nullable Object[] values = struct.valuesOf(value);
+          document.startObject();
+          for (int i = 0; i < members.length; i++) {
+            members[i].write(values[i], document, inner);
+          }
+          document.sink.endObject();
+        });
+    recursive.put(struct, step);
+    for (int i = 0; i < members.length; i++) {
+      members[i] = stepOf(struct.members().get(i));
     }
-    return members.size() == pairs.size() ? members : pairs;
+    return step;
+  }
+
+  private Step union(TypeModel.Union union) {
+    MemberStep[] variants = new MemberStep[union.variants().size()];
+    Step step =
+        orNull((value, document, depth) -> {
+          MemberStep variant = variants[union.indexOf(value)];
+          document.startObject();
+          variant.write(value, document, depth);
+          document.sink.endObject();
+        });
+    recursive.put(union, step);
+    for (int i = 0; i < variants.length; i++) {
+      variants[i] = stepOf(union.variants().get(i));
+    }
+    return step;
+  }
+
+  private Step sequence(TypeModel.Sequence sequence) {
+    Step element = stepOf(sequence.element());
+    return orNull((value, document, depth) -> {
+      document.noteKind(sequence, value);
+      document.startArray();
+      if (value instanceof long[] longs) {
+        for (long each : longs) {
+          document.sink.integer(each);
+        }
+      } else {
+        for (Object each : sequence.elementsOf(value)) {
+          element.write(each, document, depth);
+        }
+      }
+      document.sink.endArray();
+    });
+  }
+
+  private Step map(TypeModel.Mapping mapping) {
+    // The keys decide between an object and pairs, so they are converted first, and only once.
+    List<TypeModel.Adapter> adapters = new ArrayList<>();
+    TypeModel model = mapping.key();
+    while (model instanceof TypeModel.Adapter adapter) {
+      adapters.add(adapter);
+      model = adapter.substitute();
+    }
+    TypeModel keyModel = model;
+    Step keyStep = stepOf(keyModel);
+    Step valueStep = stepOf(mapping.value());
+    return orNull((map, document, depth) -> {
+      List<Map.Entry<?, ?>> entries = mapping.entriesOf(map);
+      List<@Nullable Object> keys = new ArrayList<>(entries.size());
+      for (Map.Entry<?, ?> entry : entries) {
+        Object key = entry.getKey();
+        for (TypeModel.Adapter adapter : adapters) {
+          key = adapter.toSubstitute(key);
+        }
+        keys.add(key);
+      }
+      List<String> names = namesOf(keyModel, keys);
+      document.noteKind(mapping, map);
+      if (names != null) {
+        document.startObject();
+        for (int i = 0; i < entries.size(); i++) {
+          document.sink.name(names.get(i));
+          valueStep.write(entries.get(i).getValue(), document, depth);
+        }
+        document.sink.endObject();
+        return;
+      }
+      document.startArray();
+      for (int i = 0; i < entries.size(); i++) {
+        document.startArray();
+        keyStep.write(keys.get(i), document, depth);
+        valueStep.write(entries.get(i).getValue(), document, depth);
+        document.sink.endArray();
+      }
+      document.sink.endArray();
+    });
+  }
+
+  /** Returns the keys as the names of members, or null unless they are distinct strings in JSON. */
+  private static @Nullable List<String> namesOf(TypeModel model, List<@Nullable Object> keys) {
+    List<String> names = new ArrayList<>(keys.size());
+    Set<String> seen = new HashSet<>(2 * keys.size());
+    for (Object key : keys) {
+      String name = null;
+      if (key != null && model instanceof ScalarShape) {
+        name = textOf(key);
+      } else if (key != null && model instanceof EnumShape enumeration) {
+        name = enumeration.nameOf(key);
+      }
+      if (name == null || hasUnpairedSurrogate(name) || !seen.add(name)) {
+        return null;
+      }
+      names.add(name);
+    }
+    return names;
   }
 
   /** Jackson 3 writes half of a surrogate pair in a member's name, but cannot read it there. */
   private static boolean hasUnpairedSurrogate(String text) {
-    return text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE);
+    for (int index = 0; index < text.length(); ) {
+      int point = text.codePointAt(index);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        return true;
+      }
+      index += Character.charCount(point);
+    }
+    return false;
   }
 
-  private static Object scalar(Object value) {
+  /**
+   * Returns the string that stands for a scalar, or null if it is a number or a boolean in JSON.
+   */
+  private static @Nullable String textOf(Object value) {
     if (value instanceof byte[] bytes) {
       return Base64.getEncoder().encodeToString(bytes);
     } else if (value instanceof Double || value instanceof Float) {
-      return QUOTED_NUMBERS.contains(value.toString()) ? value.toString() : value;
-    } else if (value instanceof BigDecimal decimal
-        && Math.abs((long) decimal.scale()) > MAX_SCALE) {
+      double number = ((Number) value).doubleValue();
+      return Double.isFinite(number) && Double.compare(number, -0.0) != 0 ? null : value.toString();
+    }
+    return value instanceof Number || value instanceof Boolean ? null : value.toString();
+  }
+
+  private static void writeScalar(@Nullable Object value, JsonSink sink) throws IOException {
+    String text = value == null ? null : textOf(value);
+    if (value == null) {
+      sink.nothing();
+    } else if (text != null) {
+      sink.string(text);
+    } else if (value instanceof Boolean flag) {
+      sink.bool(flag);
+    } else if (value instanceof Double number) {
+      sink.fraction(number);
+    } else if (value instanceof Float number) {
+      sink.shortFraction(number);
+    } else if (value instanceof BigDecimal || value instanceof BigInteger) {
+      sink.digits(digitsOf(value));
+    } else {
+      sink.integer(((Number) value).longValue());
+    }
+  }
+
+  private static String digitsOf(Object number) {
+    if (number instanceof BigDecimal decimal && Math.abs((long) decimal.scale()) > MAX_SCALE) {
       throw new CodecException(
           "the scale of a BigDecimal is " + decimal.scale() + ", but JSON allows only nine digits");
-    } else if (value instanceof BigDecimal || value instanceof BigInteger) {
-      ScalarShape.requireParsableLength(value.getClass(), value.toString());
     }
-    return value instanceof Number || value instanceof Boolean ? value : value.toString();
+    String digits = number.toString();
+    ScalarShape.requireParsableLength(number.getClass(), digits);
+    return digits;
   }
 }

@@ -192,6 +192,14 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
     SHAPES.put(type, new ScalarShape(type, FLAGGED, writer, reader, null));
   }
 
+  /** All users of a scalar type share its shape, so the last value says nothing about the next. */
+  @Override
+  public byte[] encode(@Nullable Object value) {
+    ByteOutput out = new ByteOutput(32);
+    write(value, out);
+    return bytesOf(out);
+  }
+
   @Override
   public void write(@Nullable Object value, ByteOutput out) {
     if (kind == FLAGGED) {

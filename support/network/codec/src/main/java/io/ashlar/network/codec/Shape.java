@@ -12,6 +12,32 @@ import org.jspecify.annotations.Nullable;
 
 /** The compact format of one type. Every value occupies at least one byte, even null. */
 abstract class Shape implements Format<Object>, TypeModel {
+  private static final int MAX_BUFFER_SIZE = 1 << 24;
+
+  /** The buffer size that suited a recent {@link #encode}. A race only costs a copy. */
+  private int bufferSize;
+
+  /**
+   * Encodes into a buffer that would have fit the last values, so that it rarely grows. After a
+   * large value, a small one wastes a large buffer once, which costs less than the large value did.
+   */
+  @Override
+  public byte[] encode(@Nullable Object value) {
+    int capacity = bufferSize;
+    ByteOutput out = new ByteOutput(capacity);
+    write(value, out);
+    int size = out.size();
+    if (size > capacity || size < capacity / 2) {
+      bufferSize = Math.min(size, MAX_BUFFER_SIZE);
+    }
+    return bytesOf(out);
+  }
+
+  /** Returns the content of an output that is not used again. */
+  static byte[] bytesOf(ByteOutput out) {
+    return out.size() == out.array().length ? out.array() : out.toByteArray();
+  }
+
   /** Returns null, zero or an empty collection, as the type suggests. */
   @Nullable Object absent() {
     return null;

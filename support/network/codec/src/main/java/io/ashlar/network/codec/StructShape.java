@@ -3,6 +3,9 @@ package io.ashlar.network.codec;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import io.ashlar.network.bytes.CodecException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.List;
 import java.util.function.Function;
@@ -13,18 +16,16 @@ import org.jspecify.annotations.Nullable;
  * declaration. Records and classes have the same bytes, so one can replace the other.
  */
 abstract class StructShape extends Shape implements TypeModel.Struct {
-  private static final int MAX_BUFFER_SIZE = 1 << 16;
-
   final Class<?> type;
 
   /** Set by {@link #link}, because a type can contain itself. */
   List<Part> fields = List.of();
 
+  private MethodHandle[] getters = {};
+  private MethodHandle writer = MethodHandles.empty(FieldHandles.WRITER);
+
   /** The encoded length of a recent value. Races are benign: a wrong estimate only costs a copy. */
   private int expectedLength;
-
-  /** The buffer size that suited a recent {@link #encode}. Any thread may change it, too. */
-  private int bufferSize;
 
   StructShape(Class<?> type) {
     this.type = type;
@@ -35,7 +36,10 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
     fields = List.copyOf(newFields);
     Part.requireDistinct(type, fields.stream().map(Part::name).toList());
     try {
-      prepare();
+      List<MethodHandle> exact = prepare();
+      writer = FieldHandles.writer(exact, fields);
+      MethodType generic = MethodType.genericMethodType(1);
+      getters = exact.stream().map(getter -> getter.asType(generic)).toArray(MethodHandle[]::new);
     } catch (ReflectiveOperationException | InaccessibleObjectException e) {
       String hint =
           type.getModule().isNamed()
@@ -45,27 +49,12 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
     }
   }
 
-  abstract void prepare() throws ReflectiveOperationException;
-
-  abstract void writeFields(Object value, ByteOutput out) throws Throwable;
-
-  abstract @Nullable Object field(Object value, int index) throws ReflectiveOperationException;
+  /** Makes the type accessible, and returns the getter of each field. */
+  abstract List<MethodHandle> prepare() throws ReflectiveOperationException;
 
   abstract Object readFields(ByteInput in) throws Throwable;
 
   abstract Object create(@Nullable Object[] values) throws ReflectiveOperationException;
-
-  @Override
-  public final byte[] encode(@Nullable Object value) {
-    int capacity = bufferSize;
-    ByteOutput out = new ByteOutput(capacity);
-    write(value, out);
-    int size = out.size();
-    if (size > capacity || size < capacity / 2) {
-      bufferSize = Math.min(size, MAX_BUFFER_SIZE);
-    }
-    return size == out.array().length ? out.array() : out.toByteArray();
-  }
 
   @Override
   public final void write(@Nullable Object value, ByteOutput out) {
@@ -73,10 +62,11 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
       out.writeByte(0);
       return;
     }
+    requireExactClass(value);
     int expected = expectedLength;
     int start = out.beginBlock(expected);
     try {
-      writeFields(value, out);
+      writer.invokeExact(value, out);
     } catch (Throwable failure) {
       throw failure("encode", type, failure);
     }
@@ -140,9 +130,9 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
     @Nullable Object[] values = new @Nullable Object[fields.size()];
     try {
       for (int i = 0; i < values.length; i++) {
-        values[i] = field(value, i);
+        values[i] = (Object) getters[i].invokeExact(value);
       }
-    } catch (ReflectiveOperationException e) {
+    } catch (Throwable e) {
       throw failure("encode", type, e);
     }
     return values;
@@ -157,7 +147,7 @@ abstract class StructShape extends Shape implements TypeModel.Struct {
     }
   }
 
-  final void requireExactClass(Object value) {
+  private void requireExactClass(Object value) {
     if (value.getClass() != type) {
       throw new CodecException(
           value.getClass().getName()

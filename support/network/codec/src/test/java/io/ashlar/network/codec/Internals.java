@@ -5,7 +5,7 @@ public final class Internals {
   private Internals() {}
 
   public static JsonCodec jsonOnJackson2(CompactCodec types) {
-    return new JsonCodec(types, Jackson2Formats.ofTrees(), Jackson2Tokens::new);
+    return new JsonCodec(types, Jackson2Sink.factory(), Jackson2Tokens::new);
   }
 
   public static boolean isOfTheJdk(Class<?> type) {

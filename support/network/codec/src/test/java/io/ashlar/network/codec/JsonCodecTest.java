@@ -174,4 +174,25 @@ class JsonCodecTest {
                 assertThatThrownBy(() -> codec.format(type).decode(text.getBytes(UTF_8)), text)
                     .isInstanceOf(CodecException.class)));
   }
+
+  sealed interface Tree permits Twig, Fork {}
+
+  record Twig(int length) implements Tree {}
+
+  record Fork(List<Tree> children) implements Tree {}
+
+  @Test
+  void sealedTypeMayContainItselfThroughAConverter() {
+    CompactCodec types =
+        CompactCodec.ofDefaults()
+            .withConverter(
+                Fork.class,
+                Tree[].class,
+                fork -> fork.children().toArray(Tree[]::new),
+                children -> new Fork(List.of(children)));
+    Format<Tree> format = JsonCodec.of(types).format(Tree.class);
+    Tree tree = new Fork(List.of(new Twig(1), new Fork(List.of())));
+
+    assertThat(format.decode(format.encode(tree))).isEqualTo(tree);
+  }
 }

@@ -1,5 +1,8 @@
 package io.ashlar.network.codec.generated;
 
+import static io.ashlar.network.codec.generated.CompiledTypes.compile;
+import static io.ashlar.network.codec.generated.CompiledTypes.create;
+import static io.ashlar.network.codec.generated.CompiledTypes.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -19,18 +22,12 @@ import io.ashlar.testkit.random.Choices;
 import io.ashlar.testkit.random.Seeds;
 import io.ashlar.testkit.random.Weight;
 import java.lang.reflect.Array;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.AbstractMap;
-import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -38,9 +35,6 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,7 +45,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,7 +111,7 @@ class RandomTypesTest {
 
     types.addAll(generator.rarePairs());
 
-    try (URLClassLoader loader = compile(types)) {
+    try (URLClassLoader loader = compile(types, folder)) {
       for (int i = 0; i < types.size(); i++) {
         Version writer = new Version(types.get(i), loader.loadClass("V" + i));
         Version other = new Version(types.get(i ^ 1), loader.loadClass("V" + (i ^ 1)));
@@ -288,7 +281,7 @@ class RandomTypesTest {
       types.add(type);
     }
 
-    try (URLClassLoader loader = compile(types)) {
+    try (URLClassLoader loader = compile(types, folder)) {
       for (int i = 0; i < types.size(); i++) {
         Type type = new Version(types.get(i), loader.loadClass("V" + i)).javaType();
         for (Codec codec : CODECS) { // A failed attempt must not leave a usable format behind.
@@ -438,112 +431,6 @@ class RandomTypesTest {
     }
   }
 
-  // From the neutral form to Java objects, and from those to something that can be compared.
-
-  private static Object create(RandomType type, Type java, Object value)
-      throws ReflectiveOperationException {
-    Type[] parts =
-        java instanceof ParameterizedType generic
-            ? generic.getActualTypeArguments()
-            : new Type[] {((Class<?>) java).getComponentType()};
-    if (type.kind() == Kind.OPTIONAL) {
-      return Optional.ofNullable(create(type.part(0), parts[0], value));
-    } else if (value == null || type.kind() == Kind.SCALAR) {
-      return value;
-    } else if (value instanceof String constant) {
-      return accessible((Class<?>) java, type.member(constant).orElseThrow().javaName()).get(null);
-    } else if (value instanceof Map.Entry<?, ?> variant) {
-      Class<?> sealed = (Class<?>) java;
-      Member member = type.member((String) variant.getKey()).orElseThrow();
-      return create(
-          member.type(),
-          sealed
-              .getClassLoader()
-              .loadClass(sealed.getEnclosingClass().getName() + "$" + member.javaName()),
-          variant.getValue());
-    } else if (value instanceof Map<?, ?> fields) {
-      return createStruct(type, (Class<?>) java, fields);
-    }
-    List<Object> elements = new ArrayList<>();
-    Map<Object, Object> entries = new LinkedHashMap<>();
-    for (Object each : (List<?>) value) {
-      if (type.kind() == Kind.MAP) {
-        entries.put(
-            create(type.part(0), parts[0], ((List<?>) each).get(0)),
-            create(type.part(1), parts[1], ((List<?>) each).get(1)));
-      } else {
-        elements.add(create(type.part(0), parts[0], each));
-      }
-    }
-    if (type.kind() == Kind.ARRAY) {
-      Object array = Array.newInstance((Class<?>) parts[0], elements.size());
-      IntStream.range(0, elements.size()).forEach(i -> Array.set(array, i, elements.get(i)));
-      return array;
-    }
-    return switch (type.kind()) {
-      case MAP ->
-          new AbstractMap<>() {
-            @Override
-            public Set<Entry<Object, Object>> entrySet() {
-              return new ApproximateSet<>(entries.entrySet());
-            }
-          };
-      case SET -> new ApproximateSet<>(new LinkedHashSet<>(elements));
-      // This is neither a list nor a set.
-      case COLLECTION -> Collections.unmodifiableCollection(new ApproximateSet<>(elements));
-      default -> elements;
-    };
-  }
-
-  /**
-   * Reports a size that may be off by one, like a concurrent collection that another thread
-   * changes, or a cache with an expired entry.
-   */
-  private static final class ApproximateSet<E> extends AbstractSet<E> {
-    private static final int[] ERRORS = {0, 1, -1, 0};
-
-    private final Collection<E> elements;
-
-    ApproximateSet(Collection<E> elements) {
-      this.elements = elements;
-    }
-
-    @Override
-    public Iterator<E> iterator() {
-      return elements.iterator();
-    }
-
-    @Override
-    public int size() {
-      return elements.size() + ERRORS[elements.size() % ERRORS.length];
-    }
-  }
-
-  private static Object createStruct(RandomType type, Class<?> java, Map<?, ?> fields)
-      throws ReflectiveOperationException {
-    Map<Field, Object> values = new LinkedHashMap<>();
-    for (Member member : type.members()) {
-      Field field = accessible(java, member.javaName());
-      values.put(field, create(member.type(), field.getGenericType(), fields.get(member.name())));
-    }
-    Constructor<?> constructor = java.getDeclaredConstructors()[0];
-    constructor.setAccessible(true);
-    if (java.isRecord()) {
-      return constructor.newInstance(values.values().toArray());
-    }
-    Object bean = constructor.newInstance();
-    for (Map.Entry<Field, Object> each : values.entrySet()) {
-      each.getKey().set(bean, each.getValue());
-    }
-    return bean;
-  }
-
-  private static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
-    Field field = owner.getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
-  }
-
   /** Replaces arrays and beans with lists, and makes the order of sets and maps count. */
   static Object contentOf(Object value) throws ReflectiveOperationException {
     List<Object> parts = new ArrayList<>();
@@ -571,31 +458,5 @@ class RandomTypesTest {
       parts.set(i, contentOf(parts.get(i)));
     }
     return parts;
-  }
-
-  private static String source(RandomType type) {
-    return type.reference()
-        + " root = "
-        + (type.isPrimitive() ? zero(type) : "null")
-        + ";\n"
-        + type.declarations("");
-  }
-
-  private static String zero(RandomType primitive) {
-    return primitive.name().equals("boolean") ? "false" : "0";
-  }
-
-  private URLClassLoader compile(List<RandomType> types) throws Exception {
-    StringBuilder all = new StringBuilder("import java.util.*; import io.ashlar.network.codec.*;");
-    for (int i = 0; i < types.size(); i++) {
-      all.append("interface V%d { %s }%n".formatted(i, source(types.get(i))));
-    }
-    Path file = Files.writeString(folder.resolve("All.java"), all);
-    Path codec = Path.of(Codec.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    assertThat(
-            ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", codec.toString(), file.toString()))
-        .isZero();
-    return new URLClassLoader(new URL[] {folder.toUri().toURL()});
   }
 }
