@@ -33,10 +33,15 @@ public final class Attempt {
   /** The calls inside that wait for a permit. */
   private final AtomicInteger waiting = new AtomicInteger();
 
-  private final Set<Consumer<Attempt>> listeners = ConcurrentHashMap.newKeySet();
+  /**
+   * The guards inside an attempt.
+   *
+   * @param countedBy those that have counted its expiry
+   */
+  private record Observers(Set<Consumer<Attempt>> listeners, Set<Object> countedBy) {}
 
-  /** The guards that have counted the expiry of this attempt. */
-  private final Set<Object> countedBy = ConcurrentHashMap.newKeySet();
+  /** Null until a guard observes this attempt, which few do. */
+  private final AtomicReference<@Nullable Observers> observers = new AtomicReference<>();
 
   /** The thread that was interrupted to stop the call, if the call runs in its caller's thread. */
   private volatile @Nullable Thread interrupted;
@@ -117,7 +122,7 @@ public final class Attempt {
     if (!state.compareAndSet(null, reason)) {
       return false;
     }
-    listeners.forEach(listener -> listener.accept(this));
+    observers().listeners.forEach(listener -> listener.accept(this));
     return true;
   }
 
@@ -174,16 +179,24 @@ public final class Attempt {
     waiting.addAndGet(change);
   }
 
+  private Observers observers() {
+    if (observers.get() == null) {
+      observers.compareAndSet(
+          null, new Observers(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet()));
+    }
+    return Objects.requireNonNull(observers.get());
+  }
+
   void addListener(Consumer<Attempt> listener) {
-    listeners.add(listener);
+    observers().listeners.add(listener);
   }
 
   void removeListener(Consumer<Attempt> listener) {
-    listeners.remove(listener);
+    observers().listeners.remove(listener);
   }
 
   /** Returns true once for each guard, however many of its calls the expiry ends. */
   boolean claim(Object guard) {
-    return countedBy.add(guard);
+    return observers().countedBy.add(guard);
   }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -57,12 +58,24 @@ public final class SharedThreads {
 
   /** Passes due tasks to the workers. */
   private static final class Timer extends ScheduledThreadPoolExecutor {
+    private static final long PACE_MILLIS = 10;
+
+    /**
+     * Whether an empty task is due soon. The executor wakes its thread for each task that becomes
+     * the first of its queue. Most timeouts are cancelled early, so without the empty task nearly
+     * every call would pay for a wake-up.
+     */
+    private final AtomicBoolean isPaced = new AtomicBoolean();
+
     Timer() {
       super(1, daemons("ashlar-timer-"));
     }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+      if (!isPaced.get() && unit.toMillis(delay) > PACE_MILLIS && !isPaced.getAndSet(true)) {
+        var unused = super.schedule(() -> isPaced.set(false), PACE_MILLIS, TimeUnit.MILLISECONDS);
+      }
       return super.schedule(() -> handOver(task, WORKERS), delay, unit);
     }
   }
