@@ -120,7 +120,7 @@ public final class KvRuntime {
     NodeSettings node = settings.node();
     PeersBuilder builder =
         Peers.builder(settings.cluster())
-            .discover(Engine.SERVICE)
+            .discover(NodeRole.SERVICE)
             .administrators(
                 node == null ? new String[0] : node.administrators().toArray(String[]::new))
             .random(new SplittableRandom(settings.random().nextLong()));
@@ -134,11 +134,11 @@ public final class KvRuntime {
 
   /** Returns the parts of a node. */
   public Server server() {
-    return Objects.requireNonNull(engine.server, "a client has no server");
+    return Objects.requireNonNull(engine.role.server(), "a client has no server");
   }
 
   public Topology topology() {
-    return engine.topology();
+    return engine.topologies.current();
   }
 
   public NodeState state() {
@@ -505,13 +505,23 @@ public final class KvRuntime {
       return settings.name() + " is closed";
     }
     if (engine.isInLoop()) {
-      return engine.describe();
+      return describeInLoop();
     }
-    CompletableFuture<String> text = inLoop(engine::describe);
+    CompletableFuture<String> text = inLoop(this::describeInLoop);
     String busy = settings.name() + " is not responding\n" + peers.describe();
     return mayBlock()
         ? text.completeOnTimeout(busy, SLACK_NANOS, TimeUnit.NANOSECONDS).join()
         : peers.describe();
+  }
+
+  private String describeInLoop() {
+    return engine.situation()
+        + (topology().isMoving() ? "\n  partitions are moving" : "")
+        + (engine.coordinator.time().isOwnClockWrong()
+            ? "\n  the other nodes contradict its time of day: correct the clock"
+            : "")
+        + "\n  memory: "
+        + budget;
   }
 
   // Closing
@@ -559,7 +569,7 @@ public final class KvRuntime {
   }
 
   private void closeParts() {
-    Server server = engine.server;
+    Server server = engine.role.server();
     if (server != null) {
       server.closeGroup();
     }

@@ -173,4 +173,16 @@ final class StatusReports {
     }
     return isAnyAbsent;
   }
+
+  /** Returns one line for each peer, each with a leading line break. */
+  static String peers(Topology topology, Links links) {
+    StringBuilder text = new StringBuilder();
+    for (PeerStatus peer : links.status()) {
+      text.append("\n  ").append(peer);
+      if (peer.isConnected()) {
+        text.append(", ").append(stateOf(topology, peer.name(), links.heartbeatOf(peer.name())));
+      }
+    }
+    return text.toString();
+  }
 }
