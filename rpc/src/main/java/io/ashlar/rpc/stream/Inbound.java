@@ -8,6 +8,7 @@ import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.StatusCode;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.wire.ProtocolException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +87,9 @@ public final class Inbound {
   private ByteInput chunk = new ByteInput(NONE, 0, 0);
   private Decoder<Object> chunkDecoder = decoder;
   private @Nullable ByteOutput assembly;
+
+  /** Spares a busy stream one large array for each message, and costs a quiet one no memory. */
+  private WeakReference<@Nullable ByteOutput> lastAssembly = new WeakReference<>(null);
 
   private int chunkBytes;
   private long length;
@@ -293,7 +297,7 @@ public final class Inbound {
       if (!tryReserve(length)) {
         return false;
       }
-      assembled = new ByteOutput((int) length);
+      assembled = newAssembly();
     }
     assembled.writeBytes(chunk.array(), start, taken);
     message.reset(assembled.array(), 0, assembled.size());
@@ -302,6 +306,18 @@ public final class Inbound {
       quota.release(length);
     }
     return assembly == null;
+  }
+
+  private ByteOutput newAssembly() {
+    ByteOutput reused = lastAssembly.get();
+    // The quota counts the length, so the buffer may not be much larger.
+    if (reused != null && reused.array().length >= length && reused.array().length / 2 < length) {
+      reused.clear();
+      return reused;
+    }
+    ByteOutput created = new ByteOutput((int) length);
+    lastAssembly = new WeakReference<>(created);
+    return created;
   }
 
   private @Nullable Object decode() {

@@ -39,7 +39,10 @@ public final class Outbound {
   /** A larger scratch buffer is not kept between messages, so that a quiet stream is small. */
   private static final int MAX_SCRATCH = 4 << 10;
 
+  /** Each message is encoded behind this many free bytes, which can then take its length. */
   private static final int MAX_LENGTH_BYTES = 5;
+
+  private static final byte[] NO_LENGTH = new byte[MAX_LENGTH_BYTES];
 
   private final Format<Object> format;
   private final BufferQuota quota;
@@ -51,6 +54,7 @@ public final class Outbound {
   private @Nullable CloseableIterator<?> source;
   private @Nullable ByteOutput scratch;
   private int lastSize;
+  private final ByteOutput prefix = new ByteOutput(MAX_LENGTH_BYTES);
 
   /** The source if it is a push stream, which is advanced only when it need not wait. */
   @GuardedBy("this")
@@ -68,6 +72,10 @@ public final class Outbound {
 
   @GuardedBy("this")
   private @Nullable ByteOutput filling;
+
+  /** The number of unused bytes at the beginning of {@link #filling}. */
+  @GuardedBy("this")
+  private int fillingStart;
 
   @GuardedBy("this")
   private @Nullable ByteInput sending;
@@ -195,6 +203,7 @@ public final class Outbound {
     ByteOutput out = scratch != null ? scratch : new ByteOutput(lastSize + lastSize / 64 + 64);
     scratch = null;
     out.clear();
+    out.writeBytes(NO_LENGTH, 0, MAX_LENGTH_BYTES);
     format.write(message, out);
     lastSize = out.size();
     scratch = out.array().length <= MAX_SCRATCH ? out : null;
@@ -211,9 +220,7 @@ public final class Outbound {
       return old;
     }
     int grown = Math.max(needed, Math.max(2 * capacity, lastBatchSize));
-    if (!quota.tryReserve(grown - capacity)) {
-      throw new RpcException(Failure.OVER_BUDGET.code(), Failure.OVER_BUDGET.message());
-    }
+    reserve(grown - capacity);
     ByteOutput batch = new ByteOutput(grown);
     if (old != null) {
       batch.writeBytes(old.array(), 0, old.size());
@@ -221,19 +228,39 @@ public final class Outbound {
     return batch;
   }
 
+  private void reserve(int bytes) {
+    if (!quota.tryReserve(bytes)) {
+      throw new RpcException(Failure.OVER_BUDGET.code(), Failure.OVER_BUDGET.message());
+    }
+  }
+
+  /** Puts the length directly before an encoded message, and returns where that length begins. */
+  private int prependLength(ByteOutput message) {
+    prefix.clear();
+    prefix.writeVarint(message.size() - MAX_LENGTH_BYTES);
+    int start = MAX_LENGTH_BYTES - prefix.size();
+    System.arraycopy(prefix.array(), 0, message.array(), start, prefix.size());
+    return start;
+  }
+
   private void append(ByteOutput message) {
+    int start = prependLength(message);
+    int size = message.size() - start;
     boolean wasEmpty;
     synchronized (this) {
       if (cancelled) {
         return;
       }
       wasEmpty = filling == null;
-      ByteOutput batch = batchWithCapacity(message.size() + MAX_LENGTH_BYTES);
-      filling = batch;
-      int before = batch.size();
-      batch.writeVarint(message.size());
-      batch.writeBytes(message.array(), 0, message.size());
-      encoded += batch.size() - before;
+      if (wasEmpty && size >= FrameLayout.FRAGMENT && message.array().length - size <= size / 8) {
+        reserve(message.array().length); // A large message is a batch of its own, without a copy.
+        filling = message;
+        fillingStart = start;
+      } else {
+        filling = batchWithCapacity(size);
+        filling.writeBytes(message.array(), start, size);
+      }
+      encoded += size;
     }
     if (wasEmpty) {
       wake.run();
@@ -310,7 +337,8 @@ public final class Outbound {
     synchronized (this) {
       ByteInput batch = sending;
       if (batch == null && filling != null) {
-        batch = new ByteInput(filling.array(), 0, filling.size());
+        batch = new ByteInput(filling.array(), fillingStart, filling.size() - fillingStart);
+        fillingStart = 0;
         lastBatchSize = Math.min(filling.size(), MAX_UNSENT);
         filling = null;
         sending = batch;

@@ -14,7 +14,8 @@ public interface Decoder<T> {
   /**
    * Reads a value.
    *
-   * @param in positioned at the value, whose end is the limit
+   * @param in positioned at the value, whose end is the limit. Its array may be reused afterwards,
+   *     so the value must not refer to it
    * @return the value
    * @throws CodecException if the bytes are not a value of this type
    */
