@@ -44,6 +44,8 @@
     <mvstore.version>2.4.240</mvstore.version>
 
     <!-- Peers of rpc, raft and distributed-kv -->
+    <kryo.version>5.7.1</kryo.version>
+    <fory.version>0.15.0</fory.version>
     <dubbo.version>3.3.6</dubbo.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <aeron.version>1.49.3</aeron.version>
@@ -55,6 +57,11 @@
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-cache</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ashlar</groupId>
+      <artifactId>ashlar-cache-jcache</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -134,6 +141,16 @@
       <groupId>org.cache2k</groupId>
       <artifactId>cache2k-core</artifactId>
       <version>${cache2k.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.cache2k</groupId>
+      <artifactId>cache2k-jcache</artifactId>
+      <version>${cache2k.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>jcache</artifactId>
+      <version>${caffeine.version}</version>
     </dependency>
 
     <!-- Peers of resilience, loadbalancer and storage -->
@@ -218,6 +235,16 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <version>${protobuf.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.esotericsoftware</groupId>
+      <artifactId>kryo</artifactId>
+      <version>${kryo.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.fory</groupId>
+      <artifactId>fory-core</artifactId>
+      <version>${fory.version}</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

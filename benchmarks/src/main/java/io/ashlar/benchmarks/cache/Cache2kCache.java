@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.cache;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.cache2k.Cache;
@@ -22,6 +23,11 @@ final class Cache2kCache implements MeasuredCache {
   @Override
   public Long get(Long key) {
     return cache.get(key);
+  }
+
+  @Override
+  public Map<Long, Long> getAll(List<Long> keys) {
+    return cache.getAll(keys);
   }
 
   @Override

@@ -1,6 +1,12 @@
 package io.ashlar.benchmarks.cache;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -54,10 +60,12 @@ public class CacheBenchmark {
     public Expiration expiration;
 
     MeasuredCache cache;
+    Map<Long, Long> map;
 
     @Setup
     public void fill(CacheBenchmark benchmark) {
       cache = MeasuredCache.of(benchmark.library, 2 * keys, expiration, key -> key);
+      map = cache.asMap();
       for (Long key : ZipfRequests.boxes(keys)) {
         cache.get(key);
       }
@@ -86,6 +94,26 @@ public class CacheBenchmark {
     }
   }
 
+  /** One thread's batches of 100 distinct keys of the filled cache. */
+  @State(Scope.Thread)
+  public static class Batches {
+    private static final int SIZE = 100;
+
+    private List<Long> keys;
+    private int from;
+
+    @Setup
+    public void shuffle(FilledCache filled, ThreadParams thread) {
+      keys = new ArrayList<>(List.of(ZipfRequests.boxes(filled.keys)));
+      Collections.shuffle(keys, new Random(thread.getThreadIndex()));
+    }
+
+    List<Long> next() {
+      from = from + 2 * SIZE > keys.size() ? 0 : from + SIZE;
+      return keys.subList(from, from + SIZE);
+    }
+  }
+
   /** Returns the value, so that the compiler cannot remove the request as dead code. */
   @Benchmark
   public Long load(SmallCache small, AnyKeys keys) {
@@ -95,5 +123,16 @@ public class CacheBenchmark {
   @Benchmark
   public Long hit(FilledCache filled, PresentKeys keys) {
     return filled.cache.get(keys.requests.next());
+  }
+
+  @Benchmark
+  public Map<Long, Long> getAll(FilledCache filled, Batches batches) {
+    return filled.cache.getAll(batches.next());
+  }
+
+  @Benchmark
+  public @Nullable Long replace(FilledCache filled, PresentKeys keys) {
+    Long key = keys.requests.next();
+    return filled.map.replace(key, key);
   }
 }

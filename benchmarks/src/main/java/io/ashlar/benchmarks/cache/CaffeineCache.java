@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.cache;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -23,6 +24,11 @@ final class CaffeineCache implements MeasuredCache {
   @Override
   public Long get(Long key) {
     return cache.get(key);
+  }
+
+  @Override
+  public Map<Long, Long> getAll(List<Long> keys) {
+    return cache.getAll(keys);
   }
 
   @Override

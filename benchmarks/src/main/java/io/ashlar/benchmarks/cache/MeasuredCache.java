@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.cache;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -28,6 +29,9 @@ interface MeasuredCache {
 
   /** Returns the value of the key, and loads it after a miss. */
   Long get(Long key);
+
+  /** Returns the values of several keys, and loads the missing ones. */
+  Map<Long, Long> getAll(List<Long> keys);
 
   /** Returns the cache as a concurrent map. */
   Map<Long, Long> asMap();

@@ -1,13 +1,8 @@
 package io.ashlar.benchmarks.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import io.ashlar.network.codec.Format;
-import io.ashlar.network.codec.JsonCodec;
-import java.util.concurrent.Callable;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -46,21 +41,15 @@ public class JsonDecodingBenchmark {
   @Param({"ashlar-json", "json"})
   public String library;
 
-  private Callable<Customer> decoding;
+  private ValueCodec codec;
 
   @Setup
   public void create() {
-    if (library.equals("json")) {
-      ObjectReader reader = new ObjectMapper().readerFor(Customer.class);
-      decoding = () -> reader.readValue(JSON);
-    } else {
-      Format<Customer> format = JsonCodec.ofDefaults().format(Customer.class);
-      decoding = () -> requireNonNull(format.decode(JSON));
-    }
+    codec = ValueCodec.of(library, Customer.class);
   }
 
   @Benchmark
-  public Customer decode() throws Exception {
-    return decoding.call();
+  public Object decode() throws IOException {
+    return codec.decode(JSON);
   }
 }

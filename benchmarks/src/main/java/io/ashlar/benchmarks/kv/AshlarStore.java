@@ -10,6 +10,7 @@ import io.ashlar.network.Cluster;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -103,6 +104,36 @@ final class AshlarStore implements ReplicatedStore {
       @Override
       public CompletionStage<?> putAsync(long key, byte[] value) {
         return bucket.putAsync(key, value);
+      }
+
+      @Override
+      public CompletionStage<?> putAsync(long key, byte[] value, Duration timeToLive) {
+        return bucket.putAsync(key, value, timeToLive);
+      }
+
+      @Override
+      public boolean containsKey(long key) {
+        return bucket.containsKey(key);
+      }
+
+      @Override
+      public long size() {
+        return bucket.size();
+      }
+
+      @Override
+      public long scan() {
+        long bytes = 0;
+        for (Map.Entry<Long, byte[]> entry : bucket.entries()) {
+          Objects.requireNonNull(entry.getKey());
+          bytes += entry.getValue().length;
+        }
+        return bytes;
+      }
+
+      @Override
+      public void clear() {
+        bucket.clear();
       }
 
       @Override

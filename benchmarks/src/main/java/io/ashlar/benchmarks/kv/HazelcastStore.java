@@ -16,10 +16,13 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.ashlar.benchmarks.remote.Polling;
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,6 +177,36 @@ final class HazelcastStore implements ReplicatedStore {
       @Override
       public CompletionStage<?> putAsync(long key, byte[] value) {
         return map.setAsync(key, value);
+      }
+
+      @Override
+      public CompletionStage<?> putAsync(long key, byte[] value, Duration timeToLive) {
+        return map.setAsync(key, value, timeToLive.toMillis(), TimeUnit.MILLISECONDS);
+      }
+
+      @Override
+      public boolean containsKey(long key) {
+        return map.containsKey(key);
+      }
+
+      @Override
+      public long size() {
+        return map.size();
+      }
+
+      @Override
+      public long scan() {
+        long bytes = 0;
+        for (Map.Entry<Long, byte[]> entry : map.entrySet()) {
+          Objects.requireNonNull(entry.getKey());
+          bytes += entry.getValue().length;
+        }
+        return bytes;
+      }
+
+      @Override
+      public void clear() {
+        map.clear();
       }
 
       @Override

@@ -5,6 +5,7 @@ import io.ashlar.raft.RaftClient;
 import io.ashlar.raft.RaftNode;
 import io.ashlar.raft.map.MapStateMachine;
 import io.ashlar.raft.map.ReplicatedMap;
+import io.ashlar.raft.map.Watch;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
@@ -26,15 +27,53 @@ final class RaftMapStore implements ReplicatedStore {
 
   @Override
   public Client connect(List<Integer> ports) {
-    throw new UnsupportedOperationException("the Raft map takes part only in compare-and-set");
+    throw new UnsupportedOperationException(
+        "the Raft map takes part only in compare-and-set and watches");
+  }
+
+  private static RaftClient clientOf(List<Integer> ports) {
+    return RaftClient.builder(Cluster.ofClient(AshlarStore.members(ports)))
+        .timeout(Duration.ofMinutes(2))
+        .build();
+  }
+
+  @Override
+  public WatchedMap connectToWatchedMap(List<Integer> ports) {
+    RaftClient client = clientOf(ports);
+    ReplicatedMap map = ReplicatedMap.of(client);
+    map.put("ready", new byte[1]);
+    return new WatchedMap() {
+      @Override
+      public void put(String key, byte[] value) {
+        map.put(key, value);
+      }
+
+      @Override
+      public void watch(String prefix, Runnable onChange) {
+        follow(map.watch(prefix, map.list(prefix).revision()), onChange);
+      }
+
+      @Override
+      public void close() {
+        map.close();
+        client.close();
+      }
+    };
+  }
+
+  private static void follow(Watch watch, Runnable onChange) {
+    var unused =
+        watch
+            .nextAsync()
+            .thenAccept(events -> {
+              events.forEach(event -> onChange.run());
+              follow(watch, onChange);
+            });
   }
 
   @Override
   public Registers connectToRegisters(List<Integer> ports) {
-    RaftClient client =
-        RaftClient.builder(Cluster.ofClient(AshlarStore.members(ports)))
-            .timeout(Duration.ofMinutes(2))
-            .build();
+    RaftClient client = clientOf(ports);
     ReplicatedMap map = ReplicatedMap.of(client);
     return new Registers() {
       @Override

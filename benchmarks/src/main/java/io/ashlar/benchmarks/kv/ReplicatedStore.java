@@ -1,6 +1,8 @@
 package io.ashlar.benchmarks.kv;
 
 import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +13,14 @@ interface ReplicatedStore {
     return switch (library) {
       case "ashlar" -> new AshlarStore();
       case "hazelcast" -> new HazelcastStore();
+      case "etcd" -> new EtcdStore();
       case "raft" -> new RaftMapStore();
       default -> throw new IllegalArgumentException("unknown library: " + library);
     };
   }
 
   /** Starts one node. There is one loopback port for each node. */
-  Closeable serve(int index, List<Integer> ports);
+  Closeable serve(int index, List<Integer> ports) throws IOException;
 
   /** Returns a client that holds no data, once all nodes have joined the cluster. */
   Client connect(List<Integer> ports);
@@ -28,6 +31,19 @@ interface ReplicatedStore {
   /** Returns a client of one counter, once all nodes have joined the cluster. */
   default Counter connectToCounter(List<Integer> ports) {
     throw new UnsupportedOperationException("this library cannot update a value with a function");
+  }
+
+  /** Returns a client of a map with watches, once a write has succeeded. */
+  default WatchedMap connectToWatchedMap(List<Integer> ports) {
+    throw new UnsupportedOperationException("this library has no watches");
+  }
+
+  /** A linearizable map whose prefixes can be watched. */
+  interface WatchedMap extends Closeable {
+    void put(String key, byte[] value);
+
+    /** Watches a prefix until this client is closed, and returns once the watch has begun. */
+    void watch(String prefix, Runnable onChange);
   }
 
   /** A number that starts at zero, and that a function updates atomically. Thread-safe. */
@@ -54,5 +70,16 @@ interface ReplicatedStore {
     CompletionStage<byte @Nullable []> getAsync(long key);
 
     CompletionStage<?> putAsync(long key, byte[] value);
+
+    CompletionStage<?> putAsync(long key, byte[] value, Duration timeToLive);
+
+    boolean containsKey(long key);
+
+    long size();
+
+    /** Reads all keys and values, and returns the total size of the values. */
+    long scan();
+
+    void clear();
   }
 }

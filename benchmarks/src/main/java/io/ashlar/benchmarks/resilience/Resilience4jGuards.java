@@ -8,32 +8,68 @@ import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.github.resilience4j.ratelimiter.RateLimiterConfig;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.timelimiter.TimeLimiter;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Resilience4j. Each call is decorated once, and not again for every invocation. */
-final class Resilience4jGuards implements MeasuredGuards {
+final class Resilience4jGuards implements MeasuredGuards, MeasuredAsyncGuards {
   private static final String NAME = "measured";
+
+  /** Starts its thread with the first asynchronous call. */
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
+      });
 
   @Override
   public Supplier<String> breaker(Supplier<String> call) {
+    return CircuitBreaker.decorateSupplier(newBreaker(), call);
+  }
+
+  @Override
+  public Supplier<String> pipeline(Supplier<String> call) {
+    return Retry.decorateSupplier(
+        newRetry(), breaker(Bulkhead.decorateSupplier(newBulkhead(), call)));
+  }
+
+  @Override
+  public Supplier<CompletionStage<String>> timeLimit(
+      Duration limit, Supplier<CompletionStage<String>> call) {
+    return TimeLimiter.of(limit).decorateCompletionStage(scheduler, call);
+  }
+
+  @Override
+  public Supplier<CompletionStage<String>> asyncPipeline(
+      Duration limit, Supplier<CompletionStage<String>> call) {
+    Supplier<CompletionStage<String>> limited =
+        timeLimit(limit, Bulkhead.decorateCompletionStage(newBulkhead(), call));
+    return Retry.decorateCompletionStage(
+        newRetry(), scheduler, CircuitBreaker.decorateCompletionStage(newBreaker(), limited));
+  }
+
+  private static CircuitBreaker newBreaker() {
     CircuitBreakerConfig config =
         CircuitBreakerConfig.custom()
             .slidingWindowSize(WINDOW_CALLS)
             .minimumNumberOfCalls(WINDOW_CALLS)
             .failureRateThreshold(50)
             .build();
-    return CircuitBreaker.decorateSupplier(CircuitBreaker.of(NAME, config), call);
+    return CircuitBreaker.of(NAME, config);
   }
 
-  @Override
-  public Supplier<String> pipeline(Supplier<String> call) {
-    Retry retry =
-        Retry.of(NAME, RetryConfig.custom().maxAttempts(ATTEMPTS).waitDuration(BACKOFF).build());
-    Bulkhead bulkhead =
-        Bulkhead.of(NAME, BulkheadConfig.custom().maxConcurrentCalls(CONCURRENT_CALLS).build());
-    return Retry.decorateSupplier(retry, breaker(Bulkhead.decorateSupplier(bulkhead, call)));
+  private static Retry newRetry() {
+    return Retry.of(NAME, RetryConfig.custom().maxAttempts(ATTEMPTS).waitDuration(BACKOFF).build());
+  }
+
+  private static Bulkhead newBulkhead() {
+    return Bulkhead.of(NAME, BulkheadConfig.custom().maxConcurrentCalls(CONCURRENT_CALLS).build());
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.ashlar.benchmarks.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -40,6 +42,16 @@ class MeasuredCacheTest {
 
     // Caffeine evicts in another thread.
     await().until(() -> missesAmong(10 * CAPACITY) >= 9 * CAPACITY);
+  }
+
+  @Test
+  void getAllLoadsOnlyTheMissingKeysAndReplaceOnlyThePresentOnes() {
+    cache.get(1L);
+
+    assertThat(cache.asMap().replace(1L, 7L)).isEqualTo(-1);
+    assertThat(cache.asMap().replace(2L, 7L)).isNull();
+    assertThat(Map.copyOf(cache.getAll(List.of(1L, 2L)))).isEqualTo(Map.of(1L, 7L, 2L, -2L));
+    assertThat(loads).hasValue(2);
   }
 
   private int missesAmong(int keys) {

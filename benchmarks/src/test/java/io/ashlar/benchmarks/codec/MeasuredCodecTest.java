@@ -32,4 +32,17 @@ class MeasuredCodecTest {
 
     assertThat(benchmark.decode()).isEqualTo(Customer.of(54_321));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "kryo", "fory", "ashlar-json", "json"})
+  void everyLibraryRestoresEverySample(String library) throws IOException {
+    for (Sample sample : Sample.values()) {
+      Object value = sample.create();
+      ValueCodec codec = ValueCodec.of(library, value.getClass());
+
+      Object decoded = codec.decode(codec.encode(value));
+
+      assertThat(decoded).isNotSameAs(value).usingRecursiveComparison().isEqualTo(value);
+    }
+  }
 }

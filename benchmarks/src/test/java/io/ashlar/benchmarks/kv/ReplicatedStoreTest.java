@@ -1,12 +1,16 @@
 package io.ashlar.benchmarks.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.testkit.process.FreePorts;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +24,8 @@ class ReplicatedStoreTest {
   void everyLibraryReadsWhatWasWritten(String library) throws IOException {
     ReplicatedStore store = ReplicatedStore.of(library);
     List<Integer> ports = Stream.generate(FreePorts::next).limit(3).toList();
-    List<Closeable> nodes = IntStream.range(0, 3).mapToObj(i -> store.serve(i, ports)).toList();
+    List<Closeable> nodes =
+        List.of(store.serve(0, ports), store.serve(1, ports), store.serve(2, ports));
 
     try (ReplicatedStore.Client client = store.connect(ports)) {
       client.put(1, new byte[] {10});
@@ -29,6 +34,7 @@ class ReplicatedStoreTest {
       assertThat(client.getAsync(1).toCompletableFuture().join()).containsExactly(10);
       assertThat(client.get(2)).containsExactly(20);
       assertThat(client.get(3)).isNull();
+      requireWholeBucketCalls(client);
       requireCompareAndSet(store, ports);
       try (ReplicatedStore.Counter counter = store.connectToCounter(ports)) {
         assertThat(counter.increment()).isEqualTo(1);
@@ -50,6 +56,41 @@ class ReplicatedStoreTest {
     try (node) {
       requireCompareAndSet(store, ports);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "etcd"})
+  void everyWatchSeesOnlyItsPrefix(String library) throws IOException {
+    assumeTrue(
+        library.equals("raft")
+            || Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> new File(folder, "etcd").canExecute()),
+        "install the package etcd-server");
+    ReplicatedStore store = ReplicatedStore.of(library);
+    List<Integer> ports = List.of(FreePorts.next());
+    List<String> changes = new CopyOnWriteArrayList<>();
+    Closeable node = store.serve(0, ports);
+    try (node;
+        ReplicatedStore.WatchedMap map = store.connectToWatchedMap(ports)) {
+      map.watch("idle/", () -> changes.add("idle"));
+      map.watch("busy/", () -> changes.add("busy"));
+
+      map.put("busy/1", new byte[1]);
+      map.put("busy/2", new byte[1]);
+
+      await().until(() -> changes.equals(List.of("busy", "busy")));
+    }
+  }
+
+  private static void requireWholeBucketCalls(ReplicatedStore.Client client) {
+    client.putAsync(3, new byte[5], Duration.ofMillis(1)).toCompletableFuture().join();
+    await().until(() -> !client.containsKey(3));
+
+    assertThat(client.containsKey(1)).isTrue();
+    assertThat(client.scan()).isEqualTo(2);
+    await().until(() -> client.size() == 2);
+    client.clear();
+    assertThat(client.size()).isZero();
   }
 
   private static void requireCompareAndSet(ReplicatedStore store, List<Integer> ports)

@@ -28,4 +28,20 @@ class EchoProtocolTest {
       assertThat(client.callAsync().join()).isEqualTo(ByteBuffer.wrap(payload));
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ashlar", "grpc"})
+  void everyLibraryEchoesAndStreamsOverTls(String library) throws Exception {
+    byte[] payload = new byte[200_000];
+    new Random(1).nextBytes(payload);
+    int port = FreePorts.next();
+    Identity identity = Identity.create();
+    StreamingProtocol protocol = (StreamingProtocol) EchoProtocol.of(library);
+    Closeable server = protocol.serve(port, identity);
+    try (server;
+        StreamingProtocol.StreamingClient client = protocol.connect(port, payload, identity)) {
+      assertThat(client.call()).isEqualTo(ByteBuffer.wrap(payload));
+      assertThat(client.download()).isEqualTo((long) StreamingProtocol.MESSAGES * payload.length);
+    }
+  }
 }
