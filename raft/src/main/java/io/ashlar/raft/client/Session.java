@@ -77,8 +77,6 @@ final class Session {
   /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
   private long latestLatencyNanos;
 
-  private long succeededAt;
-
   Session(Route route, LongSupplier ticker, long windowBytes, Runnable pause) {
     this.ticker = ticker;
     this.route = route;
@@ -89,7 +87,7 @@ final class Session {
   void add(ClientCall call) {
     if (attemptsInFlight == 0 && unsent.isEmpty() && !mustResend) {
       latestLatencyNanos = 0;
-      window.onIdle(ticker.getAsLong() - succeededAt);
+      window.onIdle();
     }
     if (call.priority == Priority.RENEWAL) {
       unsent.addFirst(call);
@@ -200,7 +198,7 @@ final class Session {
             // A former leader's late reply says nothing about the current backlog.
             if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
               lastSucceeded = call.sequence;
-              succeededAt = ticker.getAsLong();
+              long succeededAt = ticker.getAsLong();
               latestLatencyNanos = succeededAt - call.startNanos;
               window.onSuccess(succeededAt - sentAt, reply.queueingNanos(), inFlight);
             }

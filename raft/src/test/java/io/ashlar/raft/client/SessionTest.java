@@ -192,10 +192,9 @@ class SessionTest implements Route {
   }
 
   @Test
-  void burstAfterAPauseGetsTheWholeWindowAgain() {
+  void burstOfAnIdleClientGetsTheWholeWindowAgain() {
     start(1);
     sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
-    now = SECONDS.toNanos(3);
 
     Stream.generate(this::newCall).limit(SessionCommand.WINDOW).forEach(this::submit);
 
