@@ -58,14 +58,15 @@ final class FailoverWatch implements Loop.Step {
     }
     if (latest.equals(epochs)) {
       return INTERVAL.toNanos();
-    } else if (!isNewConnection) {
+    }
+    onFailover.run();
+    if (!isNewConnection) {
       // The queue will ask the first reachable Sentinel, which may not know of the failover yet. A
-      // new connection reaches that same Sentinel, so the queue reconnects only once it knows.
+      // new connection reaches that same Sentinel, so the queue reconnects again once it knows.
       finish();
       return 0;
     }
     epochs = latest;
-    onFailover.run();
     return INTERVAL.toNanos();
   }
 

@@ -20,7 +20,7 @@ class FailoverWatchTest {
   private AtomicInteger firstReachable = second;
 
   @Test
-  void queueReconnectsOnceTheSentinelThatItAsksKnowsOfTheFailover() {
+  void queueReconnectsAtOnceAndAgainWhenTheSentinelThatItAsksKnowsOfTheFailover() {
     List<Integer> epochsOfConnections = new ArrayList<>();
     try (RedisClient client = new Client()) {
       FailoverWatch watch =
@@ -34,7 +34,7 @@ class FailoverWatchTest {
       poll(watch);
     }
 
-    assertThat(epochsOfConnections).containsExactly(1, 2);
+    assertThat(epochsOfConnections).containsExactly(1, 1, 2, 2);
   }
 
   private static void poll(FailoverWatch watch) {
