@@ -24,9 +24,6 @@ public final class ByteOutput {
   /** Some JVMs cannot allocate larger arrays. */
   private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 
-  /** How many varints share one check of the capacity, which must assume the longest encoding. */
-  private static final int NUMBERS_PER_BATCH = 32;
-
   static final VarHandle INTS =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   static final VarHandle LONGS =
@@ -171,15 +168,20 @@ public final class ByteOutput {
    * @param values any numbers
    */
   public void writeAllSigned(long[] values) {
-    for (int from = 0; from < values.length; from += NUMBERS_PER_BATCH) {
-      int to = from + Math.min(NUMBERS_PER_BATCH, values.length - from);
-      ensure((long) (to - from) * ByteInput.MAX_VARINT_BYTES);
+    for (int from = 0; from < values.length; ) {
+      // These numbers fit even at their longest, so they need no check of the capacity.
+      int fitting = (bytes.length - position) / ByteInput.MAX_VARINT_BYTES;
+      int to = from + Math.min(fitting, values.length - from);
       byte[] target = bytes;
       int at = position;
       for (int i = from; i < to; i++) {
         at = putVarint(target, at, zigzag(values[i]));
       }
       position = at;
+      from = to;
+      if (fitting == 0) {
+        writeSigned(values[from++]);
+      }
     }
   }
 
