@@ -8,13 +8,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Finds the entries that a command asks for. It holds one entry at a time. */
 final class EntryQueries {
-  /** The keys of one name that begin with a prefix. */
+  /**
+   * The keys of one name that begin with a prefix.
+   *
+   * @param scanner passes their entries to a visitor
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Range(String name, Notation keys, Meaning values, byte[] prefix) {}
+  private record Range(
+      String name,
+      Notation keys,
+      Meaning values,
+      byte[] prefix,
+      Consumer<Predicate<StoreReader.Entry>> scanner) {}
 
   private final StoreReader store;
   private final EntryPrinter printer;
@@ -35,16 +46,13 @@ final class EntryQueries {
   boolean get(String name, String key) {
     Range range = select(Optional.of(name), Optional.of(key)).get(0);
     AtomicBoolean isFound = new AtomicBoolean();
-    store.scan(
-        name,
-        range.prefix,
-        entry -> {
-          if (Arrays.equals(entry.key(), range.prefix)) {
-            isFound.set(true);
-            printer.printEntry(name, range.keys, range.values, entry);
-          }
-          return !isFound.get();
-        });
+    range.scanner.accept(entry -> {
+      if (Arrays.equals(entry.key(), range.prefix)) {
+        isFound.set(true);
+        printer.printEntry(name, range.keys, range.values, entry);
+      }
+      return !isFound.get();
+    });
     return isFound.get();
   }
 
@@ -54,13 +62,10 @@ final class EntryQueries {
     }
     for (Range range : select(name, prefix)) {
       if (printer.wantsMore(limit)) {
-        store.scan(
-            range.name,
-            range.prefix,
-            entry -> {
-              printer.printEntry(range.name, range.keys, range.values, entry);
-              return printer.wantsMore(limit);
-            });
+        range.scanner.accept(entry -> {
+          printer.printEntry(range.name, range.keys, range.values, entry);
+          return printer.wantsMore(limit);
+        });
       }
     }
   }
@@ -68,32 +73,33 @@ final class EntryQueries {
   long count(Optional<String> name, Optional<String> prefix) {
     AtomicLong count = new AtomicLong();
     for (Range range : select(name, prefix)) {
-      store.scan(
-          range.name,
-          range.prefix,
-          entry -> {
-            count.incrementAndGet();
-            return true;
-          });
+      range.scanner.accept(entry -> {
+        count.incrementAndGet();
+        return true;
+      });
     }
     return count.get();
   }
 
   /** Without a name, selects all names whose keys can have the prefix. At least one must. */
   private List<Range> select(Optional<String> name, Optional<String> prefix) {
-    List<String> names = store.names();
-    if (name.isPresent() && !names.contains(name.get())) {
+    if (name.isPresent() && !store.has(name.get())) {
       throw usageError.apply(
           "nothing is stored under the name '" + name.get() + "'; see the command list");
     }
     Object leading = prefix.map(this::parse).orElse(new byte[0]);
     List<Range> ranges = new ArrayList<>();
     List<String> mismatches = new ArrayList<>();
-    for (String each : name.map(List::of).orElse(names)) {
+    for (String each : name.map(List::of).orElseGet(store::names)) {
       CodecNote note = store.note(each);
       Notation keys = Notation.of(note.keys(), firstKey(each));
       try {
-        ranges.add(new Range(each, keys, note.values(), keys.encode(leading)));
+        byte[] encoded = keys.encode(leading);
+        Consumer<Predicate<StoreReader.Entry>> scanner =
+            name.isPresent()
+                ? visitor -> store.scan(each, encoded, visitor)
+                : visitor -> store.scanUnshared(each, encoded, visitor);
+        ranges.add(new Range(each, keys, note.values(), encoded, scanner));
       } catch (IllegalArgumentException e) {
         mismatches.add(
             "%s does not fit the keys of '%s', which are %s: %s"
@@ -116,7 +122,7 @@ final class EntryQueries {
 
   private byte[] firstKey(String name) {
     List<byte[]> first = new ArrayList<>();
-    store.scan(
+    store.scanUnshared(
         name,
         new byte[0],
         entry -> {

@@ -11,9 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Reads the typed views of an LSM store. The keys outside all views have the empty name. */
+/**
+ * Reads the typed views of an LSM store. The empty name has all raw keys, including those of views,
+ * because a key that the application wrote directly can look like one of them.
+ */
 final class LsmReader implements StoreReader {
   private static final String RAW = "";
 
@@ -95,7 +99,22 @@ final class LsmReader implements StoreReader {
   }
 
   @Override
+  public boolean has(String name) {
+    return name.equals(RAW) || names().contains(name);
+  }
+
+  @Override
   public void scan(String name, byte[] prefix, Predicate<Entry> visitor) {
+    scan(name, prefix, key -> name, visitor);
+  }
+
+  @Override
+  public void scanUnshared(String name, byte[] prefix, Predicate<Entry> visitor) {
+    scan(name, prefix, key -> name.equals(RAW) ? nameOf(key) : name, visitor);
+  }
+
+  private void scan(
+      String name, byte[] prefix, Function<byte[], String> ownerOf, Predicate<Entry> visitor) {
     byte[] rawPrefix = rawKey(name, prefix);
     int nameBytes = rawPrefix.length - prefix.length;
     ReadOptions all = ReadOptions.ofDefaults();
@@ -103,7 +122,7 @@ final class LsmReader implements StoreReader {
       iterator.seekToFirst();
       while (iterator.isValid()) {
         byte[] key = iterator.key();
-        String owner = name.equals(RAW) ? nameOf(key) : name;
+        String owner = ownerOf.apply(key);
         if (!owner.equals(name)) {
           skipView(iterator, owner);
           continue;

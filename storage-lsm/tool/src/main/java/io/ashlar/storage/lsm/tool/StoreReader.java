@@ -27,6 +27,16 @@ interface StoreReader extends AutoCloseable {
   /** Passes the entries whose keys have a prefix to a visitor, in order, until it returns false. */
   void scan(String name, byte[] prefix, Predicate<Entry> visitor);
 
+  /** Does the same, but omits the entries that another name has too. */
+  default void scanUnshared(String name, byte[] prefix, Predicate<Entry> visitor) {
+    scan(name, prefix, visitor);
+  }
+
+  /** Returns whether a name can be scanned. */
+  default boolean has(String name) {
+    return names().contains(name);
+  }
+
   @Override
   void close();
 

@@ -12,6 +12,9 @@ import java.util.List;
 final class TypedJson {
   private static final String HEX = "hex";
 
+  /** The JVM puts this character in the place of bytes that are invalid in the locale's charset. */
+  private static final char UNDECODABLE = 0xFFFD;
+
   private TypedJson() {}
 
   static void write(Object value, JsonGenerator json) throws IOException {
@@ -36,9 +39,14 @@ final class TypedJson {
    * Parses an argument, and leaves its scalars in their written form. A scalar on its own needs no
    * quotation marks, which a shell would remove.
    *
-   * @throws IllegalArgumentException if it begins like JSON, but is not a typed value
+   * @throws IllegalArgumentException if it is garbled, or begins like JSON but is not a typed value
    */
   static Object parse(String argument) {
+    if (argument.indexOf(UNDECODABLE) >= 0) {
+      throw new IllegalArgumentException(
+          argument
+              + " has characters that your locale cannot decode; use a UTF-8 locale, or JSON escapes as in '\"M\\u00fcller\"'");
+    }
     if (argument.isEmpty() || "[{\"".indexOf(argument.charAt(0)) < 0) {
       return argument;
     }

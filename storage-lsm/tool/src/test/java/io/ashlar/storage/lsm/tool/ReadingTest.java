@@ -9,6 +9,7 @@ import static io.ashlar.storage.log.StorageCodec.recordValues;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static io.ashlar.storage.lsm.tool.Tool.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -277,10 +278,32 @@ class ReadingTest {
 
     assertThat(run(0, "list", directory).lines().map(line -> parse(line).get("name").asString()))
         .containsExactly("", "v");
+    assertThat(run(0, "scan", directory).lines()).hasSize(keys.size() + 1);
     assertThat(run(0, "scan", directory, "").lines())
-        .hasSameSizeAs(keys)
-        .allMatch(line -> line.endsWith("\"raw\"}"));
+        .hasSize(keys.size() + 1)
+        .filteredOn(line -> line.endsWith("\"raw\"}"))
+        .hasSameSizeAs(keys);
     assertEachKeyIsFound(run(0, "scan", directory));
+  }
+
+  @Test
+  void rawKeyThatLooksLikeAKeyOfAViewIsFound() {
+    try (LsmStore store = LsmStore.open(directory)) {
+      store.put(HexFormat.of().parseHex("ff014100"), bytesOf("raw"));
+    }
+
+    assertThat(run(0, "get", directory, "", "{\"hex\":\"ff014100\"}")).contains("\"raw\"");
+    assertThat(run(0, "count", directory, "")).isEqualToIgnoringNewLines("1");
+    assertThat(run(0, "count", directory)).isEqualToIgnoringNewLines("1");
+  }
+
+  @Test
+  void argumentThatTheLocaleHasGarbledIsRejected() {
+    write(Kind.LSM, "users", strings(), ints(), Map.of("Müller", 1));
+    String garbled = new String(bytesOf("Müller"), US_ASCII);
+
+    assertThat(run(2, "scan", directory, "--prefix", garbled)).contains("locale");
+    assertThat(values("--prefix", "\"M\\u00fcller\"")).containsExactly(1);
   }
 
   private static byte[] bytesOf(String text) {
