@@ -72,4 +72,11 @@ public interface PushStream<T> extends CloseableIterator<T> {
    *     collection
    */
   void onClose(Runnable action);
+
+  /**
+   * Drops the events that have not been sent. The library calls this method when the call ends. A
+   * publisher calls {@link #complete} or {@link #fail} instead, and so needs no {@code try} block.
+   */
+  @Override
+  void close();
 }

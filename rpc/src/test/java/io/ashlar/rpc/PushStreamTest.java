@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.conventions.LogCapture;
+import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,22 @@ class PushStreamTest {
 
     events.push("b");
     assertThat(first.next()).isEqualTo("b");
+  }
+
+  @Test
+  void subscriptionThatBeginsWhileTheServerClosesIsEnded() {
+    CompletableFuture<RpcServer> started = new CompletableFuture<>();
+    Feed late =
+        () -> {
+          started.join().close(); // In a handler, it does not wait.
+          return events;
+        };
+    started.complete(
+        resources.serve(
+            RpcServer.builder().drainTime(Duration.ofHours(1)).service(Feed.class, late)));
+    Feed feed = resources.connect(started.join(), Resources.patient()).service(Feed.class);
+
+    assertThatThrownBy(feed.subscribe()::hasNext).hasMessageStartingWith("UNAVAILABLE");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.ashlar.rpc.server;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
@@ -14,8 +16,11 @@ public final class Subscriptions {
 
   private final Map<CallContext, Subscription> open = new ConcurrentHashMap<>();
 
-  /** Set before the map is read, so either the closing or the adding thread ends a call. */
-  private volatile boolean isClosing;
+  /**
+   * Selects the connections that are closing. It grows before the map is read, so either the
+   * closing or the adding thread ends a call.
+   */
+  private final List<Predicate<Executor>> closing = new CopyOnWriteArrayList<>();
 
   Subscriptions() {}
 
@@ -29,7 +34,7 @@ public final class Subscriptions {
     open.put(call, new Subscription(connection, end));
     if (call.hasEnded()) {
       remove(call);
-    } else if (isClosing) {
+    } else if (closing.stream().anyMatch(each -> each.test(connection))) {
       end.run();
     }
   }
@@ -40,12 +45,12 @@ public final class Subscriptions {
 
   /** Ends all subscriptions, including those that begin later. */
   void close() {
-    isClosing = true;
     endIf(connection -> true);
   }
 
-  /** Ends the subscriptions whose connections run in certain threads. */
+  /** Ends the subscriptions whose connections run in certain threads, including later ones. */
   public void endIf(Predicate<Executor> connection) {
+    closing.add(connection);
     for (Subscription subscription : open.values()) {
       if (connection.test(subscription.connection)) {
         subscription.end.run();
