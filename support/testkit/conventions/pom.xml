@@ -69,7 +69,7 @@
         <artifactId>jacoco-maven-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- Needs an optional program. The browser tests of the examples run it with -Psoak. -->
+            <!-- Needs an optional program. The browser tests of other modules run it. -->
             <exclude>io/ashlar/conventions/Chromium.class</exclude>
           </excludes>
         </configuration>

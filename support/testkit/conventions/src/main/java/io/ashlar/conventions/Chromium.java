@@ -27,31 +27,26 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * A headless Chromium with one page, driven through its DevTools protocol. It needs Jackson on the
- * class path, and axe-core in a folder of {@code NODE_PATH}. Not thread-safe.
+ * class path. Its check of accessibility needs axe-core in a folder of {@code NODE_PATH}. Not
+ * thread-safe.
  */
 public final class Chromium implements AutoCloseable, WebSocket.Listener {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  private final Optional<Path> axe = find("NODE_PATH", "axe-core/axe.min.js");
   private final Process process;
   private final WebSocket socket;
   private final StringBuilder received = new StringBuilder();
   private final Map<Integer, CompletableFuture<JsonNode>> calls = new ConcurrentHashMap<>();
 
-  /** Skips the test unless the browser and axe-core are installed. */
+  /** Skips the test unless the browser is installed. */
   public static void assumeInstalled() {
-    // Each lookup aborts the test if its file is missing.
-    List.of(program(), axe());
+    program();
   }
 
   private static Path program() {
     return find("PATH", "chromium", "chromium-browser", "google-chrome")
         .orElseGet(() -> Assumptions.abort("install the package chromium"));
-  }
-
-  private static Path axe() {
-    return find("NODE_PATH", "axe-core/axe.min.js")
-        .orElseGet(() ->
-            Assumptions.abort("run npm install axe-core, and set NODE_PATH to its node_modules"));
   }
 
   private static Optional<Path> find(String variable, String... names) {
@@ -136,12 +131,17 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
   /** Clicks an element twice, as quickly as a person does. */
   public void doubleClick(String selector) {
     await("document.querySelector('" + selector + ":not(:disabled)') != null");
+    // Each click finds its element anew, because a live update may have replaced it.
     String clicks =
         """
-        (element => [1, 2].forEach(detail => setTimeout(() => element.dispatchEvent(
-            new MouseEvent('click', {bubbles: true, cancelable: true, detail})), 40 * detail)))
+        (selector => {
+          const click = detail => document.querySelector(selector)?.dispatchEvent(
+              new MouseEvent('click', {bubbles: true, cancelable: true, detail}));
+          click(1);
+          setTimeout(click, 40, 2);
+        })
         """;
-    evaluate(clicks + "(document.querySelector('" + selector + "'))");
+    evaluate(clicks + "('" + selector + "')");
   }
 
   /** {@return the value of a JavaScript expression or promise, or an empty string if it throws} */
@@ -156,7 +156,14 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
    * color schemes. Fails if it is too wide, or if axe-core has a serious or critical finding.
    */
   public void inspect(String name) throws IOException {
-    evaluate(Files.readString(axe()));
+    if (axe.isPresent()) {
+      evaluate(Files.readString(axe.get()));
+    } else {
+      System.out.println(
+          "The accessibility of "
+              + name
+              + " is not checked: run npm install axe-core, and set NODE_PATH to its node_modules");
+    }
     inspect(name, 360, "light");
     inspect(name, 1_280, "dark");
     inspect(name, 1_280, "light");
@@ -181,7 +188,9 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
             .filter(rule => ['serious', 'critical'].includes(rule.impact))
             .map(rule => rule.id + ': ' + rule.nodes.map(node => node.target))))
         """;
-    Assertions.assertEquals("[]", evaluate(findings), "the accessibility of " + view);
+    if (axe.isPresent()) {
+      Assertions.assertEquals("[]", evaluate(findings), "the accessibility of " + view);
+    }
   }
 
   /** Sets the size of the window in pixels. */
