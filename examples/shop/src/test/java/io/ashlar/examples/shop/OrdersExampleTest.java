@@ -114,6 +114,9 @@ class OrdersExampleTest {
     assertThat(awaitStatus(customer, placed, "CANCELLED").text("reason"))
         .isEqualTo("payment declined");
     eventually(() -> assertThat(shop.stock(product)).isEqualTo(10));
+    assertThat(awaitStatus(customer, placed, "CANCELLED").text("refundedCents")).isEqualTo("0");
+    assertThat(shop.standIns.charges())
+        .containsEntry(placed.text("id"), new StandIns.Charge(4_000, "DECLINED"));
   }
 
   @Test
@@ -153,6 +156,41 @@ class OrdersExampleTest {
 
     eventually(() -> assertThat(shop.stock(product)).isEqualTo(10));
     assertThat(customer.post(unpaid.text("paymentUrl"), Map.of()).body()).contains("refunded");
+    assertThat(awaitStatus(customer, unpaid, "CANCELLED").text("refundedCents")).isEqualTo("0");
+  }
+
+  @Test
+  void orderThatIsChargedAfterItsCancellationShowsItsRefund() {
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+    String order;
+    shop.standIns.setChargesFail(true);
+    try {
+      order = checkOut(browser, "1000", "2", "CARD").redirect();
+      browser.submit(order, order + "/cancellation", Map.of()).expect(302);
+      assertThat(browser.get(order).body()).doesNotContain("Refunded");
+    } finally {
+      shop.standIns.setChargesFail(false);
+    }
+
+    eventually(() ->
+        assertThat(browser.get(order).body()).contains("Refunded to you</span><strong>$20.00"));
+  }
+
+  @Test
+  void checkoutShowsItsErrorsOnTheFormAndKeepsTheChoices() {
+    Visitor browser = shop.visitor();
+    browser.register(Map.of());
+
+    assertThat(checkOut(browser, "999", "2", "TRANSFER").expect(409).body())
+        .contains(
+            "The price is $10.00 now", "value=\"1000\"", "value=\"2\"", "\"TRANSFER\" checked");
+    for (String quantity : List.of("101", "many", "")) {
+      assertThat(checkOut(browser, "1000", quantity, "CARD").expect(400).body())
+          .contains(
+              "from 1 to 100", "name=\"quantity\" value=\"" + quantity + "\"", "\"CARD\" checked");
+    }
+    assertThat(shop.stock(product)).isEqualTo(10);
   }
 
   @Test
@@ -175,18 +213,7 @@ class OrdersExampleTest {
   void customerBuysAndCancelsThroughThePages() {
     Visitor browser = shop.visitor();
     browser.register(Map.of());
-    Map<String, String> form =
-        Map.of(
-            "key",
-            UUID.randomUUID().toString(),
-            "productId",
-            "" + product,
-            "priceCents",
-            "1000",
-            "quantity",
-            "2",
-            "paymentMethod",
-            "TRANSFER");
+    Map<String, String> form = form("1000", "2", "TRANSFER");
 
     String order =
         browser.submit("/checkout/" + product, "/checkout", form).expect(302).header("Location");
@@ -197,9 +224,28 @@ class OrdersExampleTest {
     Map<String, String> changed = new HashMap<>(form);
     changed.put("quantity", "3");
     assertThat(browser.submit(order, "/checkout", changed).expect(422).body())
-        .contains("already placed");
+        .contains("already placed", "Place order")
+        .doesNotContain(form.get("key"));
     browser.submit(order, order + "/cancellation", Map.of()).expect(302);
     eventually(() -> assertThat(browser.get("/orders").body()).contains("cancelled"));
+  }
+
+  private Reply checkOut(Visitor browser, String priceCents, String quantity, String method) {
+    return browser.submit("/checkout/" + product, "/checkout", form(priceCents, quantity, method));
+  }
+
+  private Map<String, String> form(String priceCents, String quantity, String method) {
+    return Map.of(
+        "key",
+        UUID.randomUUID().toString(),
+        "productId",
+        "" + product,
+        "priceCents",
+        priceCents,
+        "quantity",
+        quantity,
+        "paymentMethod",
+        method);
   }
 
   private static List<String> ids(Reply page) {

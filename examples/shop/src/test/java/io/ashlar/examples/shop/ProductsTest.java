@@ -130,11 +130,11 @@ class ProductsTest {
   @Test
   @Tag("long")
   void namesAreSearchedAndSortedRegardlessOfCase() {
-    Stream.of("Zebra É", "apple É")
+    Stream.of("Zebra Ω", "apple Ω")
         .forEach(name -> admin.call("POST", PRODUCTS, product(name, "words", 1, 1)));
 
-    assertThat(admin.get(PRODUCTS + "?sort=name&q=%C3%A9").json().findValuesAsString("name"))
-        .containsExactly("apple É", "Zebra É");
+    assertThat(admin.get(PRODUCTS + "?sort=name&q=%CF%89").json().findValuesAsString("name"))
+        .containsExactly("apple Ω", "Zebra Ω");
   }
 
   @Test
@@ -144,6 +144,16 @@ class ProductsTest {
     for (String q : List.of("paperweight", "gneiss%20")) {
       assertThat(admin.get(PRODUCTS + "?q=" + q).json().findValuesAsString("name"))
           .containsExactly("Gneiss");
+    }
+  }
+
+  @Test
+  void searchIgnoresAccentsInProductsAndQueries() {
+    admin.call("POST", PRODUCTS, product("Café Creme", "cups", 1, 1)).expect(201);
+
+    for (String q : List.of("cafe", "CAF%C3%89", "cafe%CC%81", "cr%C3%A8me")) {
+      assertThat(admin.get(PRODUCTS + "?q=" + q).json().findValuesAsString("name"))
+          .containsExactly("Café Creme");
     }
   }
 

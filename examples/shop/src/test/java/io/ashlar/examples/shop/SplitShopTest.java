@@ -275,7 +275,7 @@ class SplitShopTest {
           id,
           new StandIns.Charge(
               order.quantity() * 1_000L,
-              order.outcome().equals("CONFIRMED") ? "PAID" : "REFUNDED"));
+              order.outcome().equals("CONFIRMED") ? "PAID" : "DECLINED"));
     });
     long units =
         accepted.values().stream()

@@ -51,7 +51,7 @@ class Products {
     }
     Where where = new Where();
     where.add(
-        "strpos(lower(name || ' ' || category), lower(btrim(?) COLLATE \"und-x-icu\")) > 0",
+        "strpos(%s, %s) > 0".formatted(fold("name || ' ' || category"), fold("btrim(?)")),
         query.q());
     where.add("category = ?", query.category());
     where.add("price_cents >= ?", query.minPriceCents());
@@ -72,6 +72,14 @@ class Products {
         jdbc.sql(sql).params(where.values).query(Products::map).list(),
         limit,
         last -> new Cursor(sort, last.id(), column.value.apply(last).toString()));
+  }
+
+  /** Returns SQL for an expression in lower case, without accents and variation selectors. */
+  private static String fold(String expression) {
+    String decomposed = "normalize(lower((" + expression + ") COLLATE \"und-x-icu\"), NFD)";
+    return "normalize(regexp_replace("
+        + decomposed
+        + ", '[\\u0300-\\u036f\\ufe00-\\ufe0f]', '', 'g'), NFC)";
   }
 
   Product create(Product.Input input) {

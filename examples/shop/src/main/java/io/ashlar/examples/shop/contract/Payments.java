@@ -27,7 +27,7 @@ public interface Payments {
   @Idempotent
   Payment pay(String orderId, long cents, Method method);
 
-  /** Refunds a payment, or prevents it if it has not happened yet. */
+  /** Refunds a payment and returns its cents, or prevents a later payment and returns 0. */
   @Idempotent
-  void refund(String orderId);
+  long refund(String orderId);
 }

@@ -72,7 +72,7 @@ class Fulfilment implements AutoCloseable {
                 "pay",
                 settings.paymentCheck(),
                 call -> steps.poll("pay", call, this::pay),
-                call -> steps.run("refund", call, order -> payments.refund(order.id())))
+                call -> steps.run("refund", call, this::refund))
             .remoteStep(
                 "confirm",
                 call -> steps.run("confirm", call, order -> confirm(order.id())),
@@ -153,6 +153,13 @@ class Fulfilment implements AutoCloseable {
       event = new OrderEvent.PaymentRequested(payment.url());
     }
     return proceed(order.id(), event).status() == Order.Status.CONFIRMED;
+  }
+
+  private void refund(OrderEvent.Placed order) {
+    long cents = payments.refund(order.id());
+    if (cents > 0) {
+      history.record(order.id(), new OrderEvent.Refunded(cents));
+    }
   }
 
   private void confirm(String id) {

@@ -61,8 +61,10 @@ class History {
         return before;
       } else if (store.append(id, past.size(), List.of(events))) {
         Order order = load(id);
-        meters.onChange(before.status(), order);
-        announce(order);
+        if (order.status() != before.status()) {
+          meters.onChange(before.status(), order);
+          announce(order);
+        }
         return order;
       }
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param paymentUrl where the customer pays, while the order awaits its payment
  * @param reason why it was cancelled
+ * @param refundedCents the money that was returned after the cancellation
  */
 record Order(
     String id,
@@ -20,10 +21,11 @@ record Order(
     long cents,
     Status status,
     @Schema(types = {"string", "null"}) @Nullable String paymentUrl,
-    @Schema(types = {"string", "null"}) @Nullable String reason) {
+    @Schema(types = {"string", "null"}) @Nullable String reason,
+    long refundedCents) {
 
   /** The state before the first event. */
-  static final Order NONE = new Order("", "", 0, "", 0, 0, Status.PLACED, null, null);
+  static final Order NONE = new Order("", "", 0, "", 0, 0, Status.PLACED, null, null, 0);
 
   /** The stages of an order. The last two are final. */
   enum Status {
@@ -49,6 +51,8 @@ record Order(
   boolean accepts(OrderEvent event) {
     if (event instanceof OrderEvent.Reserved) {
       return status == Status.PLACED;
+    } else if (event instanceof OrderEvent.Refunded) {
+      return status == Status.CANCELLED && refundedCents == 0;
     }
     return event instanceof OrderEvent.PaymentRequested ? status == Status.RESERVED : status.open();
   }
@@ -64,7 +68,8 @@ record Order(
           placed.cents(),
           Status.PLACED,
           null,
-          null);
+          null,
+          0);
     } else if (event instanceof OrderEvent.Reserved) {
       return with(Status.RESERVED, null, null);
     } else if (event instanceof OrderEvent.PaymentRequested request) {
@@ -73,15 +78,33 @@ record Order(
       return with(Status.CONFIRMED, null, null);
     } else if (event instanceof OrderEvent.Cancelled cancellation) {
       return with(Status.CANCELLED, null, cancellation.reason());
+    } else if (event instanceof OrderEvent.Refunded refund) {
+      return new Order(
+          id,
+          customer,
+          productId,
+          productName,
+          quantity,
+          cents,
+          status,
+          null,
+          reason,
+          refund.cents());
     }
     return this;
   }
 
   private Order with(Status next, @Nullable String url, @Nullable String why) {
-    return new Order(id, customer, productId, productName, quantity, cents, next, url, why);
+    return new Order(
+        id, customer, productId, productName, quantity, cents, next, url, why, refundedCents);
   }
 
   String total() {
     return Money.format(cents);
+  }
+
+  /** Returns the refunded amount, or an empty string. */
+  String refund() {
+    return refundedCents == 0 ? "" : Money.format(refundedCents);
   }
 }

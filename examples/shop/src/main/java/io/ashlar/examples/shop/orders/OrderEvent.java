@@ -32,4 +32,6 @@ sealed interface OrderEvent {
   record Confirmed() implements OrderEvent {}
 
   record Cancelled(String reason) implements OrderEvent {}
+
+  record Refunded(long cents) implements OrderEvent {}
 }

@@ -11,6 +11,7 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import java.security.Principal;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -112,6 +113,7 @@ class SaleController {
     Sale sale = sales.get(id);
     model.addAttribute("action", "/checkout/sales/" + sale.id());
     model.addAttribute("name", sale.productName()).addAttribute("price", sale.price());
+    model.addAttribute("chosen", Map.of(Payments.Method.CARD.name(), true));
     return "checkout";
   }
 

@@ -25,6 +25,8 @@ import org.springframework.web.client.RestClient;
 class Ledger implements Payments {
   private record Charge(long cents, Method method) {}
 
+  private record Refund(long cents, Status status) {}
+
   private final JdbcClient jdbc;
   private final TransactionalOutbox outbox;
   private final RestClient provider;
@@ -64,8 +66,8 @@ class Ledger implements Payments {
   }
 
   @Override
-  public void refund(String orderId) {
-    post("/refunds", orderId, Map.of()).toBodilessEntity();
+  public long refund(String orderId) {
+    Refund refund = requireNonNull(post("/refunds", orderId, Map.of()).body(Refund.class));
     jdbc.sql(
             """
             INSERT INTO payment (order_id, cents, status, url) VALUES (?, 0, 'REFUNDED', '')
@@ -73,6 +75,7 @@ class Ledger implements Payments {
             """)
         .param(orderId)
         .update();
+    return refund.status() == Status.REFUNDED ? refund.cents() : 0;
   }
 
   /** Records in the caller's transaction that a pending payment has arrived. */

@@ -215,10 +215,14 @@ public final class StandIns implements AutoCloseable {
   }
 
   /**
-   * An unknown charge is recorded as refunded, so that a delayed request cannot charge it later.
+   * An unknown or pending charge is recorded as a refund of nothing, so that a delayed request
+   * cannot charge it later.
    */
   private static Charge refunded(@Nullable Charge known) {
-    return new Charge(known == null ? 0 : known.cents(), "REFUNDED");
+    if (known == null || known.status().equals("PENDING")) {
+      return new Charge(0, "REFUNDED");
+    }
+    return known.status().equals("PAID") ? new Charge(known.cents(), "REFUNDED") : known;
   }
 
   private Reply transfer(String key) throws IOException {
