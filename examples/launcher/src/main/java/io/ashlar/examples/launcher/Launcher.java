@@ -160,11 +160,17 @@ public final class Launcher implements AutoCloseable {
     end(Incarnation::terminate, name);
   }
 
-  /** Throws if one of some nodes is down, so that a command does not wait for it in vain. */
+  /**
+   * Throws if one of some nodes is down or suspended, so that a command does not wait for it in
+   * vain.
+   */
   public void requireAlive(List<String> names) {
     for (String name : names) {
       if (!isAlive(name)) {
         throw new IllegalStateException(name + " is down; type start " + name);
+      } else if (entry(name).incarnation instanceof ChildProcess child
+          && child.probe() == State.SILENT) {
+        throw new IllegalStateException(name + " is suspended; type resume " + name);
       }
     }
   }

@@ -85,6 +85,8 @@ class LauncherTest {
       launcher.awaitReady();
       launcher.suspend("a");
       await().atMost(Duration.ofMinutes(1)).until(() -> launcher.probe("a") == State.SILENT);
+      assertThatThrownBy(() -> launcher.requireAlive(List.of("a")))
+          .hasMessage("a is suspended; type resume a");
       launcher.resume("a");
 
       launcher.kill("a");

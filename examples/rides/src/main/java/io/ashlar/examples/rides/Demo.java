@@ -4,6 +4,7 @@ import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
+import io.ashlar.examples.launcher.State;
 
 /** Starts the city and its map, with a prompt. */
 public final class Demo {
@@ -21,7 +22,10 @@ public final class Demo {
     console.add(
         "concert",
         "600 riders request a ride in one cell",
-        args -> city.endConcert(600).size() + " riders request a ride; watch the price on the map");
+        args -> {
+          requireMajority(launcher);
+          return city.endConcert(600).size() + " riders request a ride; watch the price on the map";
+        });
     console.add(
         "break",
         "ends a concert, and suspends a matching node for ten seconds",
@@ -29,7 +33,10 @@ public final class Demo {
     console.add(
         "measure",
         "measures positions per second, and the latency of searches",
-        args -> Measurements.measure(city, settings.seconds("MEASURE_SECONDS", 3)));
+        args -> {
+          launcher.requireAlive(City.NAMES);
+          return Measurements.measure(city, settings.seconds("MEASURE_SECONDS", 3));
+        });
     console.add(
         "compare",
         "compares the costs of the indexes",
@@ -38,6 +45,13 @@ public final class Demo {
       map.close();
       city.close();
     };
+  }
+
+  /** The ledger of rides works with any two of the three nodes. */
+  private static void requireMajority(Launcher launcher) {
+    if (City.NAMES.stream().filter(name -> launcher.probe(name) == State.UP).count() < 2) {
+      launcher.requireAlive(City.NAMES);
+    }
   }
 
   private static String report(BreakIt.Result result) {

@@ -51,7 +51,7 @@ class RidesExampleTest {
 
   @Test
   @Tag("long")
-  void restartedNodeRemembersTheSurge() throws Exception {
+  void restartedNodeHasTheSameSurgePricesAsTheOthers() throws Exception {
     Settings settings = small().with("MODE", "threads");
     try (Launcher launcher = new Launcher(settings);
         City city = new City(launcher, settings)) {
@@ -61,10 +61,39 @@ class RidesExampleTest {
       launcher.restart("n1");
 
       eventually(() ->
-          assertThat(city.nodes.get(0).view(Fleet.CENTER))
-              .succeedsWithin(Duration.ofMinutes(1))
-              .matches(view -> !view.surges().isEmpty()));
+          assertThat(surges(city, 0))
+              .isNotEmpty()
+              .hasSameElementsAs(surges(city, 1))
+              .hasSameElementsAs(surges(city, 2)));
     }
+  }
+
+  private static List<Prices.Surge> surges(City city, int node) {
+    CompletableFuture<Dispatch.View> view = city.nodes.get(node).view(Fleet.CENTER);
+    assertThat(view).succeedsWithin(Duration.ofMinutes(1));
+    return view.join().surges();
+  }
+
+  @Test
+  @Tag("long")
+  void commandThatNeedsAStoppedNodeNamesIt() {
+    String printed =
+        Console.script(
+            Demo::start,
+            small().with("MODE", "threads"),
+            "kill n2",
+            "measure",
+            "break",
+            "concert",
+            "kill n1",
+            "concert");
+
+    assertThat(printed)
+        .containsSubsequence(
+            "error: n2 is down; type start n2",
+            "error: n2 is down; type start n2",
+            "600 riders request a ride",
+            "error: n1 is down; type start n1");
   }
 
   /** The lease is the subject here: it expires during the suspension. */
@@ -104,6 +133,8 @@ class RidesExampleTest {
         City city = new City(launcher, settings)) {
       MapPage map = new MapPage(city);
       try (map) {
+        city.endConcert(300).forEach(CompletableFuture::join);
+        browser.resize(360, 800); // The labels take their size when the map is drawn.
         browser.open(URI.create("http://127.0.0.1:" + city.port), "2,000 drivers");
         browser.inspect("map");
       }
