@@ -118,6 +118,12 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The test of the admin page drives a browser with JSON messages. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
