@@ -122,7 +122,7 @@ public final class HtmlReport {
   private void section(String title, List<Svg> charts) {
     if (!charts.isEmpty()) {
       add("<h2>%s</h2>", title);
-      charts.forEach(chart -> add("%s", chart.inline()));
+      charts.forEach(chart -> add("<div class=\"wide\">%s</div>", chart.inline()));
     }
   }
 
