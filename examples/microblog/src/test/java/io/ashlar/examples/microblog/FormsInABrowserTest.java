@@ -1,5 +1,6 @@
 package io.ashlar.examples.microblog;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.conventions.Chromium;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class FormsInABrowserTest {
   private static final String TEXT = "document.querySelector('[name=text]').value";
+  private static final String ARTICLES = "document.querySelectorAll('article').length";
 
   @Test
   void secondClickIsHarmlessAndPagesKeepTextFocusAndPosts(RunningSite site, @TempDir Path profile)
@@ -45,6 +47,62 @@ class FormsInABrowserTest {
     }
   }
 
+  @Test
+  void deletedPostLeavesTheSecondPage(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    User author = site.signUp("author");
+    List<String> posts = Stream.of("one", "two", "three", "four").map(author::post).toList();
+    try (Chromium browser = new Chromium(profile)) {
+      openFeedOf(author, browser, site);
+      browser.click("#more a");
+      browser.await(ARTICLES + " == 4");
+
+      author.send(posts.get(0) + "/delete");
+
+      browser.await(ARTICLES + " == 3");
+    }
+  }
+
+  @Test
+  void partialSecondPageSaysSoAndIsCompletedAfterTheOutage(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    User author = site.signUp("author");
+    Stream.of("one", "two", "three", "four").forEach(author::post);
+    try (Chromium browser = new Chromium(profile)) {
+      openFeedOf(author, browser, site);
+      // The second page arrives as in an outage: with its notice, and without one of its posts.
+      browser.evaluate(
+          """
+          window.healthyFetch = fetch;
+          window.fetch = async url => {
+            const html = await (await healthyFetch(url)).text();
+            return new Response(!url.includes('cursor') ? html
+                : html.replace(/(id="degraded".*?) hidden/, '$1').replace(/<article.*?<.article>/s, ''));
+          }
+          """);
+
+      browser.click("#more a");
+
+      browser.await(ARTICLES + " == 3 && !degraded.hidden");
+      browser.evaluate("window.fetch = healthyFetch");
+      browser.await(ARTICLES + " == 4 && degraded.hidden");
+    }
+  }
+
+  /** Shows the two newest of an author's four posts to a new follower. */
+  private static void openFeedOf(User author, Chromium browser, RunningSite site)
+      throws SQLException {
+    User reader = site.signUp("reader");
+    reader.follow(author);
+    eventually(() -> assertThat(reader.feed()).hasSize(4));
+    browser.open(site.url.resolve("/login"), "Password");
+    browser.type("name", reader.name());
+    browser.type("password", "a password");
+    browser.click("main button");
+    browser.awaitText("Popular");
+    browser.open(site.url.resolve("/?size=2"), "four");
+  }
+
   private static void logOutInAnotherTab(Chromium browser) {
     browser.awaitText("Log out");
     browser.evaluate("void (window.other = open('/search'))");
@@ -64,7 +122,7 @@ class FormsInABrowserTest {
 
   private static void readOlderPages(
       Chromium browser, RunningSite site, User author, List<String> posts) throws IOException {
-    browser.open(site.url.resolve("/?size=2"), "three");
+    browser.open(site.url.resolve("/?size=2"), "four");
     browser.doubleClick(".like");
     browser.await("document.querySelector('.like').ariaPressed == 'true'");
     browser.evaluate("document.querySelector('.like').focus()");
@@ -83,11 +141,10 @@ class FormsInABrowserTest {
     assertThat(author.get(posts.get(3)).get("replies")).hasSize(1);
     browser.inspect("thread");
     browser.evaluate("history.back()");
-    browser.await(
-        "location.search == '?size=2' && document.querySelectorAll('article').length == 4");
+    browser.await("location.search == '?size=2' && " + ARTICLES + " == 4");
 
     author.send(posts.get(0) + "/delete");
-    browser.await("document.querySelectorAll('article').length == 3");
+    browser.await(ARTICLES + " == 3");
   }
 
   private static void publishAndDelete(Chromium browser, RunningSite site) throws IOException {

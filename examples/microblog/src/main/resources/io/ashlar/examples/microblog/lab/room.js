@@ -118,7 +118,8 @@ async function poll() {
 }
 
 for (const button of buttons) {
-  button.onclick = () => {
+  button.onclick = event => {
+    if (event.detail > 1) return; // A poll can enable the button between the clicks of a double click.
     buttons.forEach(other => other.disabled = true);
     command(`/experiments/${button.dataset.experiment}?target=${'aimed' in button.dataset ? one('target').value : ''}`);
   };
