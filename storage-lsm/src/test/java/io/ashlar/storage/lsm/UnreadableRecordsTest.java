@@ -33,7 +33,7 @@ class UnreadableRecordsTest {
                   .put(new Id(1), new Account(BigInteger.TEN.pow(1_000))))
           .hasMessageContaining("1001 characters");
       assertThatThrownBy(() -> store.typed("accounts", recordKeys(LongId.class), VALUES))
-          .hasMessageContainingAll("LongId.id", "new name");
+          .hasMessageContainingAll("LongId", "(int)", "(long id)", "new name");
       assertThatThrownBy(() -> store.typed("accounts", recordValues(Id.class), VALUES))
           .hasMessageContaining("recordKeys");
 
