@@ -34,11 +34,11 @@ class UnreadableRecordsTest {
           .hasMessageContaining("1001 characters");
       assertThatThrownBy(() ->
               store.read(view -> store.tree("accounts", recordKeys(LongId.class), VALUES).at(view)))
-          .hasMessageContainingAll("LongId.id", "new name");
+          .hasMessageContainingAll("LongId", "(int)", "(long id)", "new name");
       assertThatThrownBy(() ->
               store.useTransaction(
                   tx -> store.tree("accounts", recordKeys(LongId.class), VALUES).in(tx)))
-          .hasMessageContainingAll("LongId.id", "new name");
+          .hasMessageContainingAll("LongId", "(int)", "(long id)", "new name");
       assertThatThrownBy(() -> store.tree("accounts", recordValues(Id.class), VALUES))
           .hasMessageContaining("recordKeys");
 
