@@ -447,7 +447,8 @@ class GuardSweepTest extends GuardSetups {
       single.acquire();
       Thread waiter = new Thread(() -> catchThrowable(() -> single.run(() -> {})));
       waiter.start();
-      while (single.waiting() == 0) {
+      // The wait takes real time, so it may be over before this thread has seen it.
+      while (single.waiting() == 0 && waiter.isAlive()) {
         Thread.yield();
       }
       List<Runnable> steps =
