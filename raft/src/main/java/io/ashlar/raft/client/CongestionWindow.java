@@ -34,6 +34,7 @@ final class CongestionWindow {
   private static final long LONGEST_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
   private static final int ADDED_TO_CEILING = 2;
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private double floor = SessionCommand.WINDOW;
   private double ceiling = SessionCommand.WINDOW;
@@ -61,8 +62,13 @@ final class CongestionWindow {
     }
   }
 
-  /** Opens the window completely, because the backlog that has shrunk it is gone. */
-  void onIdle() {
-    floor = SessionCommand.WINDOW;
+  /**
+   * Opens the window completely if the backlog that has shrunk it is long gone. An overloaded
+   * client is idle for a moment too, whenever it has shed its backlog.
+   */
+  void onIdle(long idleNanos) {
+    if (idleNanos > MAX_IDLE_NANOS) {
+      floor = SessionCommand.WINDOW;
+    }
   }
 }

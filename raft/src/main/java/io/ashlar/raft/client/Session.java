@@ -77,6 +77,8 @@ final class Session {
   /** The time from the call to the latest success, or 0 if the backlog of that time is gone. */
   private long latestLatencyNanos;
 
+  private long succeededAt;
+
   Session(Route route, LongSupplier ticker, long windowBytes, Runnable pause) {
     this.ticker = ticker;
     this.route = route;
@@ -87,7 +89,7 @@ final class Session {
   void add(ClientCall call) {
     if (attemptsInFlight == 0 && unsent.isEmpty() && !mustResend) {
       latestLatencyNanos = 0;
-      window.onIdle();
+      window.onIdle(ticker.getAsLong() - succeededAt);
     }
     if (call.priority == Priority.RENEWAL) {
       unsent.addFirst(call);
@@ -198,7 +200,7 @@ final class Session {
             // A former leader's late reply says nothing about the current backlog.
             if (reply.status() == Reply.Status.OK && call.sequence > lastSucceeded) {
               lastSucceeded = call.sequence;
-              long succeededAt = ticker.getAsLong();
+              succeededAt = ticker.getAsLong();
               latestLatencyNanos = succeededAt - call.startNanos;
               window.onSuccess(succeededAt - sentAt, reply.queueingNanos(), inFlight);
             }

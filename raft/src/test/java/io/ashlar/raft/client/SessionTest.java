@@ -192,9 +192,10 @@ class SessionTest implements Route {
   }
 
   @Test
-  void burstOfAnIdleClientGetsTheWholeWindowAgain() {
+  void burstAfterAPauseGetsTheWholeWindowAgain() {
     start(1);
     sent.remove().onReply.accept(Reply.ok(7, new byte[0]).congested(SECONDS.toNanos(5)));
+    now = SECONDS.toNanos(3);
 
     Stream.generate(this::newCall).limit(SessionCommand.WINDOW).forEach(this::submit);
 
