@@ -60,8 +60,8 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
   private final int readQuorum;
 
   /**
-   * What the replicas send of a large cell. With {@link Detail#DIGEST}, one of them still sends the
-   * cell. If the responses differ, the read is repeated with {@link Detail#CELL}.
+   * The detail of responses for a large cell. With {@link Detail#DIGEST}, one of them still sends
+   * the cell. If the responses differ, the read is repeated with {@link Detail#CELL}.
    */
   private Detail detail = Detail.DIGEST;
 

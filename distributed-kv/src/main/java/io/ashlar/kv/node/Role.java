@@ -9,7 +9,7 @@ import io.ashlar.kv.topology.Topology;
 import io.ashlar.network.bytes.ByteInput;
 import org.jspecify.annotations.Nullable;
 
-/** What differs between a node and a client. Confined to the event loop. */
+/** The behavior in which a node and a client differ. Confined to the event loop. */
 interface Role {
   /** Returns the parts of a node, or null for a client. Called by any thread. */
   @Nullable Server server();

@@ -31,7 +31,7 @@ final class CongestionWindow {
   private static final double BACKLOG_FRACTION = 1.0 / 3;
 
   /** Short enough for the renewals of a default lease. */
-  private static final long LONGEST_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+  private static final long CEILING_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
   private static final int ADDED_TO_CEILING = 2;
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -58,7 +58,7 @@ final class CongestionWindow {
       long transitNanos = Math.max(0, roundTripNanos - queueingNanos);
       double rate = (double) inFlight / (transitNanos + queueingNanos);
       floor = rate * (transitNanos + Reply.MAX_QUEUEING_NANOS);
-      ceiling = rate * (transitNanos + LONGEST_QUEUEING_NANOS) + ADDED_TO_CEILING;
+      ceiling = rate * (transitNanos + CEILING_QUEUEING_NANOS) + ADDED_TO_CEILING;
     }
   }
 

@@ -216,7 +216,7 @@ final class ChangeHistory {
       polls.remove(prefix, this);
     }
 
-    /** Takes a change of the prefix. Returns false if the poll needs no further ones. */
+    /** Records a change under the prefix. Returns false if the poll needs no more changes. */
     boolean offer(Change change) {
       offeredBytes += change.entry().size();
       if (!isIdle || offered.size() == MAX_OFFERED_CHANGES || offeredBytes > maxBytes) {

@@ -131,7 +131,7 @@ public final class Chromium implements AutoCloseable, WebSocket.Listener {
   /** Clicks an element twice, as quickly as a person does. */
   public void doubleClick(String selector) {
     await("document.querySelector('" + selector + ":not(:disabled)') != null");
-    // Each click finds its element anew, because a live update may have replaced it.
+    // Each click looks its element up again, because a live update may have replaced it.
     String clicks =
         """
         (selector => {

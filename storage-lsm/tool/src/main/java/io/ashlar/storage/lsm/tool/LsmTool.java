@@ -125,7 +125,7 @@ public final class LsmTool implements Runnable {
     System.exit(commandLine(LsmTool::writesToAPipe).setOut(out).execute(arguments));
   }
 
-  /** Tells a pipe from a file by its lack of a position, since error messages are translated. */
+  /** Detects a pipe by its lack of a position, because error messages are translated. */
   private static boolean writesToAPipe() {
     try (FileChannel out = new FileOutputStream(FileDescriptor.out).getChannel()) {
       return out.position() < 0;
