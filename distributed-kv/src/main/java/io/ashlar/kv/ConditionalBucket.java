@@ -176,7 +176,8 @@ public interface ConditionalBucket<K, V> extends Bucket<K, V> {
    * after waiting for a whole timeout. While other updates have more time left, it may fail in the
    * same way once its deadline or its timeout leaves less time than their recent shared writes
    * took. After a loss or in a backlog, a deadline must also leave time to run their functions once
-   * more.
+   * more. Some updates also fail in this way once the key's waiting functions together need about
+   * three quarters of the timeout, or one function needs more than half of it.
    *
    * @param key the key
    * @param function receives the value, or null if there is none, and returns the new value, or

@@ -217,7 +217,7 @@ final class ConditionalEpisodes {
 
   /**
    * Callers retry "pending" until it succeeds, and then write "paid". Their first proposer, whose
-   * time of day may be wrong, is paused or loses them. It once wrote "pending" again afterward.
+   * time of day may be wrong, is paused or loses them. It must not write "pending" later.
    */
   static void abandonedWrites(Stage stage) {
     stage.partitions = 1;

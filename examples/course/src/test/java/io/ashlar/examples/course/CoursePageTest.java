@@ -21,13 +21,14 @@ class CoursePageTest {
   private static final int WEEKS = 12;
   private static final Path ROOT = MarkdownSnippets.moduleDirectory().resolve("../..").normalize();
   private static final Path PAGE = ROOT.resolve("docs/course/README.md");
+  private static final Path SYLLABUS = PAGE.resolveSibling("syllabus.md");
   private static final Pattern TEST = Pattern.compile("\\b\\w+Test\\b");
   private static final Pattern MODULE = Pattern.compile("(?:-pl|test-module) ([\\w/-]+)");
   private static final Pattern SCRIPT = Pattern.compile("[`\n]\\./([\\w/-]+)");
 
   @Test
   void countsTheTasksThatItLinks() throws IOException {
-    String page = Files.readString(PAGE);
+    String page = Files.readString(SYLLABUS);
     List<String> rows =
         page.substring(page.indexOf("## All tasks"))
             .lines()
@@ -79,6 +80,7 @@ class CoursePageTest {
 
   private static Set<String> matches(Pattern pattern) throws IOException {
     StringBuilder pages = new StringBuilder(Files.readString(PAGE));
+    pages.append(Files.readString(SYLLABUS));
     for (int week = 1; week <= WEEKS; week++) {
       pages.append(Files.readString(week(week)));
     }
