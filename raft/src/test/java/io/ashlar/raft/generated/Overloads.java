@@ -101,6 +101,10 @@ final class Overloads {
       // A simulated batch shows no progress until its end, so a huge one would look like a stall.
       group.run(clients * group.commandMillis / 2);
     }
+    // One slow command takes what the backlog has left of the 80%.
+    group.run(random.nextInt(20_000));
+    troubles.leader().thread("state").nextTaskMillis +=
+        DEFAULT_TIMEOUT.toMillis() * (80 - percent) / 100;
     group.run(end - group.now());
     load.requireSuccesses();
   }
