@@ -1,8 +1,7 @@
 /**
  * A JSR-107 (JCache) provider. See {@link io.ashlar.cache.jcache.AshlarCachingProvider}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.cache.jcache {
   requires cache.api;

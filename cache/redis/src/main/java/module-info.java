@@ -4,8 +4,7 @@
  * <p>Micrometer is an optional dependency, which only {@link io.ashlar.cache.redis.TierMetrics}
  * uses.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.cache.redis {
   requires io.ashlar.cache;

@@ -4,8 +4,7 @@
  * <p>Start with {@link io.ashlar.capacity.planner.CapacityModel}. The optional dependencies are
  * fastexcel, for writing workbooks, and picocli and FastCSV, for the command line.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.capacity.planner {
   requires transitive io.ashlar.capacity;

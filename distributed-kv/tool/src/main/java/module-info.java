@@ -1,8 +1,7 @@
 /**
  * The command-line tool of the key-value store. See {@link io.ashlar.kv.tool.KvTool}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.kv.tool {
   requires info.picocli;

@@ -4,8 +4,7 @@
  * <p>Begin with {@link io.ashlar.coordination.Coordinator}. The client of each backend is optional,
  * and so is Micrometer.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.coordination {
   requires transitive io.ashlar.loadbalancer;

@@ -1,8 +1,7 @@
 /**
  * State stores for Kafka Streams on Ashlar's LSM store, all within one memory budget.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.kafka.streams {
   requires io.ashlar.storage.lsm;

@@ -3,8 +3,7 @@
  *
  * <p>The application supplies Logback.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.logging {
   requires org.slf4j;

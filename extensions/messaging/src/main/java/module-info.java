@@ -4,8 +4,7 @@
  * <p>Start with {@link io.ashlar.messaging.outbox.Outbox} and {@link
  * io.ashlar.messaging.inbox.Inbox}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.messaging {
   requires transitive io.ashlar.resilience;

@@ -3,8 +3,7 @@
  *
  * <p>Start with {@link io.ashlar.sharding.ShardedDatabase}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.sharding {
   requires transitive io.ashlar.resilience;

@@ -2,8 +2,7 @@
  * An HTTP reverse proxy in front of the load balancer. See {@link
  * io.ashlar.loadbalancer.proxy.ReverseProxy}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.loadbalancer.proxy {
   requires info.picocli;

@@ -3,8 +3,7 @@
  *
  * <p>Begin with {@link io.ashlar.raft.map.ReplicatedMap}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.raft.map {
   requires transitive io.ashlar.raft;

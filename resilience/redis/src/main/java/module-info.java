@@ -1,8 +1,7 @@
 /**
  * Rate limits that several processes share through Redis.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.resilience.redis {
   requires transitive io.ashlar.resilience;

@@ -1,8 +1,7 @@
 /**
  * Serves the services of an RPC server to gRPC clients. See {@link io.ashlar.rpc.grpc.GrpcServer}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.rpc.grpc {
   requires transitive io.ashlar.rpc;

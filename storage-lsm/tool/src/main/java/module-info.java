@@ -2,8 +2,7 @@
  * The command-line tool that inspects the files of a store. See {@link
  * io.ashlar.storage.lsm.tool.LsmTool}.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.storage.lsm.tool {
   requires com.fasterxml.jackson.core;

@@ -1,8 +1,7 @@
 /**
  * Tools for tests of storage engines, protocols and other code that must not lose data.
  *
- * <p><b>This module is a preview.</b> It is exempt from the compatibility promise, so any minor
- * release may change it.
+ * <p><b>This module is a preview</b>, so it has had fewer tests.
  */
 module io.ashlar.testkit {
   requires java.sql;

@@ -109,7 +109,9 @@ class BackgroundCostTest {
     members = NodeProcess.members(names);
     client = KvClient.builder(Cluster.ofClient(members)).timeout(LocalCluster.PATIENCE).build();
     Stream.of(names).map(this::start).toList().forEach(node -> node.awaitAcknowledged(1));
-    bucket = client.bucket("values", Integer.class, byte[].class);
+    // The published times should show the background work, not the disk's fsyncs.
+    BucketOptions options = BucketOptions.ofDefaults().withStorage(BucketStorage.OS_BUFFERED);
+    bucket = client.bucket("values", Integer.class, byte[].class, options);
   }
 
   private byte[] value() {

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>{@code calls}</td><td>{@code method}, {@code code}</td><td>calls that have ended; the code
  *   is {@code ok} or a {@link StatusCode} in lower case, which appears with its first call</td></tr>
  *   <tr><td>{@code errors}</td><td>{@code method}</td><td>calls that failed through no fault of the
- *   caller: unknown, deadline exceeded, resource exhausted, unimplemented, internal, unavailable and
- *   data loss. It exists from the start, so an alert sees the first error</td></tr>
+ *   caller: unknown, deadline exceeded, resource exhausted (except for a rate limit),
+ *   unimplemented, internal, unavailable and data loss. It exists from the start, so an alert sees
+ *   the first error</td></tr>
  *   <tr><td>{@code duration}</td><td>{@code method}</td><td>a histogram from 0.25 ms to 10 s, with
  *   exemplars if {@link RpcTracing} is used. A {@code MeterFilter} can change its buckets</td></tr>
  *   <tr><td>{@code buffered}</td><td></td><td>on a server only: the bytes that count against {@code

@@ -31,7 +31,7 @@ import java.util.Map;
  * @param writtenBytes the size of the keys and values written by users, plus a few bytes for each
  * @param tableBytesByReason the number of bytes written by flushes and compactions, by their
  *     reason, such as {@code flush}, {@code level_size} or {@code dead_data}. Every reason has an
- *     entry. The operations guide explains them, and a minor release may change them
+ *     entry. The operations guide explains them, and any release may change them
  * @param deadBytes an estimate of the tables' bytes that are overwritten, deleted or expired,
  *     including tombstones and the entries that only snapshots still need. It comes from a sample
  *     of up to 16 entries of each table, so it is coarse if there are only a few tables
