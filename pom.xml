@@ -61,13 +61,13 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- One fixed instant in every archive entry: two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <!-- JaCoCo writes its agent here; empty so that surefire also runs when JaCoCo is skipped. -->
     <argLine/>
     <!-- Memory and flags every test JVM gets. -->
     <ashlar.test.argLine>-Xmx1g -Djava.awt.headless=true</ashlar.test.argLine>
-    <!-- The locale and the default charset of the test JVMs, which .ci/run changes on JDK 17. -->
+    <!-- The locale and the default charset of the test JVMs, which .ci/run changes in one step. -->
     <ashlar.locale.argLine/>
     <!-- The tier of tests, see docs/testing.md: quick, long (-Plong-tests) or soak (-Psoak). -->
     <ashlar.tier>quick</ashlar.tier>
@@ -83,7 +83,6 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Applications have no API to document. -->
     <ashlar.skipJavadoc>false</ashlar.skipJavadoc>
-    <ashlar.doclint>all</ashlar.doclint>
     <ashlar.skipSbom>false</ashlar.skipSbom>
     <skipTests>false</skipTests>
     <!-- Coverage data of an earlier build belongs to other classes. -->
@@ -98,59 +97,60 @@
     <!-- Libraries -->
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <context-propagation.version>1.2.1</context-propagation.version>
     <jspecify.version>1.0.1</jspecify.version>
     <guava.version>33.8.0-jre</guava.version>
     <netty.version>4.2.22.Final</netty.version>
     <jctools.version>4.0.7</jctools.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.10</jackson3.version>
-    <snakeyaml-engine.version>3.1.1</snakeyaml-engine.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
-    <fastexcel.version>0.20.2</fastexcel.version>
-    <lz4.version>1.16.0</lz4.version>
-    <zstd.version>1.5.7-29</zstd.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
+    <fastexcel.version>0.20.4</fastexcel.version>
+    <lz4.version>1.17.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <jcache.version>1.1.1</jcache.version>
-    <kafka.version>4.1.2</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <!-- The state stores use internal types of Kafka Streams, and support only this minor version. -->
     <kafka-streams.version>4.4.0</kafka-streams.version>
-    <spring-kafka.version>4.0.9</spring-kafka.version>
+    <spring-kafka.version>4.2.1</spring-kafka.version>
     <postgresql.version>42.7.15</postgresql.version>
 
     <!-- Tests and measurements -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <hikaricp.version>6.3.3</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <!-- Another major version could not open the data that the examples and PostgresServer.startIn have kept. -->
     <postgres-binaries.version>17.11.0</postgres-binaries.version>
     <!-- The system for which PostgreSQL is downloaded; profiles below set it for others. -->
     <ashlar.postgres.platform>linux-amd64</ashlar.postgres.platform>
-    <xz.version>1.12</xz.version>
-    <grpc.version>1.84.3</grpc.version>
+    <xz.version>1.13</xz.version>
+    <grpc.version>1.86.0</grpc.version>
     <netty-pkitesting.version>4.2.22.Final</netty-pkitesting.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <jol.version>0.17</jol.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <caffeine.version>3.3.1</caffeine.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <rocksdb.version>11.1.2</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <concurrency-limits.version>0.5.4</concurrency-limits.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
-    <hibernate.version>6.6.53.Final</hibernate.version>
-    <h2.version>2.3.232</h2.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <h2.version>2.6.260</h2.version>
     <okhttp.version>5.5.1</okhttp.version>
-    <reactor.version>3.8.9</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <spymemcached.version>2.12.3</spymemcached.version>
 
     <!-- Tools -->
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <error-prone.version>2.52.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <findsecbugs.version>1.14.0</findsecbugs.version>
   </properties>
@@ -483,15 +483,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -504,11 +504,11 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>properties-maven-plugin</artifactId>
-          <version>1.2.1</version>
+          <version>1.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
@@ -568,7 +568,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -593,7 +593,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <useModulePath>false</useModulePath>
             <argLine>@{argLine} --enable-native-access=ALL-UNNAMED ${ashlar.test.argLine} ${ashlar.tier.argLine} ${ashlar.locale.argLine}</argLine>
@@ -633,7 +633,7 @@
           <version>3.12.0</version>
           <configuration>
             <skip>${ashlar.skipJavadoc}</skip>
-            <doclint>${ashlar.doclint}</doclint>
+            <doclint>all</doclint>
             <failOnError>true</failOnError>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
@@ -657,7 +657,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -670,7 +670,7 @@
         <plugin>
           <groupId>com.github.spotbugs</groupId>
           <artifactId>spotbugs-maven-plugin</artifactId>
-          <version>4.10.3.0</version>
+          <version>4.10.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -693,10 +693,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -803,7 +803,7 @@
     </profile>
 
     <profile>
-      <!-- Format, bug patterns and null contracts. These tools need JDK 21. -->
+      <!-- Format, bug patterns and null contracts. -->
       <id>linters</id>
       <build>
         <pluginManagement>
@@ -902,17 +902,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <profile>
-      <!-- Older JDKs want a record's @param tags repeated on its compact constructor, so only newer ones report missing comments. -->
-      <id>older-doclint</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <ashlar.doclint>all,-missing</ashlar.doclint>
-      </properties>
     </profile>
 
     <profile>
@@ -1179,13 +1168,13 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.23.1</version>
+            <version>1.1.0</version>
             <dependencies>
               <dependency>
                 <!-- The plugin's own version of Groovy does not run on JDK 25. -->
                 <groupId>org.apache.groovy</groupId>
                 <artifactId>groovy-jsr223</artifactId>
-                <version>4.0.32</version>
+                <version>6.0.2</version>
               </dependency>
             </dependencies>
             <executions>

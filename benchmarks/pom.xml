@@ -35,22 +35,22 @@
     <!-- Peers of resilience, loadbalancer and storage -->
     <finagle.version>24.2.0</finagle.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <spring-cloud-loadbalancer.version>5.0.5</spring-cloud-loadbalancer.version>
-    <spring-context.version>7.0.12</spring-context.version>
+    <spring-cloud-loadbalancer.version>5.1.1</spring-cloud-loadbalancer.version>
+    <spring-context.version>7.1.1</spring-context.version>
     <je.version>18.3.12</je.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <xodus.version>2.0.1</xodus.version>
-    <mvstore.version>2.4.240</mvstore.version>
+    <mvstore.version>2.6.260</mvstore.version>
 
     <!-- Peers of rpc, raft and distributed-kv -->
     <kryo.version>5.7.1</kryo.version>
-    <fory.version>0.15.0</fory.version>
-    <dubbo.version>3.3.6</dubbo.version>
+    <fory.version>1.7.8</fory.version>
+    <dubbo.version>3.3.8</dubbo.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <aeron.version>1.49.3</aeron.version>
+    <aeron.version>1.51.0</aeron.version>
     <jraft.version>1.4.1</jraft.version>
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
   </properties>
 
   <dependencies>

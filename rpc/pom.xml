@@ -19,7 +19,7 @@
     <ashlar.coverage.branch>0.70</ashlar.coverage.branch>
     <!-- Arguments are matched by their parameter names. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
   </properties>
 
   <!-- The libraries of the tests bring several versions of these. -->

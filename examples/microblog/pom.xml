@@ -21,10 +21,10 @@
     <ashlar.coverage.branch>0.75</ashlar.coverage.branch>
 
     <bcrypt.version>0.10.2</bcrypt.version>
-    <jmustache.version>1.16</jmustache.version>
-    <micrometer-tracing.version>1.7.3</micrometer-tracing.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
-    <scala.version>2.13.16</scala.version>
+    <jmustache.version>1.17</jmustache.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <scala.version>2.13.18</scala.version>
     <thumbnailator.version>0.4.21</thumbnailator.version>
   </properties>
 

@@ -29,7 +29,7 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <scala.version>2.13.18</scala.version>
-    <springdoc.version>3.2.1</springdoc.version>
+    <springdoc.version>3.4.0</springdoc.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
     <hikaricp.version>7.1.0</hikaricp.version>

@@ -18,10 +18,10 @@
   <properties>
     <!-- In all tiers: these tests start servers and frameworks, and have no loop that would repay the optimizing compiler. -->
     <ashlar.tier.argLine>-XX:TieredStopAtLevel=1</ashlar.tier.argLine>
-    <!-- For the example tests: the versions that Spring Boot 3.5 manages. -->
-    <flyway.version>11.7.2</flyway.version>
-    <jooq.version>3.19.27</jooq.version>
-    <spring.version>6.2.19</spring.version>
+    <!-- For the example tests. -->
+    <flyway.version>13.15.0</flyway.version>
+    <jooq.version>3.21.10</jooq.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencies>

@@ -28,7 +28,7 @@
         <!-- gRPC's own dependencies name two patch versions. -->
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
-        <version>3.25.9</version>
+        <version>4.37.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

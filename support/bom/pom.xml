@@ -178,7 +178,7 @@
           <!-- Without this, ./mvnw spotless:apply does not find the plugin for this module. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,7 +64,7 @@ class OlderLibrariesTest {
     test.own(child::destroyForcibly);
 
     assertThat(new String(child.getInputStream().readAllBytes(), UTF_8))
-        .contains("Order[cents=5] on Kafka 3.9", "and Lettuce 6.");
+        .contains("Order[cents=5] with", "kafka-clients-3.9", "and Lettuce 6.");
     assertThat(child.waitFor()).isZero();
   }
 
@@ -97,8 +98,8 @@ class OlderLibrariesTest {
             .transaction("send", connection -> outbox.send(connection, "older", "a", new Order(5)));
         System.out.println(
             done.get(2, TimeUnit.MINUTES)
-                + " on Kafka "
-                + org.apache.kafka.common.utils.AppInfoParser.getVersion()
+                + " with "
+                + KafkaProducer.class.getProtectionDomain().getCodeSource().getLocation()
                 + " and Lettuce "
                 + RedisClient.class.getPackage().getImplementationVersion()
                 + ", lag "
