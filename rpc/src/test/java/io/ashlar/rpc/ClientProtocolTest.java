@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,7 @@ class ClientProtocolTest {
   private static final int REQUEST = 1;
   private static final int DATA = 4;
   private static final int METHOD = 6;
+  private static final int MESSAGES = 11;
   private static final int MORE = 1;
 
   @RpcName("mail")
@@ -31,6 +33,8 @@ class ClientProtocolTest {
     CompletableFuture<String> send(String text);
 
     CompletableFuture<String> sendAll(byte[] texts);
+
+    CompletableFuture<String> sendEach(CloseableIterator<String> texts);
   }
 
   /** A frame without its codec. */
@@ -110,6 +114,20 @@ class ClientProtocolTest {
       connection.respond(first);
 
       assertThat(first.size).isLessThanOrEqualTo(52);
+      assertThat(call.join()).isEqualTo("ok");
+    }
+  }
+
+  @Test
+  void prefaceWithoutSettingsGrantsTheDefaultCreditToAStream() throws IOException {
+    CompletableFuture<String> call =
+        mail.sendEach(CloseableIterator.of(Stream.of("a".repeat(20_000))));
+    try (Accepted connection = new Accepted()) {
+      Frame request = connection.readRequest();
+      Frame messages = connection.read();
+      connection.respond(request);
+
+      assertThat(messages).isEqualTo(new Frame(MESSAGES, 0, request.stream, 10 + 16_384));
       assertThat(call.join()).isEqualTo("ok");
     }
   }

@@ -357,15 +357,6 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       call.onFailure(Failure.rejected(StatusCode.OUT_OF_RANGE, reason), now);
       return;
     }
-    Duplex duplex = call.duplex();
-    if (duplex != null && Objects.requireNonNull(server).streamWindow() == 0) {
-      wheel.remove(call);
-      call.onFailure(
-          Failure.rejected(
-              StatusCode.UNIMPLEMENTED, "the server's release does not support streams"),
-          now);
-      return;
-    }
     if (maybePostpone(call, call.length())) {
 
       return;
@@ -376,6 +367,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       return;
     }
     RemoteMethod method = call.method();
+    Duplex duplex = call.duplex();
     announce(method);
     int stream = ++lastStream;
     int flags = 0;

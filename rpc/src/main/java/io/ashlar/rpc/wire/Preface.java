@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param maxMessageBytes the longest message that the sender accepts, in bytes
  * @param maxCalls how many calls at a time the sender accepts
  * @param streamWindow the initial credit that the sender grants to each stream of messages, in
- *     bytes; 0 if it supports no streams
+ *     bytes
  */
 public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls, int streamWindow) {
-  /** The initial credit that this code grants. */
+  /** The initial credit that this code grants, and that a preface without this setting means. */
   public static final int STREAM_WINDOW = 16 << 10;
 
   /** The version that this code speaks. */
@@ -59,9 +59,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
     ByteOutput settings = new ByteOutput(16);
     write(settings, SETTING_MAX_MESSAGE_BYTES, maxMessageBytes);
     write(settings, SETTING_MAX_CALLS, maxCalls);
-    if (streamWindow > 0) {
-      write(settings, SETTING_STREAM_WINDOW, streamWindow);
-    }
+    write(settings, SETTING_STREAM_WINDOW, streamWindow);
     ByteOutput out = new ByteOutput(HEADER_SIZE + settings.size());
     out.writeInt(MAGIC);
     out.writeByte(newest);
@@ -84,7 +82,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
    * Reads a preface. Unknown settings are skipped, and missing limits are those of the receiver.
    *
    * @param bytes is moved behind the preface, if it is complete
-   * @param defaults the values of missing settings
+   * @param defaults the values of missing limits
    * @return the preface, or null if bytes are missing
    * @throws ProtocolException if the bytes are not a preface
    */
@@ -114,7 +112,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
     try {
       return withSettings(
           new ByteInput(bytes.array(), bytes.arrayOffset() + start + HEADER_SIZE, length),
-          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls, 0));
+          new Preface(newest, oldest, defaults.maxMessageBytes, defaults.maxCalls, STREAM_WINDOW));
     } catch (CodecException e) {
       throw new ProtocolException("the settings are malformed: " + e.getMessage());
     }
@@ -123,7 +121,7 @@ public record Preface(int newest, int oldest, int maxMessageBytes, int maxCalls,
   private static Preface withSettings(ByteInput in, Preface preface) throws ProtocolException {
     int maxMessageBytes = preface.maxMessageBytes;
     int maxCalls = preface.maxCalls;
-    int streamWindow = 0;
+    int streamWindow = preface.streamWindow;
     while (in.remaining() > 0) {
       long number = in.readVarint();
       long length = in.readVarint();

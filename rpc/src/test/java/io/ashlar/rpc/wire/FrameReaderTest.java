@@ -134,9 +134,9 @@ class FrameReaderTest {
 
     Preface read = Preface.read(bytes, Preface.of(77, 88));
 
-    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5, 0));
+    assertThat(read).isEqualTo(new Preface(9, 1, 77, 5, 16_384));
     assertThat(read.isCompatibleWith(Preface.of(1, 1))).isTrue();
-    assertThat(new Preface(9, 2, 1, 1, 0).isCompatibleWith(Preface.of(1, 1))).isFalse();
+    assertThat(new Preface(9, 2, 1, 1, 1).isCompatibleWith(Preface.of(1, 1))).isFalse();
   }
 
   @Test
