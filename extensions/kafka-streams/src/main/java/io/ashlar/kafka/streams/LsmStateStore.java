@@ -65,6 +65,10 @@ abstract class LsmStateStore implements StateStore {
 
   private static final WriteOptions UNLOGGED = WriteOptions.ofDefaults().with(Durability.NONE);
 
+  /** Earlier releases compare this text byte for byte, so rewording it would break a rollback. */
+  private static final String CLAIM =
+      "Ashlar has this store and its offsets, with %s. To change that, call cleanUp() once.\n";
+
   /** Keeps batches small, because the memory budget does not count a batch that is being built. */
   static final int MAX_BATCH_BYTES = 16 << 10;
 
@@ -141,24 +145,21 @@ abstract class LsmStateStore implements StateStore {
               + " contains the state of RocksDB, which Ashlar cannot read. Call"
               + " KafkaStreams.cleanUp() once, so that the store is restored from its changelog");
     }
-    String claim =
-        "Ashlar has this store and its offsets, with %s. To change that, call cleanUp() once.\n"
-            .formatted(valueFormat());
     try {
       String earlier = Files.exists(directory) ? Files.readString(directory, ISO_8859_1) : "";
-      if (earlier.endsWith("\n") && !earlier.equals(claim)) {
+      if (!earlier.endsWith("\n")) { // It is missing, or a power loss tore it.
+        Files.createDirectories(directory.resolveSibling(""));
+        Files.writeString(directory, CLAIM.formatted(valueFormat()));
+      } else if (!earlier.contains(valueFormat())) {
         throw new ProcessorStateException(
             "the store " + name + " has changed the format of its values. " + earlier.strip());
-      }
-      if (!earlier.equals(claim)) { // It is missing, or a power loss tore it.
-        Files.createDirectories(directory.resolveSibling(""));
-        Files.writeString(directory, claim);
       }
     } catch (IOException e) {
       throw new ProcessorStateException("cannot create " + directory, e);
     }
   }
 
+  /** Returns a name that is stored, so it must not change. No name may contain another one. */
   private String valueFormat() {
     if (this instanceof HeadersBytesStore) {
       return "values with headers";

@@ -3,6 +3,8 @@ package io.ashlar.kafka.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,6 +110,31 @@ class StoreLifeCycleTest {
                     .keyValueStore(new DslKeyValueParams("table", DslStoreFormat.TIMESTAMPED))
                     .get()))
         .hasMessageContaining("cleanUp()");
+  }
+
+  @Test
+  void rewordedMarkerFileIsAcceptedIfItNamesTheSameFormat() throws IOException {
+    KeyValueStore<Bytes, byte[]> before = open(table(ASHLAR, "table"));
+    before.put(KEY, VALUE);
+    before.close();
+    Files.writeString(directory.resolve("rocksdb/table"), "This store has plain values.\n");
+
+    KeyValueStore<Bytes, byte[]> after = open(table(ASHLAR, "table"));
+
+    assertThat(after.get(KEY)).isEqualTo(VALUE);
+    after.close();
+  }
+
+  @Test
+  void tornMarkerFileIsWrittenAgain() throws IOException {
+    open(table(ASHLAR, "table")).close();
+    Path marker = directory.resolve("rocksdb/table");
+    String whole = Files.readString(marker);
+    Files.writeString(marker, whole.substring(0, 10));
+
+    open(table(ASHLAR, "table")).close();
+
+    assertThat(Files.readString(marker)).isEqualTo(whole);
   }
 
   @Test
