@@ -1,5 +1,6 @@
 package io.ashlar.kv;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -59,9 +60,6 @@ class NewAddressesTest {
   static final class Deployment {
     private static final List<String> NAMES = List.of("ada", "bob", "cyd");
 
-    /** The documented pause between two pods, for a name server without a cache. */
-    private static final Duration PAUSE = Duration.ofSeconds(10);
-
     private static final Duration CALL_INTERVAL = Duration.ofMillis(5);
 
     private final Path directory;
@@ -102,21 +100,30 @@ class NewAddressesTest {
         start(name);
       }
       nodes.values().forEach(LocalCluster::awaitServing);
+      KvClient client = KvClient.connect(Cluster.ofClient(members));
       ConditionalBucket<String, Long> counters =
-          KvClient.connect(Cluster.ofClient(members))
-              .conditionalBucket("counters", String.class, Long.class);
+          client.conditionalBucket("counters", String.class, Long.class);
       counters.put("calls", 0L);
       CompletableFuture<Long> load = CompletableFuture.supplyAsync(() -> increment(counters));
 
       for (String name : NAMES) {
         nodes.get(name).close();
         start(name);
-        LocalCluster.awaitServing(nodes.get(name));
-        Thread.sleep(PAUSE.toMillis()); // Kubernetes cannot know when a client has reconnected.
+        long epoch = LocalCluster.awaitServing(nodes.get(name)).status().epoch();
+        // The documented pause stands in for this condition, which Kubernetes cannot observe.
+        nodes.values().forEach(node -> awaitAllMembers(node, epoch));
+        awaitAllMembers(client, epoch);
       }
       isCalling.set(false);
 
       assertThat(load.join()).isPositive().isEqualTo(counters.get("calls"));
+    }
+
+    /** Waits until a process has heard from each member, in the epoch of the latest restart. */
+    private static void awaitAllMembers(KvStore process, long epoch) {
+      eventually(() ->
+          assertThat(process.status())
+              .matches(status -> status.epoch() >= epoch && status.isHealthy()));
     }
 
     /** Returns the number of increments, or throws the first failure. */
