@@ -71,6 +71,9 @@
           <excludes>
             <!-- Needs an optional program. The browser tests of other modules run it. -->
             <exclude>io/ashlar/conventions/Chromium.class</exclude>
+            <!-- Need servers. The sample tests of other modules run them. -->
+            <exclude>io/ashlar/conventions/PostgresDump.class</exclude>
+            <exclude>io/ashlar/conventions/RedisDump.class</exclude>
           </excludes>
         </configuration>
       </plugin>

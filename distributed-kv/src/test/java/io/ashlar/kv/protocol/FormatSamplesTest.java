@@ -73,6 +73,39 @@ class FormatSamplesTest {
     assertThat(seen).containsAll(EnumSet.range(MessageType.OK, MessageType.WANT));
   }
 
+  /** The release cb6c7eed1 ignores these options, and responds with whole cells. */
+  @Test
+  void requestsForPartsOfCellsAndTheirResponsesKeepTheirBytes() throws Exception {
+    startReplicas();
+    int bucket = topology.bucket("values").id();
+    byte[] key = KeyLayout.of(bucket, 1, new byte[] {1});
+    byte[] prefix = KeyLayout.prefix(bucket, 0);
+    long counter = topology.counterBase();
+    Cell large = Cell.value(new byte[300], MILLIS + 60_000).stamp(counter + 1, 5, 0);
+    Cell expired = Cell.value(new byte[] {2}, MILLIS - 1).stamp(counter + 2, 5, 0);
+    ByteOutput writes = send("#client", "ada");
+    Message.store(writes, 1, key, Message.Priority.ADMITTED, large);
+    Message.store(
+        writes, 2, KeyLayout.of(bucket, 1, new byte[] {2}), Message.Priority.ADMITTED, expired);
+    deliver();
+    lines.clear();
+
+    ByteOutput reads = send("#client", "ada");
+    Message.fetch(reads, 3, key, Message.Detail.HEADER);
+    Message.write(reads, MessageType.SCAN, 4, prefix, ScanOptions.KEYS.encode());
+    Message.write(reads, MessageType.SCAN, 5, prefix, ScanOptions.KEYS.lookingAhead(200).encode());
+    Message.write(
+        reads, MessageType.SCAN, 6, prefix, ScanOptions.ENTRIES.lookingAhead(200).encode());
+    Message.count(reads, 7, prefix, MILLIS);
+    deliver();
+    Path file = directory.resolve("messages.txt");
+
+    FormatSample.extract("partial-reads-aa005f1c8.zip", directory, () -> Files.write(file, lines));
+
+    assertThat(lines).isEqualTo(Files.readAllLines(file));
+    assertThat(seen).doesNotContain(MessageType.REJECTED);
+  }
+
   private void startReplicas() {
     Map<Host, String> addresses = new TreeMap<>(Comparator.comparing(Host::name));
     Stream.of("ada", "bob").forEach(name -> addresses.put(Host.of(name), name + ":7000"));

@@ -49,6 +49,31 @@ class FormatSamplesTest {
     assertThat(lines).containsAll(Files.readAllLines(file));
   }
 
+  @Test
+  void keepLogKeepsItsBytes() throws Exception {
+    assertThat(decodeSample("keep-log-cb6c7eed1.zip", new KeepLog(7))).isEqualTo(new KeepLog(7));
+  }
+
+  @Test
+  void markedReplyReportsItsWaitInNanoseconds() throws Exception {
+    Response marked = new Response(3, Reply.ok(9, new byte[] {1}).congested(700_000_123));
+
+    Reply reply = ((Response) decodeSample("congestion-aa005f1c8.zip", marked)).reply();
+
+    assertThat(reply.queueingNanos()).isEqualTo(700_000_123);
+    assertThat(reply.status()).isEqualTo(Reply.Status.OK);
+    assertThat(reply.bytes()).containsExactly(1);
+  }
+
+  /** Asserts that a message still has the bytes of its sample, and decodes those. */
+  private EngineMessage decodeSample(String name, EngineMessage message) throws Exception {
+    Path file = directory.resolve("message");
+    byte[] bytes = MessageFormatTest.bytes(new MessageWriter().message(message));
+    FormatSample.extract(name, directory, () -> Files.write(file, bytes));
+    assertThat(file).hasBinaryContent(bytes);
+    return MessageFormat.decodeOther(ByteBuffer.wrap(Files.readAllBytes(file)));
+  }
+
   private static List<EngineMessage> engineMessages() {
     byte[] bytes = {1, 2, 3};
     Membership members = Cores.voters(2);

@@ -13,8 +13,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -27,37 +28,49 @@ class FormatSamplesTest {
 
   @Test
   void acceptsTheHandshakeAndAMessageOfAnEarlierPeer() throws Exception {
-    FormatSample.extract("connection-0.1.zip", directory, this::record);
+    FormatSample.extract(
+        "connection-0.1.zip", directory, () -> record(List.of("hello"), List.of()));
 
+    assertReceived("ada: hello");
+  }
+
+  @Test
+  void joinsThePartsOfLongMessages() throws Exception {
+    String ordinary = "ordinary".repeat(20_000);
+    String bulk = "bulk".repeat(40_000);
+    FormatSample.extract(
+        "long-messages-cb6c7eed1.zip", directory, () -> record(List.of(ordinary), List.of(bulk)));
+
+    assertReceived("ada: " + ordinary, "ada: " + bulk);
+  }
+
+  private void assertReceived(String... expected) throws Exception {
     int port = FreePorts.next();
-    CompletableFuture<String> received = new CompletableFuture<>();
+    List<String> received = new CopyOnWriteArrayList<>();
     try (Peers bob = open("bob", port)) {
       bob.register(
           "chat",
           Audience.MEMBERS,
-          (peer, message) -> received.complete(peer.name() + ": " + UTF_8.decode(message)));
+          (peer, message) -> received.add(peer.name() + ": " + UTF_8.decode(message)));
       try (Socket ada = new Socket("localhost", port)) {
         Files.copy(directory.resolve("from-ada"), ada.getOutputStream());
 
-        assertThat(received).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("ada: hello");
+        await().untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder(expected));
       }
     }
   }
 
-  private void record() throws Exception {
+  private void record(List<String> messages, List<String> bulkMessages) throws Exception {
     int port = FreePorts.next();
     ExecutorService relay = Executors.newCachedThreadPool();
     ByteArrayOutputStream recorded = new ByteArrayOutputStream();
-    CompletableFuture<byte[]> untilReceived = new CompletableFuture<>();
+    CountDownLatch missing = new CountDownLatch(messages.size() + bulkMessages.size());
     try (ServerSocket tap = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Peers bob = open("bob", port);
         Peers ada = open("ada", tap.getLocalPort());
         Socket fromAda = tap.accept();
         Socket toBob = new Socket("localhost", port)) {
-      bob.register(
-          "chat",
-          Audience.MEMBERS,
-          (peer, message) -> untilReceived.complete(recorded.toByteArray()));
+      bob.register("chat", Audience.MEMBERS, (peer, message) -> missing.countDown());
       Channel chat = ada.register("chat", Audience.MEMBERS, (peer, message) -> {});
       relay.submit(() -> toBob.getInputStream().transferTo(fromAda.getOutputStream()));
       relay.submit(() -> {
@@ -70,10 +83,12 @@ class FormatSamplesTest {
       await().until(() -> ada.status(chat).get(0).isConnected());
       ada.executor()
           .execute(() -> {
-            ada.send("bob", chat, UTF_8.encode("hello"));
+            bulkMessages.forEach(text -> ada.sendBulk("bob", chat, UTF_8.encode(text)));
+            messages.forEach(text -> ada.send("bob", chat, UTF_8.encode(text)));
             ada.flush();
           });
-      Files.write(directory.resolve("from-ada"), untilReceived.get(1, TimeUnit.MINUTES));
+      assertThat(missing.await(1, TimeUnit.MINUTES)).isTrue();
+      Files.write(directory.resolve("from-ada"), recorded.toByteArray());
     } finally {
       relay.shutdownNow();
     }

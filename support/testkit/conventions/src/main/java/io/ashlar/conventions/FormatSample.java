@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  *
  * <p>A missing sample is recorded, and its test then fails once so that the new file gets
  * committed. After a release, never replace a sample: add another one for the new format.
+ *
+ * <p>End the name of a new sample with the commit whose classes record it. Let its test assert what
+ * the data means, such as when a value expires, because a misread field often still decodes.
  */
 public final class FormatSample {
   private FormatSample() {}
