@@ -2,6 +2,7 @@ package io.ashlar.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.ashlar.loadbalancer.Endpoint;
 import io.ashlar.loadbalancer.EndpointSource;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -90,14 +92,17 @@ class RateLimitTest {
   }
 
   private final AtomicInteger rejections = new AtomicInteger();
+  private final CompletableFuture<Void> attemptEnded = new CompletableFuture<>();
 
   private RpcServer serveQuota() {
-    return serve(tenant -> {
-      if (tenant.equals("noisy")) {
-        rejections.incrementAndGet();
-        throw new RateLimitedException("quota", 1, DELAY.toNanos());
-      }
-    });
+    return serve(this::enforceQuota);
+  }
+
+  private void enforceQuota(String tenant) {
+    if (tenant.equals("noisy")) {
+      rejections.incrementAndGet();
+      throw new RateLimitedException("quota", 1, DELAY.toNanos());
+    }
   }
 
   private RpcServer serve(Consumer<String> quota) {
@@ -108,6 +113,43 @@ class RateLimitTest {
     return resources.connect(server, Resources.patient()).service(Hooks.class);
   }
 
+  private static RpcClientBuilder clientOf(RpcServer first, RpcServer second) {
+    return Resources.patient()
+        .source(
+            EndpointSource.fixed(
+                Endpoint.of("first", "localhost", first.port()),
+                Endpoint.of("second", "localhost", second.port())));
+  }
+
+  /** Returns a client that hedges after a delay, and has connected to both of its servers. */
+  private Hooks hedgedHooks(Duration delay, Consumer<String> quota) {
+    RpcClient client =
+        resources.closing(
+            clientOf(serve(quota), serve(quota))
+                .hedge(hedge -> hedge.after(delay))
+                .interceptor(call -> call.onEnd(failure -> attemptEnded.complete(null)))
+                .build());
+    await()
+        .until(() ->
+            client.describe().lines().filter(line -> line.contains(": connected")).count() == 2);
+    return client.service(Hooks.class);
+  }
+
+  /** Holds the first attempt until the limit of the other server has rejected the second one. */
+  private Hooks hooksThatRejectTheExtraAttempt(Consumer<String> firstAttempt) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    return hedgedHooks(
+        Duration.ofMillis(20),
+        tenant -> {
+          if (isFirst.getAndSet(false)) {
+            attemptEnded.join();
+            firstAttempt.accept(tenant);
+          } else {
+            enforceQuota(tenant);
+          }
+        });
+  }
+
   @ParameterizedTest
   @EnumSource
   void noisyTenantOpensNoCircuitAndIsNeitherRetriedNorAnError(Kind kind) {
@@ -116,11 +158,7 @@ class RateLimitTest {
     List<CircuitTransition> ejections = new CopyOnWriteArrayList<>();
     RpcClient client =
         resources.closing(
-            Resources.patient()
-                .source(
-                    EndpointSource.fixed(
-                        Endpoint.of("first", "localhost", first.port()),
-                        Endpoint.of("second", "localhost", second.port())))
+            clientOf(first, second)
                 .balancing(balancer -> balancer.breaker(each -> each.onTransition(ejections::add)))
                 .build());
     MeterRegistry registry = new SimpleMeterRegistry();
@@ -158,6 +196,45 @@ class RateLimitTest {
     assertThat(failure.code()).isEqualTo(StatusCode.RESOURCE_EXHAUSTED);
     assertThat(failure.retryAfter()).contains(DELAY);
     assertThat(FailureKind.of(failure)).isEqualTo(FailureKind.APPLICATION_ERROR);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKING", "ASYNC"})
+  void hedgeDoesNotTakeARejectedCallToAnotherServer(Kind kind) {
+    Hooks hooks = hedgedHooks(Duration.ofHours(1), this::enforceQuota);
+
+    assertThat(kind.failureOf(hooks, "noisy").retryAfter()).contains(DELAY);
+    assertThat(rejections).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKING", "ASYNC"})
+  void limitThatRejectsOnlyTheExtraAttemptDoesNotFailTheCall(Kind kind) {
+    Hooks hooks = hooksThatRejectTheExtraAttempt(tenant -> {});
+
+    kind.call(hooks, "noisy");
+
+    assertThat(rejections).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKING", "ASYNC"})
+  void limitThatRejectsBothHedgedAttemptsReachesTheCallerWithoutARetry(Kind kind) {
+    Hooks hooks = hooksThatRejectTheExtraAttempt(this::enforceQuota);
+
+    assertThat(kind.failureOf(hooks, "noisy").retryAfter()).contains(DELAY);
+    assertThat(rejections).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKING", "ASYNC"})
+  void limitThatRejectsTheExtraAttemptDoesNotHideTheReplyToTheFirst(Kind kind) {
+    Hooks hooks =
+        hooksThatRejectTheExtraAttempt(tenant -> {
+          throw new RpcException(StatusCode.NOT_FOUND, "no such tenant");
+        });
+
+    assertThat(kind.failureOf(hooks, "noisy").code()).isEqualTo(StatusCode.NOT_FOUND);
   }
 
   @Test

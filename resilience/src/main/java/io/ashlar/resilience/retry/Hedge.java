@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Use it only for idempotent calls. A failure is not reported while another attempt is running;
- * if all fail, the caller gets the first failure. Failures are not retried: that is the task of a
- * {@code Retry}.
+ * if all fail, the caller gets the first failure, but a rejection hides no other. Failures are not
+ * retried: that is the task of a {@code Retry}.
  *
  * <p><b>Only asynchronous calls</b> can be hedged. Start a blocking call on an executor.
  *

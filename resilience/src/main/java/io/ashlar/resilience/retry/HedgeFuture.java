@@ -2,17 +2,20 @@ package io.ashlar.resilience.retry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.CallRejectedException;
 import io.ashlar.resilience.FailureKind;
 import io.ashlar.resilience.call.CallContext;
 import io.ashlar.resilience.call.CarriedContext;
 import io.ashlar.resilience.call.GuardFuture;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,28 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
+  /** How far a failed attempt has got, in ascending order. */
+  private enum Progress {
+    NOT_EXECUTED,
+    /** The service has begun the call, and then one of its guards has rejected it. */
+    REJECTED_BY_SERVICE,
+    EXECUTED;
+
+    static Progress of(Throwable failure) {
+      if (!FailureKind.of(failure).maybeExecuted()) {
+        return NOT_EXECUTED;
+      }
+      boolean isRejection =
+          Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+              .limit(MAX_CAUSES)
+              .anyMatch(CallRejectedException.class::isInstance);
+      return isRejection ? REJECTED_BY_SERVICE : EXECUTED;
+    }
+  }
+
+  /** A chain of causes can have a cycle. */
+  private static final int MAX_CAUSES = 32;
+
   private final Hedge hedge;
   private final Call<? extends CompletionStage<T>, ?> call;
   private final CarriedContext caller =
@@ -37,8 +62,12 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
   @GuardedBy("lock")
   private boolean isOver;
 
+  /** The first failure among the attempts that got furthest. */
   @GuardedBy("lock")
   private @Nullable Throwable firstFailure;
+
+  @GuardedBy("lock")
+  private Progress furthest = Progress.NOT_EXECUTED;
 
   @GuardedBy("lock")
   private @Nullable Future<?> timer;
@@ -101,14 +130,15 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
 
   /** The first success decides the call. A failure decides it if no other attempt is running. */
   private void onAttempt(int number, @Nullable T result, @Nullable Throwable failure) {
-    boolean wasExecuted = failure != null && FailureKind.of(failure).maybeExecuted();
+    Progress progress = failure == null ? null : Progress.of(failure);
     Throwable reported;
     lock.lock();
     try {
       running--;
-      // The rejection of one attempt must not hide that another one was executed.
-      if (firstFailure == null || (wasExecuted && !FailureKind.of(firstFailure).maybeExecuted())) {
+      // The rejection of one attempt must not hide what happened to one that got further.
+      if (progress != null && (firstFailure == null || progress.compareTo(furthest) > 0)) {
         firstFailure = failure;
+        furthest = progress;
       }
       if (isOver || (failure != null && running > 0)) {
         return;

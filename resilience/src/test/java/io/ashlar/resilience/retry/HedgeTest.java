@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.resilience.Call;
+import io.ashlar.resilience.ResilienceException;
 import io.ashlar.resilience.VirtualTime;
+import io.ashlar.resilience.limiter.RateLimitedException;
 import io.ashlar.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,6 +29,15 @@ class HedgeTest {
 
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final List<CompletableFuture<String>> attempts = new ArrayList<>();
+
+  /** The reply of a service whose handler has met a rate limit. */
+  private static final class RemoteRateLimitException extends ResilienceException {
+    private static final long serialVersionUID = 1L;
+
+    RemoteRateLimitException() {
+      super("exhausted", new RateLimitedException("quota", 1, 1), /* stackTrace= */ false);
+    }
+  }
 
   @AfterEach
   void stop() {
@@ -141,6 +152,19 @@ class HedgeTest {
     attempt(0).completeExceptionally(new IOException("came second"));
 
     assertThatThrownBy(future::join).hasRootCauseMessage("came first");
+  }
+
+  @Test
+  void rejectionInsideTheServiceDoesNotHideTheOtherFailure() {
+    CompletableFuture<String> future =
+        hedge(Duration.ofMillis(1), 2).callAsync(Call.cancellable(this::begin));
+    awaitBegun(2);
+    Throwable reply = new RemoteRateLimitException();
+
+    attempt(1).completeExceptionally(reply);
+    attempt(0).completeExceptionally(new IOException("came second"));
+
+    assertThatThrownBy(future::join).hasRootCauseMessage("came second");
   }
 
   @Test
