@@ -3,17 +3,22 @@ package io.ashlar.rpc;
 import static io.ashlar.rpc.Resources.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.ashlar.loadbalancer.Endpoint;
+import io.ashlar.loadbalancer.EndpointSource;
 import io.ashlar.network.TcpTransport;
 import io.ashlar.rpc.Resources.Task;
 import io.ashlar.testkit.process.FreePorts;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +41,26 @@ class ConnectionTest {
 
     assertThatThrownBy(resources.connect(server, builder).service(Task.class)::run)
         .hasMessageContaining("UNAVAILABLE: no connection");
+  }
+
+  @Test
+  void failureDescribesOnlyAFewOfManyServersThatAreDown() {
+    int port = FreePorts.next();
+    List<Endpoint> servers =
+        IntStream.range(0, 50).mapToObj(i -> Endpoint.of("s" + i, "localhost", port)).toList();
+    RpcClient client =
+        resources.closing(
+            patient()
+                .source(EndpointSource.fixed(servers))
+                .failFast()
+                .retry(retry -> retry.maxAttempts(1))
+                .build());
+    await().until(() -> client.describe().contains("s49 at"));
+
+    String message = catchThrowable(client.service(Task.class)::run).getMessage();
+
+    assertThat(message.split("not connected")).hasSize(6);
+    assertThat(message).contains("; and 45 other endpoints");
   }
 
   /** A slow log holds the client between checking a new connection and publishing it. */

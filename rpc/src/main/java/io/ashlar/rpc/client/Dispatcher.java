@@ -15,6 +15,7 @@ import io.ashlar.rpc.call.DeadlineWheel;
 import io.ashlar.rpc.call.Failure;
 import io.ashlar.rpc.call.HandOff;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Dispatcher implements ClientCall.Router {
   /** How often an unsent call may move to another connection before it fails. */
   private static final int MAX_MOVES = 20;
+
+  /** In an outage every call fails, so its message must not grow with the cluster. */
+  private static final int MAX_ENDPOINTS_IN_FAILURE = 5;
 
   private final Transport transport;
   private final ScheduledExecutorService control;
@@ -234,8 +238,15 @@ final class Dispatcher implements ClientCall.Router {
 
   @Override
   public Failure notConnected() {
-    String reason = links.isEmpty() ? "no endpoint is known" : "no connection: " + describe();
-    return Failure.lost(false, reason.replace('\n', ';'), null);
+    List<EndpointLink> described = links.values().stream().limit(MAX_ENDPOINTS_IN_FAILURE).toList();
+    int others = links.size() - described.size();
+    String reason =
+        described.isEmpty()
+            ? "no endpoint is known"
+            : "no connection: "
+                + describe(described).replace('\n', ';')
+                + (others > 0 ? "; and " + others + " other endpoints" : "");
+    return Failure.lost(false, reason, null);
   }
 
   /** Wraps a source so that this client connects to new endpoints before their first call. */
@@ -282,10 +293,11 @@ final class Dispatcher implements ClientCall.Router {
 
   /** Returns a line for each endpoint. */
   String describe() {
-    return links.values().stream()
-        .map(EndpointLink::describe)
-        .sorted()
-        .collect(Collectors.joining("\n"));
+    return describe(links.values());
+  }
+
+  private static String describe(Collection<EndpointLink> some) {
+    return some.stream().map(EndpointLink::describe).sorted().collect(Collectors.joining("\n"));
   }
 
   /** Ends all calls and connections. */
