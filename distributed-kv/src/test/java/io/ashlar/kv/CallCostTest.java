@@ -2,6 +2,7 @@ package io.ashlar.kv;
 
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.ashlar.network.Cluster;
 import io.ashlar.network.Connection;
@@ -14,6 +15,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +121,23 @@ class CallCostTest {
               assertThat(plain.containsKey(1)).isFalse();
               assertThat(conditional.containsKey(0)).isTrue();
               assertThat(siblings.containsKey(0)).isTrue();
+            });
+
+    assertThat(bytes).isLessThan(LARGE / 2);
+  }
+
+  @Test
+  void expiresAtTransfersNoValue() {
+    Bucket<Integer, byte[]> bucket = filled("expiry", 1, LARGE);
+    bucket.put(1, new byte[LARGE], Duration.ofDays(2));
+
+    long bytes =
+        growthOf(
+            BYTES,
+            () -> {
+              assertThat(bucket.expiresAt(0)).isEmpty();
+              assertThat(bucket.expiresAt(1).orElseThrow())
+                  .isCloseTo(Instant.now().plus(Duration.ofDays(2)), within(1, ChronoUnit.HOURS));
             });
 
     assertThat(bytes).isLessThan(LARGE / 2);

@@ -119,7 +119,7 @@ public sealed class QuorumBucket<K, V> implements Bucket<K, V> permits PaxosBuck
 
   @Override
   public Optional<Instant> expiresAt(K key) {
-    ReadOperation.Result result = access.runtime.call(reading(key));
+    ReadOperation.Result result = access.runtime.call(reading(key).withoutValue());
     long millis = result.isLive() ? Objects.requireNonNull(result.cell()).expiresAt() : Cell.NEVER;
     return millis == Cell.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }

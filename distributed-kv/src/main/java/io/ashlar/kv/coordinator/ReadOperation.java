@@ -96,7 +96,7 @@ public final class ReadOperation extends KeyOperation<ReadOperation.Result> {
     this.readQuorum = readQuorum;
   }
 
-  /** Makes this a read whose result may lack the value, and tells only whether there is one. */
+  /** Makes this a read whose result may lack the value, but has the header of its cell. */
   public ReadOperation withoutValue() {
     detail = Detail.HEADER;
     return this;
