@@ -3,6 +3,7 @@ package io.ashlar.cache.jcache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LoadRegistryTest {
@@ -33,5 +34,38 @@ class LoadRegistryTest {
     loads.changedAll();
     assertThat(older.maySet("b")).isFalse();
     assertThat(next.maySet("a")).isFalse();
+  }
+
+  @Test
+  void endOfALoadLeavesTheOtherLoadsOfItsKeys() {
+    loads.end(older);
+
+    assertThat(older.maySet("a")).isFalse();
+    assertThat(younger.maySet("a")).isTrue();
+  }
+
+  @Test
+  void changesAndLoadsDoNotVisitTheLoadsOfOtherKeys() {
+    AtomicInteger lookups = new AtomicInteger();
+    record Key(int id, AtomicInteger lookups) {
+      @Override
+      public int hashCode() {
+        lookups.incrementAndGet();
+        return id;
+      }
+    }
+    LoadRegistry<Key> busy = new LoadRegistry<>();
+    for (int id = 1; id <= 1_000; id++) {
+      busy.begin(Set.of(new Key(id, lookups)));
+    }
+    Key key = new Key(0, lookups);
+    lookups.set(0);
+
+    busy.changed(key);
+    LoadRegistry.Load<Key> load = busy.begin(Set.of(key));
+    busy.setBy(load, key);
+    busy.end(load);
+
+    assertThat(lookups).hasValueLessThan(10);
   }
 }
