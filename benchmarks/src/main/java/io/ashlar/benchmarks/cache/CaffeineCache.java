@@ -4,11 +4,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Caffeine with its default executor, and with statistics, which the other caches keep too. */
 final class CaffeineCache implements MeasuredCache {
   private final LoadingCache<Long, Long> cache;
+
+  /** Without a bulk loader, {@code getAll} would make a single request for each key. */
+  private final Function<Set<? extends Long>, Map<Long, Long>> loadAll;
 
   CaffeineCache(int capacity, Expiration expiration, UnaryOperator<Long> loader) {
     Caffeine<Object, Object> builder = Caffeine.newBuilder().maximumSize(capacity).recordStats();
@@ -19,6 +25,7 @@ final class CaffeineCache implements MeasuredCache {
       builder.ticker(Expiration.newCoarseTicker()::getAsLong);
     }
     cache = builder.build(loader::apply);
+    loadAll = keys -> keys.stream().collect(Collectors.toMap(key -> key, loader));
   }
 
   @Override
@@ -28,7 +35,7 @@ final class CaffeineCache implements MeasuredCache {
 
   @Override
   public Map<Long, Long> getAll(List<Long> keys) {
-    return cache.getAll(keys);
+    return cache.getAll(keys, loadAll);
   }
 
   @Override
