@@ -147,8 +147,9 @@ class ConcurrentChangesTest {
     assertThat(cache.get("k")).isEqualTo(store.get("k"));
   }
 
-  @Test
-  void readDoesNotSeeAnIntermediateValueOfAProcessor() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readDoesNotSeeAnIntermediateValueOfAProcessor(boolean iterates) throws InterruptedException {
     Cache<String, Object> cache = manager.createCache("plain", new MutableConfiguration<>());
     CompletableFuture<Object> seen = new CompletableFuture<>();
 
@@ -162,7 +163,7 @@ class ConcurrentChangesTest {
                   entry.setValue("final");
                   return null;
                 }),
-        () -> seen.complete(cache.get("key")));
+        () -> seen.complete(iterates ? cache.iterator().next().getValue() : cache.get("key")));
 
     assertThat(seen).isCompletedWithValue("final");
   }
