@@ -56,6 +56,10 @@ public final class CellTable {
   private int size;
   private long bytes;
 
+  /** Keeps the compiler from removing a scan's prefetches. */
+  @SuppressWarnings("UnusedVariable")
+  private int touched;
+
   /** Returns the cell of a key, which is valid until the next change, or null. */
   @Nullable Cell get(byte[] key) {
     byte[] entry = entries[find(key, KeyLayout.hash(key))];
@@ -79,10 +83,12 @@ public final class CellTable {
       slot = wrap(slot + 1);
     }
     byte[] entry = entries[slot];
-    return entry == null
-        ? 0
-        : entry[Math.min(entry.length - 1, CACHE_LINE_BYTES)]
-            + entry[Math.min(entry.length - 1, 2 * CACHE_LINE_BYTES)];
+    return entry == null ? 0 : touch(entry);
+  }
+
+  private static int touch(byte[] entry) {
+    return entry[Math.min(entry.length - 1, CACHE_LINE_BYTES)]
+        + entry[Math.min(entry.length - 1, 2 * CACHE_LINE_BYTES)];
   }
 
   /** Stores a copy of a cell. */
@@ -147,6 +153,7 @@ public final class CellTable {
           byLeaf.set(leaf, group);
         }
         group.add(entries[slot]);
+        touched += touch(entries[slot]); // In this short loop, the cache misses overlap.
       }
     }
     for (List<byte[]> group : byLeaf) {

@@ -216,7 +216,9 @@ public abstract class Shard {
   public final @Nullable Census census(long nowMillis, int maxBytes) {
     BitSet leaves = new BitSet();
     for (int leaf = 0; expiring > 0 && leaf < MerkleTree.LEAVES; leaf++) {
-      leaves.set(leaf, needsSweep(leaf, nowMillis));
+      if (needsSweep(leaf, nowMillis)) {
+        leaves.set(leaf);
+      }
     }
     if (leaves.cardinality() > leavesOf(maxBytes)) {
       return null;
