@@ -63,6 +63,21 @@ class RepositoryPagesTest {
   /** A package that has been deleted stays in the list, so that the check reports its classes. */
   @Test
   @Tag("lint")
+  void tableOfFormatsLinksToEverySample() {
+    String table = textOf(ROOT.resolve("docs/formats/README.md"));
+
+    assertThat(
+            filesIn(ROOT.toFile(), ".zip")
+                .filter(file -> file.getParent().endsWith("src/test/samples")))
+        .isNotEmpty()
+        .map(sample -> "(../../" + ROOT.relativize(sample).toString().replace('\\', '/') + ")")
+        .filteredOn(link -> !table.contains(link))
+        .as("links that docs/formats/README.md lacks")
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("lint")
   void apiCheckCoversEveryExportedPackageOfALibrary() {
     assertThat(libraries())
         .isNotEmpty()
