@@ -42,7 +42,7 @@ public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<String> next) {
 
           @Override
           public Map.Entry<K, V> next() {
-            boolean unused = hasNext();
+            boolean _ = hasNext();
             return page.next();
           }
         };

@@ -85,7 +85,7 @@ final class ActiveProber {
 
     void scheduleProbe(long delayNanos) {
       try {
-        var unused = scheduler.schedule(this::probe, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = scheduler.schedule(this::probe, delayNanos, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         isStopped = true; // The owner of the scheduler has shut it down.
       }
@@ -99,7 +99,7 @@ final class ActiveProber {
       ScheduledFuture<?> timer =
           scheduler.schedule(
               () -> result.complete(false), checks.timeout().toNanos(), TimeUnit.NANOSECONDS);
-      var unused =
+      var _ =
           result.whenComplete((healthy, failure) -> {
             timer.cancel(false);
             onResult(Boolean.TRUE.equals(healthy), failure);

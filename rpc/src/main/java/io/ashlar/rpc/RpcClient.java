@@ -106,7 +106,7 @@ public final class RpcClient implements AutoCloseable {
 
   /** Runs an action when this client has been closed. */
   void onClose(Runnable action) {
-    CompletableFuture<?> unused = closed.thenRun(action);
+    CompletableFuture<?> _ = closed.thenRun(action);
   }
 
   @Override

@@ -102,7 +102,7 @@ public final class RpcServer implements AutoCloseable {
 
   /** Runs an action when this server has been closed. */
   void onClose(Runnable action) {
-    CompletableFuture<?> unused = closed.thenRun(action);
+    CompletableFuture<?> _ = closed.thenRun(action);
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
   @Override
   public void beforeCall(OutgoingCall call) {
     SenderContext<OutgoingCall> context =
-        new SenderContext<>((unused, key, value) -> inject(call, key, value), Kind.CLIENT);
+        new SenderContext<>((_, key, value) -> inject(call, key, value), Kind.CLIENT);
     context.setCarrier(call);
     Observation current = registry.getCurrentObservation();
     Observation parent = call.attributes().get(this) instanceof Observation known ? known : current;
@@ -98,7 +98,7 @@ public final class RpcTracing implements ClientInterceptor, ServerInterceptor {
       throws Exception {
     ReceiverContext<IncomingCall> context =
         new ReceiverContext<>(
-            (unused, key) -> call.metadata().get(key.toLowerCase(Locale.ROOT)), Kind.SERVER);
+            (_, key) -> call.metadata().get(key.toLowerCase(Locale.ROOT)), Kind.SERVER);
     context.setCarrier(call);
     Observation served = create("ashlar.rpc.server", call.method(), context).start();
     call.onEnd(failure -> stop(served, failure));

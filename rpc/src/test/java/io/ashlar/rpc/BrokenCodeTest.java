@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.conventions.NettyLeaks;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.net.URL;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,7 @@ class BrokenCodeTest {
                   throw new IllegalStateException("planned");
                 })
                 .build());
-    URL page = new URL("http://localhost:" + unsure.port() + "/health");
+    URL page = URI.create("http://localhost:" + unsure.port() + "/health").toURL();
     HttpURLConnection connection = (HttpURLConnection) page.openConnection();
 
     assertThat(connection.getResponseCode()).isEqualTo(503);

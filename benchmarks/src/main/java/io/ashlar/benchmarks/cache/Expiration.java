@@ -28,7 +28,7 @@ public enum Expiration {
           thread.setDaemon(true);
           return thread;
         });
-    var unused =
+    var _ =
         timer.scheduleAtFixedRate(() -> now.set(System.nanoTime()), 10, 10, TimeUnit.MILLISECONDS);
     return now::get;
   }

@@ -62,7 +62,7 @@ final class RaftMapStore implements ReplicatedStore {
   }
 
   private static void follow(Watch watch, Runnable onChange) {
-    var unused =
+    var _ =
         watch
             .nextAsync()
             .thenAccept(events -> {

@@ -44,13 +44,12 @@ final class AshlarMember implements CounterMember {
       long seconds = Workload.SNAPSHOT_SECONDS;
       // Stagger the members' snapshots, as SOFAJRaft does.
       long first = seconds / 2 + index * seconds / (2L * ports.size());
-      Future<?> unused =
-          snapshots.scheduleAtFixedRate(this::snapshot, first, seconds, TimeUnit.SECONDS);
+      Future<?> _ = snapshots.scheduleAtFixedRate(this::snapshot, first, seconds, TimeUnit.SECONDS);
     }
   }
 
   private void snapshot() {
-    CompletableFuture<Long> unused = node.snapshotAsync(); // The member logs a failure.
+    CompletableFuture<Long> _ = node.snapshotAsync(); // The member logs a failure.
   }
 
   private static final class Counter implements StateMachine {

@@ -126,7 +126,7 @@ final class HttpEcho implements EchoProtocol {
     http.headers()
         .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
         .setInt(HttpHeaderNames.CONTENT_LENGTH, http.content().readableBytes());
-    var unused = channel.writeAndFlush(http, channel.voidPromise());
+    var _ = channel.writeAndFlush(http, channel.voidPromise());
   }
 
   private static ByteBuf encode(Message message) {

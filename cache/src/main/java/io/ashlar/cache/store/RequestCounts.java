@@ -132,7 +132,7 @@ public final class RequestCounts {
   @SuppressWarnings("ThreadIdUsage") // only selects the cell; the owner is compared by identity
   private @Nullable Cell findOrClaimCell() {
     Thread thread = Thread.currentThread();
-    int index = (int) thread.getId() & CELL_COUNT - 1;
+    int index = (int) thread.threadId() & CELL_COUNT - 1;
     Cell cell = cell(index);
     return cell != null && cell.refersTo(thread) ? cell : tryClaim(index, thread);
   }

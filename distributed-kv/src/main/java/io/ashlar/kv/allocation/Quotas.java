@@ -3,7 +3,6 @@ package io.ashlar.kv.allocation;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -41,11 +40,9 @@ public final class Quotas {
     this.partitions = partitions;
     this.replicas = replicas;
     weights = hosts.stream().mapToDouble(weightOf).toArray();
-    TreeMap<String, Integer> numbers = new TreeMap<>();
-    hosts.forEach(host -> numbers.put(zoneOf.apply(host), 0));
-    numbers.replaceAll((zone, number) -> numbers.headMap(zone).size());
-    zones = hosts.stream().mapToInt(host -> numbers.get(zoneOf.apply(host))).toArray();
-    zoneCount = numbers.size();
+    List<String> zoneNames = hosts.stream().map(zoneOf).distinct().sorted().toList();
+    zones = hosts.stream().map(zoneOf).mapToInt(zoneNames::indexOf).toArray();
+    zoneCount = zoneNames.size();
     int limit = 1;
     while (IntStream.of(zoneCaps(limit)).sum() < partitions * replicas) {
       limit++;

@@ -134,7 +134,7 @@ public final class PaxosBucket<K, V> extends QuorumBucket<K, V> implements Condi
               }
               return applied.result;
             });
-    CompletableFuture<?> unused = result.whenComplete((value, failure) -> update.cancel());
+    CompletableFuture<?> _ = result.whenComplete((value, failure) -> update.cancel());
     return result;
   }
 

@@ -206,8 +206,7 @@ final class Scanner {
         window.add(
             () ->
                 new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), MAJORITY),
-            read ->
-                page.cells().compute(key, (unused, old) -> read.isLive() ? read.whole() : null));
+            read -> page.cells().compute(key, (_, old) -> read.isLive() ? read.whole() : null));
       }
     }
     page.unreadable().removeIf(key -> tryRead(call, key, quorum, page.cells()));
@@ -220,7 +219,7 @@ final class Scanner {
         new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), quorum);
     try {
       ReadOperation.Result result = runtime.call(call.step(read));
-      cells.compute(key, (unused, old) -> result.isLive() ? result.whole() : null);
+      cells.compute(key, (_, old) -> result.isLive() ? result.whole() : null);
       return true;
     } catch (UnreadableCellException e) {
       return false;

@@ -103,7 +103,7 @@ public final class Controller {
     RaftNode member = leadingMember();
     if (member != null) {
       Runnable respond = () -> MetadataRequests.respond(links, from, call, null);
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           member.readAsync(() -> true).thenRun(() -> environment.execute(respond));
     }
   }
@@ -232,7 +232,7 @@ public final class Controller {
 
   private void propose(RaftNode member, Topology next) {
     isProposing = true;
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         member
             .proposeAsync(next.encode())
             .whenComplete((result, failure) ->

@@ -33,16 +33,14 @@ public final class KvStats {
     }
 
     static Outcome of(@Nullable Throwable failure) {
-      if (failure == null) {
-        return SUCCESS;
-      } else if (failure instanceof NotEnoughReplicasException) {
-        return NOT_ENOUGH_REPLICAS;
-      } else if (failure instanceof UnknownOutcomeException) {
-        return UNKNOWN_OUTCOME;
-      } else if (failure instanceof OverloadedException) {
-        return OVERLOADED;
-      }
-      return failure instanceof ClockSkewException ? CLOCK_SKEW : OTHER;
+      return switch (failure) {
+        case null -> SUCCESS;
+        case NotEnoughReplicasException _ -> NOT_ENOUGH_REPLICAS;
+        case UnknownOutcomeException _ -> UNKNOWN_OUTCOME;
+        case OverloadedException _ -> OVERLOADED;
+        case ClockSkewException _ -> CLOCK_SKEW;
+        default -> OTHER;
+      };
     }
   }
 

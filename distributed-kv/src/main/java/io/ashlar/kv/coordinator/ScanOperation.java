@@ -152,7 +152,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
         } else if (cell != null && !cell.isReadable()) {
           unreadable.add(entry.key());
         }
-        cells.compute(entry.key(), (unused, known) -> Merge.of(known, NO_FLOOR, cell, NO_FLOOR));
+        cells.compute(entry.key(), (_, known) -> Merge.of(known, NO_FLOOR, cell, NO_FLOOR));
       }
     }
     unreadable.forEach(cells::remove);

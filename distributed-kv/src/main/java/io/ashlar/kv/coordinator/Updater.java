@@ -37,7 +37,7 @@ public final class Updater {
 
   /** Returns the queue of a key, which is created if the key has no updates. */
   UpdateQueue queueOf(byte[] key) {
-    return queues.computeIfAbsent(ByteBuffer.wrap(key), unused -> new UpdateQueue(this, key));
+    return queues.computeIfAbsent(ByteBuffer.wrap(key), _ -> new UpdateQueue(this, key));
   }
 
   /** Gives no further updates to a queue. It may already have a successor. */

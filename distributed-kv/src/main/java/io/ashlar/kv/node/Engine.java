@@ -157,7 +157,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Tu
     if (started.isDone()) {
       enqueue(task);
     } else {
-      CompletableFuture<?> unused = started.thenRun(() -> enqueue(task));
+      CompletableFuture<?> _ = started.thenRun(() -> enqueue(task));
     }
   }
 
@@ -171,7 +171,7 @@ public final class Engine implements Links.Listener, Coordinator.Environment, Tu
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    Future<?> unused = executor.schedule(() -> turn(task), delay, unit);
+    Future<?> _ = executor.schedule(() -> turn(task), delay, unit);
   }
 
   private void turn(Runnable task) {

@@ -107,7 +107,7 @@ final class Inbox {
 
   /** Passes the request of a client on. The client repeats it if there is no response. */
   void forward(Neighbor client, long call, Request request) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         requests
             .submit(request, settings.nanos(), TimeUnit.SECONDS.toNanos(1))
             .whenComplete((done, failure) -> {

@@ -528,7 +528,7 @@ public final class KvRuntime {
 
   /** Runs an action when this is closed, or now if it is. */
   public void onClose(Runnable action) {
-    CompletableFuture<?> unused = ended.thenRun(action);
+    CompletableFuture<?> _ = ended.thenRun(action);
   }
 
   /**
@@ -553,7 +553,7 @@ public final class KvRuntime {
       drained.completeOnTimeout(false, limit, TimeUnit.NANOSECONDS).join();
       stop();
     } else {
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           drained.thenRunAsync(
               this::stop, settings.machine().occasional(settings.name(), "kv-close"));
     }

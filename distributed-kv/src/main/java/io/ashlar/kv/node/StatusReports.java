@@ -84,7 +84,7 @@ final class StatusReports {
         }
       }
       if (unaware.size() >= replicas.required(MAJORITY)) {
-        return unaware;
+        return List.copyOf(unaware);
       }
     }
     return List.of();

@@ -210,7 +210,7 @@ final class LocalShards {
   long actorOf(Shard shard) {
     return actors.computeIfAbsent(
         shard,
-        unused ->
+        _ ->
             (long) self << Cell.MEMBER_SHIFT
                 | Murmur3.hash64(settings.run() + topology.layout())
                     >>> (Long.SIZE - Cell.MEMBER_SHIFT));

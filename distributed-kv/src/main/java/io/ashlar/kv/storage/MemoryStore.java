@@ -32,7 +32,7 @@ public final class MemoryStore implements ShardStore {
   @Override
   public Shard open(int bucket, int partition, BucketStorage storage) {
     byte[] prefix = KeyLayout.prefix(bucket, partition);
-    return shards.computeIfAbsent(ByteBuffer.wrap(prefix), unused -> new MemoryShard(prefix));
+    return shards.computeIfAbsent(ByteBuffer.wrap(prefix), _ -> new MemoryShard(prefix));
   }
 
   @Override

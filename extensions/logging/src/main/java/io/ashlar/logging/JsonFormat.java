@@ -14,25 +14,26 @@ final class JsonFormat {
 
   static void append(StringBuilder line, @Nullable Object value) {
     String separator = "";
-    if (value instanceof String text) {
-      quote(line, text);
-    } else if (value instanceof Map<?, ?> fields) {
-      line.append('{');
-      for (Map.Entry<?, ?> field : fields.entrySet()) {
-        quote(line.append(separator), String.valueOf(field.getKey()));
-        append(line.append(':'), field.getValue());
-        separator = ",";
+    switch (value) {
+      case String text -> quote(line, text);
+      case Map<?, ?> fields -> {
+        line.append('{');
+        for (Map.Entry<?, ?> field : fields.entrySet()) {
+          quote(line.append(separator), String.valueOf(field.getKey()));
+          append(line.append(':'), field.getValue());
+          separator = ",";
+        }
+        line.append('}');
       }
-      line.append('}');
-    } else if (value instanceof List<?> elements) {
-      line.append('[');
-      for (Object element : elements) {
-        append(line.append(separator), element);
-        separator = ",";
+      case List<?> elements -> {
+        line.append('[');
+        for (Object element : elements) {
+          append(line.append(separator), element);
+          separator = ",";
+        }
+        line.append(']');
       }
-      line.append(']');
-    } else {
-      line.append(value);
+      case null, default -> line.append(value);
     }
   }
 

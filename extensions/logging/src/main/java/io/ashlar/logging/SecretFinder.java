@@ -73,18 +73,13 @@ final class SecretFinder {
   }
 
   private void search(Object value) {
-    if (value instanceof Map<?, ?> map) {
-      map.forEach(this::searchField);
-    } else if (value instanceof Collection<?> elements) {
-      elements.forEach(this::enqueue);
-    } else if (value instanceof Object[] elements) {
-      Arrays.asList(elements).forEach(this::enqueue);
-    } else if (value instanceof Optional<?> optional) {
-      enqueue(optional.orElse(null));
-    } else if (value instanceof Map.Entry<?, ?> entry) {
-      searchField(entry.getKey(), entry.getValue());
-    } else {
-      searchRecord(value);
+    switch (value) {
+      case Map<?, ?> map -> map.forEach(this::searchField);
+      case Collection<?> elements -> elements.forEach(this::enqueue);
+      case Object[] elements -> Arrays.asList(elements).forEach(this::enqueue);
+      case Optional<?> optional -> enqueue(optional.orElse(null));
+      case Map.Entry<?, ?> entry -> searchField(entry.getKey(), entry.getValue());
+      default -> searchRecord(value);
     }
   }
 

@@ -35,7 +35,7 @@ final class ProbeConnection {
     if (address.isUnresolved()) {
       // Name servers can be slow, and the calling thread has other endpoints to probe. The common
       // pool may be busy.
-      var unused =
+      var _ =
           CompletableFuture.runAsync(
                   () -> connect(resolved(address), exchange, response), SharedThreads.WORKERS)
               .whenComplete((nothing, failure) -> {
@@ -60,7 +60,7 @@ final class ProbeConnection {
         throw new UnknownHostException(address.getHostString());
       }
       AsynchronousSocketChannel channel = AsynchronousSocketChannel.open();
-      var unused = response.whenComplete((well, failure) -> close(channel));
+      var _ = response.whenComplete((well, failure) -> close(channel));
       channel.connect(
           address, null, new Step<Void>(response, connected -> exchange.begin(channel, response)));
     } catch (IOException | RuntimeException e) {

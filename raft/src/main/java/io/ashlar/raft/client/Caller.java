@@ -222,7 +222,7 @@ public final class Caller {
           new CallRejectedException(
               settings.name, reason, TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MILLIS)));
     }
-    Object unused =
+    Object _ =
         call.result.whenComplete((value, failure) -> {
           queuedBytes.addAndGet(-size);
           if (failure != null) {
@@ -329,7 +329,7 @@ public final class Caller {
       if (nanos == 0) {
         settings.loop.execute(withPump);
       } else {
-        Object unused = settings.loop.schedule(withPump, nanos, TimeUnit.NANOSECONDS);
+        Object _ = settings.loop.schedule(withPump, nanos, TimeUnit.NANOSECONDS);
       }
     } catch (RejectedExecutionException e) {
       // The route has closed this caller, or is about to.
@@ -344,7 +344,7 @@ public final class Caller {
     try {
       Future<?> timer =
           settings.loop.schedule(() -> future.complete(value), nanos, TimeUnit.NANOSECONDS);
-      Object unused = future.whenComplete((result, failure) -> timer.cancel(false));
+      Object _ = future.whenComplete((result, failure) -> timer.cancel(false));
     } catch (RejectedExecutionException e) {
       // The route has closed this caller, or is about to.
     }
@@ -401,7 +401,7 @@ public final class Caller {
   public <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> deliver(
       CompletableFuture<T> internal, Function<T, R> decoder) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    Object unused =
+    Object _ =
         internal.whenComplete((value, failure) ->
             settings.callbacks.execute(() -> {
               if (failure != null) {

@@ -28,7 +28,7 @@ public final class Signal {
    */
   public void onFire(Runnable action, CompletableFuture<?> until) {
     CompletableFuture<Boolean> listener = new CompletableFuture<>();
-    Object unused = listener.thenRun(action);
+    Object _ = listener.thenRun(action);
     if (tryAdd(listener)) {
       Object unusedToo = until.whenComplete((result, failure) -> remove(listener));
     } else {

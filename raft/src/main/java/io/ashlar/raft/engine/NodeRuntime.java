@@ -303,7 +303,7 @@ public final class NodeRuntime {
 
   /** Runs an action at the end of {@link #close}, or now if that has passed. */
   public void onClose(Runnable action) {
-    CompletableFuture<?> unused = ended.thenRun(action);
+    CompletableFuture<?> _ = ended.thenRun(action);
   }
 
   /** Stops the member. Idempotent. */

@@ -406,7 +406,7 @@ final class RaftEngine implements Network.Inputs {
   CompletableFuture<Long> snapshot() {
     try {
       CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
-      CompletableFuture<Long> snapshotIndex = inLoop.thenCompose(unused -> snapshots.make());
+      CompletableFuture<Long> snapshotIndex = inLoop.thenCompose(_ -> snapshots.make());
       loop.execute(() -> inLoop.complete(true));
       return snapshotIndex;
     } catch (RejectedExecutionException e) {

@@ -134,7 +134,7 @@ final class Requests {
           }
           return true;
         };
-    Object unused =
+    Object _ =
         parts
             .queries
             .addAttempt(query)

@@ -78,7 +78,7 @@ final class SnapshotMaker {
   /** Makes a snapshot if it is due. */
   void makeIfDue() {
     if (running == null && (schedule.isDue() || schedule.isFull())) {
-      CompletableFuture<Long> unused = make();
+      CompletableFuture<Long> _ = make();
     }
   }
 
@@ -86,7 +86,7 @@ final class SnapshotMaker {
   void onCommitted() {
     if (running == null && isUrgent) {
       isUrgent = false;
-      CompletableFuture<Long> unused = make();
+      CompletableFuture<Long> _ = make();
     }
     makeIfDue();
   }
@@ -94,7 +94,7 @@ final class SnapshotMaker {
   /** Starts a snapshot if the log is full, because no new entry will arrive to trigger one. */
   private void makeIfFull() {
     if (schedule.isFull()) {
-      CompletableFuture<Long> unused = make();
+      CompletableFuture<Long> _ = make();
     }
   }
 

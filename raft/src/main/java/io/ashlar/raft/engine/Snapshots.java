@@ -250,7 +250,7 @@ final class Snapshots implements SnapshotDownload.Owner {
 
   /** Makes a snapshot that covers an entry, and replies with its first piece. */
   void beginBackup(long entry, Consumer<Reply> onReply) {
-    Object unused =
+    Object _ =
         make()
             .whenCompleteAsync(
                 (covered, failure) -> {

@@ -45,23 +45,16 @@ public final class MessageFormat {
   private MessageFormat() {}
 
   static byte kind(Message message) {
-    if (message instanceof AppendRequest) {
-      return APPEND_REQUEST;
-    } else if (message instanceof AppendResponse) {
-      return APPEND_RESPONSE;
-    } else if (message instanceof VoteRequest) {
-      return VOTE_REQUEST;
-    } else if (message instanceof VoteResponse) {
-      return VOTE_RESPONSE;
-    } else if (message instanceof SnapshotRequest) {
-      return SNAPSHOT_REQUEST;
-    } else if (message instanceof ReadIndexRequest) {
-      return READ_INDEX_REQUEST;
-    } else if (message instanceof TimeoutNow) {
-      return TIMEOUT_NOW;
-    } else {
-      return READ_INDEX_RESPONSE;
-    }
+    return switch (message) {
+      case AppendRequest _ -> APPEND_REQUEST;
+      case AppendResponse _ -> APPEND_RESPONSE;
+      case VoteRequest _ -> VOTE_REQUEST;
+      case VoteResponse _ -> VOTE_RESPONSE;
+      case SnapshotRequest _ -> SNAPSHOT_REQUEST;
+      case ReadIndexRequest _ -> READ_INDEX_REQUEST;
+      case TimeoutNow _ -> TIMEOUT_NOW;
+      case ReadIndexResponse _ -> READ_INDEX_RESPONSE;
+    };
   }
 
   public static void encode(Message message, MessageWriter out) {

@@ -193,7 +193,7 @@ final class TimeWindow extends CallWindow {
     Ring[] all = stripes;
     return all.length == 1
         ? all[0]
-        : all[(int) ((Thread.currentThread().getId() * factor) >>> 40) & (all.length - 1)];
+        : all[(int) ((Thread.currentThread().threadId() * factor) >>> 40) & (all.length - 1)];
   }
 
   /** Resolves contention by adding stripes, or by reassigning threads to the existing ones. */

@@ -138,7 +138,7 @@ public class GuardFuture<T extends @Nullable Object> extends CompletableFuture<T
     try {
       abandon(this);
     } catch (RuntimeException | Error brokenCancellation) {
-      boolean unused = completion.getAsBoolean();
+      boolean _ = completion.getAsBoolean();
       throw brokenCancellation;
     }
     return completion.getAsBoolean();

@@ -55,7 +55,7 @@ public class QueuedFuture<T extends @Nullable Object> extends GuardFuture<T> {
     if (!isMade.get()) {
       returnPermit();
     }
-    var unused = follow(stage);
+    var _ = follow(stage);
   }
 
   /** Rejects the call, unless it has begun. */

@@ -74,7 +74,7 @@ public final class SharedThreads {
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
       if (!isPaced.get() && unit.toMillis(delay) > PACE_MILLIS && !isPaced.getAndSet(true)) {
-        var unused = super.schedule(() -> isPaced.set(false), PACE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = super.schedule(() -> isPaced.set(false), PACE_MILLIS, TimeUnit.MILLISECONDS);
       }
       return super.schedule(() -> handOver(task, WORKERS), delay, unit);
     }

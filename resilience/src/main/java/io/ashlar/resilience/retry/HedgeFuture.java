@@ -85,7 +85,7 @@ final class HedgeFuture<T extends @Nullable Object> extends GuardFuture<T> {
 
   private void race(int number, CallContext context, CompletionStage<T> stage) {
     CompletableFuture<T> attempt = GuardFuture.of(stage);
-    var unused =
+    var _ =
         attempt.handle((result, failure) -> {
           onAttempt(number, result, failure);
           return true;

@@ -92,7 +92,7 @@ final class RetryFuture<T extends @Nullable Object> extends GuardFuture<T> {
     } else {
       attempt++;
       context = context.forNextAttempt();
-      var unused = follow(caller.begin(() -> context.<T>begin(call)));
+      var _ = follow(caller.begin(() -> context.<T>begin(call)));
     }
   }
 

@@ -372,7 +372,7 @@ public final class TimeLimiter implements Guard {
       }
 
       CompletableFuture<T> start(CompletionStage<T> stage) {
-        var unused = follow(stage);
+        var _ = follow(stage);
         if (!attempt.hasEnded()) {
           try {
             timer = scheduler.schedule(() -> onExpiry(null), nanos, TimeUnit.NANOSECONDS);

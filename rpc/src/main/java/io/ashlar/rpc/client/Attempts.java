@@ -157,7 +157,7 @@ final class Attempts {
       return;
     }
     CompletableFuture<@Nullable Object> attempts = run(first, failure);
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         attempts.handle((result, thrown) ->
             thrown == null
                 ? future.complete(result)

@@ -303,7 +303,7 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
       state = State.CHECKING;
       ping();
       long sent = pingNanos;
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           connection
               .executor()
               .schedule(() -> endCheck(sent), IDLE_CHECK_SECONDS, TimeUnit.SECONDS);
@@ -450,18 +450,14 @@ final class ClientConnection extends FramedConnection<ClientCall> implements Cli
   public void onFrame(int type, int flags, int codec, int stream, ByteInput body)
       throws ProtocolException {
     lastReadNanos = now;
-    if (type == FrameLayout.RESPONSE || type == FrameLayout.FAILURE || type == FrameLayout.DATA) {
-      onResult(type, flags, stream, body);
-    } else if (type == FrameLayout.MESSAGES || type == FrameLayout.CREDIT) {
-      onStreamFrame(type, stream, body);
-    } else if (type == FrameLayout.RESULT_TYPE) {
-      onResultType(body);
-    } else if (type == FrameLayout.PONG) {
-      onPong();
-    } else if (type == FrameLayout.GOAWAY) {
-      onGoAway(body);
-    } else {
-      onCommonFrame(type, flags, body);
+    switch (type) {
+      case FrameLayout.RESPONSE, FrameLayout.FAILURE, FrameLayout.DATA ->
+          onResult(type, flags, stream, body);
+      case FrameLayout.MESSAGES, FrameLayout.CREDIT -> onStreamFrame(type, stream, body);
+      case FrameLayout.RESULT_TYPE -> onResultType(body);
+      case FrameLayout.PONG -> onPong();
+      case FrameLayout.GOAWAY -> onGoAway(body);
+      default -> onCommonFrame(type, flags, body);
     }
   }
 

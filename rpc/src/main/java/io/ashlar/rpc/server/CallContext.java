@@ -164,7 +164,7 @@ public abstract class CallContext extends CallScope implements Traced {
       ending = Objects.requireNonNullElseGet(outcome, CompletableFuture::new);
       outcome = ending;
     }
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         ending.thenAccept(reason -> {
           try {
             listener.accept(reason == null ? null : exceptionOf(reason, -1));
@@ -240,7 +240,7 @@ public abstract class CallContext extends CallScope implements Traced {
    * counts against any limit.
    */
   static void logLateFailure(CompletableFuture<?> future, MethodFormats formats, String method) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         future.whenComplete((value, thrown) -> {
           if (thrown != null
               && !followsFromCancellation(thrown)

@@ -225,7 +225,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
           runIn(executor);
           return ending;
         };
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         deadline()
             .callAsync(() -> guard.callAsync(admitted))
             .whenComplete((nothing, rejection) -> {
@@ -338,7 +338,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
     awaited = callerLeft;
     // Many calls may share one long-lived future. Unlike other dependents, anyOf unregisters from
     // that future when the caller leaves, so cancelled calls do not accumulate there.
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         CompletableFuture.anyOf(future, callerLeft)
             .whenComplete((value, thrown) -> endWaitingFor(future));
     if (isAbandoned()) {
@@ -348,7 +348,7 @@ public class ServedCall extends CallContext implements Runnable, Call<@Nullable 
 
   private void endWaitingFor(CompletableFuture<?> future) {
     if (future.isDone()) {
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           future.whenComplete((value, thrown) -> {
             if (thrown == null) {
               succeed(value);

@@ -504,7 +504,7 @@ final class ServerConnection extends FramedConnection<ServedCall> implements Ori
   private void watchPause(long nanos) {
     if (!isPauseCheckScheduled) {
       isPauseCheckScheduled = true;
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           connection.executor().schedule(this::endLongPause, nanos, TimeUnit.NANOSECONDS);
     }
   }

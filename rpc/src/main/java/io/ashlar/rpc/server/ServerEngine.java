@@ -276,7 +276,7 @@ public final class ServerEngine {
    */
   private void endAfterDrainTime() {
     try {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           transport
               .executor()
               .schedule(

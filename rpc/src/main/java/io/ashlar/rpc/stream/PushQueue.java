@@ -145,7 +145,7 @@ public final class PushQueue<T> implements PushStream<T> {
 
   @Override
   public void onClose(Runnable action) {
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         ended
             .thenRun(action)
             .exceptionally(e -> {

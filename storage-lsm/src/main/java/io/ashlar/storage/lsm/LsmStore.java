@@ -631,7 +631,7 @@ public final class LsmStore implements LsmView, AutoCloseable {
 
   /** Runs an action when this store has been closed. */
   void onClose(Runnable action) {
-    CompletableFuture<?> unused = closed.thenRun(action);
+    CompletableFuture<?> _ = closed.thenRun(action);
   }
 
   @Override

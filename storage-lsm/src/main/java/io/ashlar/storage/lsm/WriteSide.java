@@ -446,7 +446,7 @@ final class WriteSide implements AutoCloseable {
   /** Waits until everything written before the call is in tables. */
   void flush() {
     flush(timedWait -> {
-      boolean unused = timedWait.test(Long.MAX_VALUE);
+      boolean _ = timedWait.test(Long.MAX_VALUE);
     });
   }
 

@@ -46,7 +46,7 @@ final class PlainHttp extends ChannelInboundHandlerAdapter {
     byte[] response = isAnswered ? null : responder.respond(request.duplicate().flip());
     if (response != null) {
       isAnswered = true;
-      ChannelFuture unused =
+      ChannelFuture _ =
           context
               .writeAndFlush(Unpooled.wrappedBuffer(response))
               .addListener(ChannelFutureListener.CLOSE);

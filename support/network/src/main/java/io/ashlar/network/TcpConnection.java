@@ -194,7 +194,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     } else {
       writeBatch();
       unflushed = true;
-      ChannelFuture unused =
+      ChannelFuture _ =
           context()
               .write(Unpooled.wrappedBuffer(buffers))
               .addListener(sent -> {
@@ -228,7 +228,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         sparse.release();
       }
       unflushed = true;
-      ChannelFuture unused = context().write(current, context().voidPromise());
+      ChannelFuture _ = context().write(current, context().voidPromise());
     }
   }
 
@@ -317,7 +317,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
                 endOutput(ctx);
               });
       Future<?> limit = loop.schedule(() -> endLinger(sent), LINGER_SECONDS, TimeUnit.SECONDS);
-      ChannelFuture unused = ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
+      ChannelFuture _ = ctx.channel().closeFuture().addListener(closed -> limit.cancel(false));
     }
   }
 
@@ -338,7 +338,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
   /** Closes the channel without a TLS close_notify, which would wait for the other side. */
   private static void abort(ChannelHandlerContext context) {
     ChannelHandlerContext ssl = context.pipeline().context(SslHandler.class);
-    ChannelFuture unused = (ssl == null ? context : ssl).close();
+    ChannelFuture _ = (ssl == null ? context : ssl).close();
   }
 
   private static void endOutput(ChannelHandlerContext context) {
@@ -346,10 +346,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     SocketChannel channel = (SocketChannel) context.channel();
     ChannelFutureListener end =
         notified -> {
-          ChannelFuture unused = channel.shutdownOutput();
+          ChannelFuture _ = channel.shutdownOutput();
         };
-    ChannelFuture unused =
-        ssl == null ? channel.shutdownOutput() : ssl.closeOutbound().addListener(end);
+    ChannelFuture _ = ssl == null ? channel.shutdownOutput() : ssl.closeOutbound().addListener(end);
   }
 
   @Override
@@ -381,7 +380,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     cause = reason;
     state = State.CLOSED;
     if (context != null) {
-      ChannelFuture unused = context.close();
+      ChannelFuture _ = context.close();
     }
     loop.execute(this::finish);
   }
@@ -508,7 +507,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
   private void opened(ChannelHandlerContext ctx) {
     if (state != State.CONNECTING) {
-      ChannelFuture unused = ctx.close();
+      ChannelFuture _ = ctx.close();
       return;
     }
     state = State.OPEN;

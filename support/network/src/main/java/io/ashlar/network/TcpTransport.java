@@ -180,7 +180,7 @@ public final class TcpTransport implements Transport {
     if (connection.isAbandoned()) {
       return;
     }
-    ChannelFuture unused =
+    ChannelFuture _ =
         bootstrap
             .clone(connection.loop())
             .handler(
@@ -278,7 +278,7 @@ public final class TcpTransport implements Transport {
       tls.handshakes().close();
     }
     // A thread that ends drops its unsent bytes without an error, so the connections end first.
-    Object unused =
+    Object _ =
         CompletableFuture.allOf(
                 connections.stream()
                     .map(TcpConnection::closeAsync)
@@ -290,7 +290,7 @@ public final class TcpTransport implements Transport {
   }
 
   private void endThreads() {
-    Object unused = loops.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    Object _ = loops.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void requireOpen() {

@@ -123,7 +123,7 @@ final class EventDispatcher<K> {
   /** Queues a call of the listeners behind the earlier ones for this key. */
   void enqueue(K key, Runnable notification) {
     Delivery delivery = new Delivery(notification);
-    CompletableFuture<?> unused = delivery.done.thenRun(() -> tails.remove(key, delivery));
+    CompletableFuture<?> _ = delivery.done.thenRun(() -> tails.remove(key, delivery));
     delivery.previous = tails.put(key, delivery);
     List<Delivery> pending = PENDING.get();
     if (pending == null) {

@@ -45,7 +45,7 @@ final class SentinelWatch {
   }
 
   void start(ScheduledExecutorService scheduler) {
-    Object unused =
+    Object _ =
         scheduler.scheduleWithFixedDelay(this::ask, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -57,7 +57,7 @@ final class SentinelWatch {
     // Sentinels that disagree would otherwise cause one reconnect after another.
     if (connection == null || !poll.join()) {
       if (connection != null) {
-        Object unused = connection.thenCompose(StatefulRedisSentinelConnection::closeAsync);
+        Object _ = connection.thenCompose(StatefulRedisSentinelConnection::closeAsync);
       }
       connection = client.connectSentinelAsync(StringCodec.UTF8, uri);
     }

@@ -623,7 +623,7 @@ public final class TieredCache<K, V> implements MinimalCache<K, V>, AutoCloseabl
    * @param action for example the removal of meters; its exceptions are ignored
    */
   void onClose(Runnable action) {
-    CompletableFuture<?> unused = closing.whenComplete((nothing, failure) -> action.run());
+    CompletableFuture<?> _ = closing.whenComplete((nothing, failure) -> action.run());
   }
 
   @Override

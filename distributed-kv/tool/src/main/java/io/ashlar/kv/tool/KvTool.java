@@ -119,7 +119,7 @@ public final class KvTool {
     ServerConfig config = new ServerConfig(file, System.getenv());
     Optional<InetSocketAddress> http = config.http();
     try (KvNode node = config.builder().build();
-        Probes unused = http.isPresent() ? new Probes(node, http.get()) : null) {
+        Probes _ = http.isPresent() ? new Probes(node, http.get()) : null) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {

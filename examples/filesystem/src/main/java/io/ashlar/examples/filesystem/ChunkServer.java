@@ -58,8 +58,7 @@ final class ChunkServer implements Node, Chunks {
             .drainTime(Duration.ofSeconds(2))
             .build();
     long millis = settings.seconds("SCRUB_SECONDS", 10).toMillis();
-    Object unused =
-        scrubber.scheduleWithFixedDelay(this::scrub, millis, millis, TimeUnit.MILLISECONDS);
+    Object _ = scrubber.scheduleWithFixedDelay(this::scrub, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private static RateLimiter blocksPerSecond(long mebibytes) {
@@ -168,7 +167,7 @@ final class ChunkServer implements Node, Chunks {
 
   /** Throws if a master with a newer fencing token has called, and remembers this token. */
   private void rejectFormerLeader(long token) {
-    fence.use(token, unused -> {});
+    fence.use(token, _ -> {});
   }
 
   /** Reads all replicas slowly, to find corruption even in those that no client reads. */

@@ -81,7 +81,7 @@ final class Client implements AutoCloseable {
         throw new IOException("the upload of " + path + " took so long that the master aborted it");
       }
     } catch (IOException | RuntimeException e) {
-      Object unused = master.callAsync(Namespace.COMMANDS, new Namespace.Abort(upload));
+      Object _ = master.callAsync(Namespace.COMMANDS, new Namespace.Abort(upload));
       throw e;
     }
   }

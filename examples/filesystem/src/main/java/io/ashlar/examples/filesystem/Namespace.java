@@ -109,52 +109,55 @@ final class Namespace
 
   @Override
   protected Response execute(long index, Command command) {
-    if (command instanceof Begin begin) {
-      id = id == 0 ? begin.random : id;
-      // Upload numbers increase. Their low bits are random, so that a master that was restored from
-      // a backup does not repeat a number.
-      lastUpload = (lastUpload | RANDOM_BITS) + 1 + (begin.random & RANDOM_BITS);
-      uploads.add(lastUpload);
-      return new Upload(id, lastUpload);
-    } else if (command instanceof Fork fork) {
-      id = fork.id;
-      return new Found(true);
-    } else if (command instanceof Commit commit) {
-      boolean isOpen = uploads.remove(commit.upload);
-      if (isOpen) {
-        put(commit.path, commit.chunks);
+    return switch (command) {
+      case Begin begin -> {
+        id = id == 0 ? begin.random : id;
+        // Upload numbers increase. Their low bits are random, so that a master that was restored
+        // from a backup does not repeat a number.
+        lastUpload = (lastUpload | RANDOM_BITS) + 1 + (begin.random & RANDOM_BITS);
+        uploads.add(lastUpload);
+        yield new Upload(id, lastUpload);
       }
-      return new Found(isOpen);
-    } else if (command instanceof Abort abort) {
-      return new Found(uploads.remove(abort.upload));
-    } else if (command instanceof Remove remove) {
-      return new Found(remove(remove.path));
-    } else if (command instanceof Relocate relocate) {
-      relocate.chunks.forEach(chunk -> chunks.replace(chunk.id(), chunk));
-      return new Found(true);
-    } else if (command instanceof Alive alive) {
-      servers = List.copyOf(alive.servers);
-      return new Found(true);
-    }
-    throw new AssertionError("unknown command " + command);
+      case Fork fork -> {
+        id = fork.id;
+        yield new Found(true);
+      }
+      case Commit commit -> {
+        boolean isOpen = uploads.remove(commit.upload);
+        if (isOpen) {
+          put(commit.path, commit.chunks);
+        }
+        yield new Found(isOpen);
+      }
+      case Abort abort -> new Found(uploads.remove(abort.upload));
+      case Remove remove -> new Found(remove(remove.path));
+      case Relocate relocate -> {
+        relocate.chunks.forEach(chunk -> chunks.replace(chunk.id(), chunk));
+        yield new Found(true);
+      }
+      case Alive alive -> {
+        servers = List.copyOf(alive.servers);
+        yield new Found(true);
+      }
+    };
   }
 
   @Override
   protected Response read(Query query) {
-    if (query instanceof Lookup lookup) {
-      return files.containsKey(lookup.path) ? new Layout(chunksOf(lookup.path)) : new Found(false);
-    } else if (query instanceof ListServers) {
-      return new Servers(servers);
-    } else if (query instanceof ListFiles list) {
-      boolean isFirst = list.after.isEmpty();
-      return new Page(
-          files.tailMap(isFirst ? list.prefix : list.after, isFirst).keySet().stream()
-              .takeWhile(path -> path.startsWith(list.prefix))
-              .limit(PAGE_SIZE)
-              .map(this::statusOf)
-              .toList());
-    }
-    throw new AssertionError("unknown query " + query);
+    return switch (query) {
+      case Lookup lookup ->
+          files.containsKey(lookup.path) ? new Layout(chunksOf(lookup.path)) : new Found(false);
+      case ListServers _ -> new Servers(servers);
+      case ListFiles list -> {
+        boolean isFirst = list.after.isEmpty();
+        yield new Page(
+            files.tailMap(isFirst ? list.prefix : list.after, isFirst).keySet().stream()
+                .takeWhile(path -> path.startsWith(list.prefix))
+                .limit(PAGE_SIZE)
+                .map(this::statusOf)
+                .toList());
+      }
+    };
   }
 
   private void put(String path, List<Chunk> content) {

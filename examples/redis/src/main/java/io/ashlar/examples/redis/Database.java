@@ -41,8 +41,8 @@ final class Database implements AutoCloseable {
     keys = journal == null ? new Keyspace() : journal.recovered();
     keys.now = clock.millis();
     nextSnapshot = persistence == Persistence.SNAPSHOT ? keys.now + snapshotMillis : 0;
-    commands.add("save", 1, Commands.Kind.READS, (unused, args, out) -> save(out));
-    commands.add("info", -1, Commands.Kind.READS, (unused, args, out) -> out.bulk(info()));
+    commands.add("save", 1, Commands.Kind.READS, (_, args, out) -> save(out));
+    commands.add("info", -1, Commands.Kind.READS, (_, args, out) -> out.bulk(info()));
   }
 
   /** Executes a command, and adds exactly one reply. */

@@ -119,7 +119,7 @@ final class City implements Node {
     for (int i = 0; i < nodes.size(); i++) {
       Semaphore window = windows.get(i);
       if (window.tryAcquire()) {
-        Object unused = nodes.get(i).report(batch).whenComplete((ok, failure) -> window.release());
+        Object _ = nodes.get(i).report(batch).whenComplete((ok, failure) -> window.release());
       }
     }
   }
@@ -127,7 +127,7 @@ final class City implements Node {
   /** The usual demand: ten requests per second. */
   private void hail() {
     if (riders.waiting() < 1_000) {
-      Object unused = riders.hail(fleet.randomPlace());
+      Object _ = riders.hail(fleet.randomPlace());
     }
   }
 

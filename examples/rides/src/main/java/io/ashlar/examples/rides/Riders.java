@@ -49,8 +49,7 @@ final class Riders implements AutoCloseable {
     Dispatch.Decision decision = retryUntilDone(() -> anyNode.request(request));
     if (decision.isRide()) {
       fleet.pickUp(decision.driver());
-      Object unused =
-          trips.schedule(() -> finish(decision), trip.toMillis(), TimeUnit.MILLISECONDS);
+      Object _ = trips.schedule(() -> finish(decision), trip.toMillis(), TimeUnit.MILLISECONDS);
     }
     return decision;
   }

@@ -43,8 +43,7 @@ final class Clicks implements AutoCloseable {
     CacheLoader<String, Long> loader = key -> Objects.requireNonNullElse(store.get(key), 0L);
     totals = new WriteBehind<>(Cache.builder().maximumSize(100_000).build(loader), store::putAll);
     long millis = interval.toMillis();
-    Object unused =
-        counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
+    Object _ = counter.scheduleWithFixedDelay(this::count, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Records a click. Never waits for the store. */

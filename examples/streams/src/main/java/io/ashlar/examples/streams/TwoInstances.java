@@ -125,7 +125,7 @@ public final class TwoInstances implements AutoCloseable {
     users.forEach(number -> {
       String user = "user" + number;
       eventMillis += 20;
-      var unused =
+      var _ =
           visits.send(new ProducerRecord<>(VisitCounter.VISITS, null, eventMillis, user, "/home"));
       model.merge(user, 1L, Long::sum);
       // The windowed count has a row for each user and minute.

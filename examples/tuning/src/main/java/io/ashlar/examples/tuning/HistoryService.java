@@ -56,7 +56,7 @@ final class HistoryService implements AutoCloseable {
     pool.setJdbcUrl(database.distantUrl());
     pool.setMaximumPoolSize(step.has(Step.POOL) ? 16 : 1);
     pool.setConnectionTimeout(TimeUnit.MINUTES.toMillis(5));
-    Future<?> unused = flusher.scheduleWithFixedDelay(this::flush, 100, 100, TimeUnit.MILLISECONDS);
+    Future<?> _ = flusher.scheduleWithFixedDelay(this::flush, 100, 100, TimeUnit.MILLISECONDS);
     server.setExecutor(threads);
     server.createContext("/history/", this::serve);
     server.start();

@@ -130,7 +130,7 @@ final class Locks {
     @Override
     public DistributedLock.Hold onLost(Runnable listener) {
       Objects.requireNonNull(listener, "listener");
-      Object unused =
+      Object _ =
           wasLost.thenAccept(lost -> {
             if (lost) {
               scope.workers().announce(listener);

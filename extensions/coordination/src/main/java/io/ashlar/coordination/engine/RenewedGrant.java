@@ -55,7 +55,7 @@ public final class RenewedGrant implements LockBackend.Grant {
       Scope scope, String name, long token, long sentAt, Duration lease, Requests requests) {
     RenewedGrant grant = new RenewedGrant(scope, name, token, sentAt, lease, requests);
     Future<?> checks = scope.workers().tick(grant::check, lease.toNanos() / CHECKS_PER_LEASE);
-    Object unused =
+    Object _ =
         grant.isLost.thenRun(() -> {
           checks.cancel(false);
           grant.outage.close();
@@ -113,7 +113,7 @@ public final class RenewedGrant implements LockBackend.Grant {
 
   @Override
   public void onLost(Runnable listener) {
-    Object unused =
+    Object _ =
         isLost.thenAccept(lost -> {
           if (lost) {
             listener.run();

@@ -115,7 +115,7 @@ public final class Scope {
   }
 
   void onClose(Runnable action) {
-    Object unused = closed.thenRun(action);
+    Object _ = closed.thenRun(action);
   }
 
   void close() {

@@ -65,10 +65,6 @@ abstract class LsmStateStore implements StateStore {
 
   private static final WriteOptions UNLOGGED = WriteOptions.ofDefaults().with(Durability.NONE);
 
-  /** Earlier releases compare this text byte for byte, so rewording it would break a rollback. */
-  private static final String CLAIM =
-      "Ashlar has this store and its offsets, with %s. To change that, call cleanUp() once.\n";
-
   /** Keeps batches small, because the memory budget does not count a batch that is being built. */
   static final int MAX_BATCH_BYTES = 16 << 10;
 
@@ -149,7 +145,11 @@ abstract class LsmStateStore implements StateStore {
       String earlier = Files.exists(directory) ? Files.readString(directory, ISO_8859_1) : "";
       if (!earlier.endsWith("\n")) { // It is missing, or a power loss tore it.
         Files.createDirectories(directory.resolveSibling(""));
-        Files.writeString(directory, CLAIM.formatted(valueFormat()));
+        // Earlier releases compare this text byte for byte, so rewording it would break a rollback.
+        Files.writeString(
+            directory,
+            "Ashlar has this store and its offsets, with %s. To change that, call cleanUp() once.\n"
+                .formatted(valueFormat()));
       } else if (!earlier.contains(valueFormat())) {
         throw new ProcessorStateException(
             "the store " + name + " has changed the format of its values. " + earlier.strip());

@@ -47,7 +47,7 @@ final class StoreIterator<K> implements KeyValueIterator<K, byte[]> {
 
   /** Reads the first entry. Writes after this moment are not visible to the iterator. */
   StoreIterator<K> begin() {
-    boolean unused = hasNext();
+    boolean _ = hasNext();
     return this;
   }
 

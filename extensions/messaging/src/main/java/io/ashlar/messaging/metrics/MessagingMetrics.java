@@ -185,7 +185,7 @@ public final class MessagingMetrics implements MeterBinder {
    */
   private Meter register(MeterRegistry registry, Definition definition) {
     String name = PREFIX + definition.name();
-    ToDoubleFunction<Definition> value = unused -> definition.value().getAsDouble();
+    ToDoubleFunction<Definition> value = _ -> definition.value().getAsDouble();
     return definition.isCounter()
         ? FunctionCounter.builder(name, definition, value)
             .baseUnit(definition.unit())

@@ -45,7 +45,7 @@ public final class MessagingTracing implements Tracing {
   @Override
   public Span send(String system, String destination, Map<String, String> headers) {
     SenderContext<Map<String, String>> context =
-        new SenderContext<>((unused, key, value) -> headers.putIfAbsent(key, value), Kind.PRODUCER);
+        new SenderContext<>((_, key, value) -> headers.putIfAbsent(key, value), Kind.PRODUCER);
     context.setCarrier(headers);
     return start(create("send", system, destination, context));
   }
@@ -53,7 +53,7 @@ public final class MessagingTracing implements Tracing {
   @Override
   public Span process(String system, String destination, String id, Map<String, String> headers) {
     ReceiverContext<Map<String, String>> context =
-        new ReceiverContext<>((unused, key) -> headers.get(key), Kind.CONSUMER);
+        new ReceiverContext<>((_, key) -> headers.get(key), Kind.CONSUMER);
     context.setCarrier(headers);
     context.setRemoteServiceName(system);
     return start(

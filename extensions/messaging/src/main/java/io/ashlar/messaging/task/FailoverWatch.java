@@ -73,7 +73,7 @@ final class FailoverWatch implements Loop.Step {
   @Override
   public void finish() {
     if (connection != null) {
-      Object unused = connection.closeAsync();
+      Object _ = connection.closeAsync();
       connection = null;
     }
   }

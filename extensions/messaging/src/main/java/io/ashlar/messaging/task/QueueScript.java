@@ -172,7 +172,7 @@ final class QueueScript {
       CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connection) {
     if (connection == current) {
       current = null;
-      Object unused = connection.thenCompose(open -> open.closeAsync());
+      Object _ = connection.thenCompose(open -> open.closeAsync());
     }
   }
 
@@ -183,7 +183,7 @@ final class QueueScript {
   private synchronized void reconnect() {
     if (current != null) {
       Executor later = CompletableFuture.delayedExecutor(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-      Object unused = current.thenComposeAsync(open -> open.closeAsync(), later);
+      Object _ = current.thenComposeAsync(open -> open.closeAsync(), later);
       current = null;
     }
   }

@@ -122,7 +122,7 @@ public final class ShardingMetrics implements MeterBinder {
         meters.add(
             PREFIX + name,
             tags,
-            FunctionCounter.builder(PREFIX + name, value, unused -> (double) value.getAsLong())
+            FunctionCounter.builder(PREFIX + name, value, _ -> (double) value.getAsLong())
                     .tags(tags)
                 ::register));
     gauges.forEach((name, value) ->

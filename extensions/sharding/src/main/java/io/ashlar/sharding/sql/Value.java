@@ -17,13 +17,12 @@ record Value(@Nullable Object content, boolean isLiteral) {
    * the driver's own array.
    */
   @Nullable List<?> elements() {
-    if (content instanceof Collection<?> collection) {
-      return new ArrayList<>(collection);
-    } else if (content instanceof Object[] array) {
-      return Arrays.asList(array);
-    } else if (content instanceof long[] array) {
-      return Arrays.stream(array).boxed().toList();
-    }
-    return content instanceof int[] array ? Arrays.stream(array).boxed().toList() : null;
+    return switch (content) {
+      case Collection<?> collection -> new ArrayList<>(collection);
+      case Object[] array -> Arrays.asList(array);
+      case long[] array -> Arrays.stream(array).boxed().toList();
+      case int[] array -> Arrays.stream(array).boxed().toList();
+      case null, default -> null;
+    };
   }
 }

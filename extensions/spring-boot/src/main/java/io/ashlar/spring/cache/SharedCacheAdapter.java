@@ -272,7 +272,7 @@ final class SharedCacheAdapter extends CacheAdapter implements AutoCloseable {
       String text = Keys.text(key);
       CompletableFuture<Void> change =
           stored == null ? cache.invalidateAsync(text) : cache.putAsync(text, stored);
-      Object unused =
+      Object _ =
           change.whenComplete((done, failure) -> {
             if (failure != null) {
               stale.add(text);

@@ -96,6 +96,6 @@ final class StaleKeys implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    boolean unused = tryRepair();
+    boolean _ = tryRepair();
   }
 }

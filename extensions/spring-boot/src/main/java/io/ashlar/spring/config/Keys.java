@@ -124,28 +124,27 @@ public final class Keys {
 
   /** Returns the components of a composite key, or null for any other key. */
   private static @Nullable Collection<?> partsOf(Object key) {
-    if (key instanceof SimpleKey) {
+    return switch (key) {
       // SimpleKey has no getter, and its toString() is the same for ("a, b", "c") and ("a", "b,
-      // c"). Reading the private field is safe, because it is part of the serialized form.
-      return partsOf(
-          Objects.requireNonNull(new DirectFieldAccessor(key).getPropertyValue("params")));
-    } else if (key instanceof Record) {
-      DirectFieldAccessor fields = new DirectFieldAccessor(key);
-      return Stream.of(key.getClass().getRecordComponents())
-          .map(part -> fields.getPropertyValue(part.getName()))
-          .toList();
-    } else if (key instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .map(entry -> Arrays.asList(entry.getKey(), entry.getValue()))
-          .toList();
-    } else if (key instanceof Map.Entry<?, ?> entry) {
-      return Arrays.asList(entry.getKey(), entry.getValue());
-    } else if (key instanceof Optional<?> optional) {
-      return optional.stream().toList();
-    } else if (key instanceof Collection<?> elements) {
-      return elements;
-    }
-    return key.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(key)) : null;
+      // c").
+      // Reading the private field is safe, because it is part of the serialized form.
+      case SimpleKey _ ->
+          partsOf(Objects.requireNonNull(new DirectFieldAccessor(key).getPropertyValue("params")));
+      case Record _ -> {
+        DirectFieldAccessor fields = new DirectFieldAccessor(key);
+        yield Stream.of(key.getClass().getRecordComponents())
+            .map(part -> fields.getPropertyValue(part.getName()))
+            .toList();
+      }
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .map(entry -> Arrays.asList(entry.getKey(), entry.getValue()))
+              .toList();
+      case Map.Entry<?, ?> entry -> Arrays.asList(entry.getKey(), entry.getValue());
+      case Optional<?> optional -> optional.stream().toList();
+      case Collection<?> elements -> elements;
+      default -> key.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(key)) : null;
+    };
   }
 
   private static String escaped(@Nullable Object part) {

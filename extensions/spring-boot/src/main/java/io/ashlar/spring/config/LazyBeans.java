@@ -72,6 +72,6 @@ final class LazyBeans {
     } catch (IOException | IllegalArgumentException noReadableClassFile) {
       return List.of(); // The bean is still checked when it is created.
     }
-    return names;
+    return List.copyOf(names);
   }
 }

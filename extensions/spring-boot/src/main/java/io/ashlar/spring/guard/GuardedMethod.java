@@ -188,8 +188,7 @@ final class GuardedMethod {
           }
         });
     // A caller that cancels stops the retries.
-    CompletableFuture<Boolean> unused =
-        recovered.handle((result, failure) -> guarded.cancel(false));
+    CompletableFuture<Boolean> _ = recovered.handle((result, failure) -> guarded.cancel(false));
     return recovered;
   }
 

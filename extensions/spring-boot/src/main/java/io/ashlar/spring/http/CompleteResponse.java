@@ -49,7 +49,7 @@ record CompleteResponse(
       throw new IOException("the body of the response did not arrive in time", e);
     } finally {
       if (!reading.isDone()) {
-        Future<?> unused = stream.thenAcceptAsync(CompleteResponse::abort, readers);
+        Future<?> _ = stream.thenAcceptAsync(CompleteResponse::abort, readers);
       }
     }
   }

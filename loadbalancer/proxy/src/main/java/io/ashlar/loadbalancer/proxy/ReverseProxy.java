@@ -135,7 +135,7 @@ public final class ReverseProxy implements AutoCloseable {
   /** Registers the meters until this proxy is closed. */
   void bind(MeterRegistry registry, Tags tags) {
     ProxyMeters meters = new ProxyMeters(engine, registry, tags);
-    CompletableFuture<?> unused = stopped.thenRun(meters::remove);
+    CompletableFuture<?> _ = stopped.thenRun(meters::remove);
     engine.observe(meters::refresh);
   }
 

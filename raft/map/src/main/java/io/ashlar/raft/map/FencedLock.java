@@ -57,7 +57,7 @@ public final class FencedLock {
     Deadline deadline = Deadline.current();
     Attempt attempt = new Attempt(deadline == null ? Long.MAX_VALUE : deadline.leftNanos());
     CompletableFuture<Hold> granted = new CompletableFuture<>();
-    Object unused =
+    Object _ =
         caller
             .deliver(attempt.start())
             .whenComplete((hold, failure) -> {
@@ -97,7 +97,7 @@ public final class FencedLock {
     try {
       return caller.await(attempt::start);
     } catch (CallAbandonedException e) {
-      Object unused = attempt.result.thenAccept(hold -> hold.ifPresent(Hold::close));
+      Object _ = attempt.result.thenAccept(hold -> hold.ifPresent(Hold::close));
       throw e;
     }
   }
@@ -148,7 +148,7 @@ public final class FencedLock {
 
     private void joinLease() {
       LockLease shared = leases.join(timeToLive);
-      Object unused = finished.thenRun(() -> caller.schedule(() -> leases.leave(timeToLive), 0));
+      Object _ = finished.thenRun(() -> caller.schedule(() -> leases.leave(timeToLive), 0));
       Object unusedToo =
           result.whenComplete((hold, failure) -> {
             if (failure != null || hold.isEmpty()) {
@@ -165,7 +165,7 @@ public final class FencedLock {
         long requestNumber = shared.nextRequest();
         MapFormat.Command kind =
             waitNanos > 0 ? MapFormat.Command.LOCK : MapFormat.Command.TRY_LOCK;
-        Object unused =
+        Object _ =
             caller
                 .call(
                     Request.Kind.SESSION,
@@ -219,7 +219,7 @@ public final class FencedLock {
     }
 
     private void awaitGrant(Lease lease, long requestNumber) {
-      Object unused =
+      Object _ =
           caller
               .poll(MapFormat.encode(MapFormat.Query.TOKEN, name, lease.id(), requestNumber))
               .whenComplete((reply, failure) -> {
@@ -239,7 +239,7 @@ public final class FencedLock {
 
     /** Withdraws a request or releases its lock, retrying for as long as the lease is alive. */
     private void release(Lease lease, long requestNumber) {
-      Object unused = unlock(lease, requestNumber);
+      Object _ = unlock(lease, requestNumber);
     }
 
     /** Does the same as {@link #release}, and returns the outcome of the first attempt. */
@@ -321,7 +321,7 @@ public final class FencedLock {
     @Override
     public void close() {
       if (end.complete(false)) {
-        Object unused = unlock.get();
+        Object _ = unlock.get();
       }
     }
   }

@@ -39,7 +39,7 @@ public final class Lease implements AutoCloseable {
     this.generation = caller.generation();
     this.timeToLive = timeToLive;
     this.renewedAt = requestedAt;
-    Object unused = end.thenRun(ended::fire);
+    Object _ = end.thenRun(ended::fire);
   }
 
   static Duration requireTimeToLive(Duration time) {
@@ -83,7 +83,7 @@ public final class Lease implements AutoCloseable {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     caller.completeOnTimeout(due, true, nanos);
     // The end of the lease removes the timer, which could otherwise wait for months.
-    Object unused =
+    Object _ =
         end.acceptEither(
             due,
             either -> {
@@ -98,7 +98,7 @@ public final class Lease implements AutoCloseable {
       finish(true);
       return;
     }
-    Object unused =
+    Object _ =
         caller
             .renew(MapFormat.encode(MapFormat.Command.RENEW, "", id, 0), leftNanos())
             .whenComplete((result, failure) -> {
@@ -115,7 +115,7 @@ public final class Lease implements AutoCloseable {
 
   void finish(boolean isLost) {
     if (end.complete(isLost) && generation == caller.generation()) {
-      Object unused =
+      Object _ =
           caller.release(
               MapFormat.encode(MapFormat.Command.REVOKE, "", id, 0),
               caller.settings().timeoutNanos());

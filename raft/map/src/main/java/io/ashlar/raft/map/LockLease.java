@@ -41,7 +41,7 @@ final class LockLease {
     }
     waiting.add(callback);
     if (waiting.size() == 1) {
-      Object unused =
+      Object _ =
           grants
               .get()
               .whenComplete((granted, failure) -> {

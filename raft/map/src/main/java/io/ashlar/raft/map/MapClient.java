@@ -215,7 +215,7 @@ final class MapClient implements ReplicatedMap {
       return caller.await(() -> {
         CompletableFuture<Lease> granted =
             grant(Lease.requireTimeToLive(timeToLive), caller.timeLeftNanos());
-        Object unused = granted.thenAcceptBoth(abandoned, (lease, done) -> lease.close());
+        Object _ = granted.thenAcceptBoth(abandoned, (lease, done) -> lease.close());
         return granted.copy(); // An interrupt cancels this future, but the grant goes on.
       });
     } catch (CallAbandonedException e) {

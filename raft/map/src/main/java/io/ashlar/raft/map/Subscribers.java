@@ -19,12 +19,11 @@ final class Subscribers<K extends Comparable<K>, P> {
   private final NavigableMap<K, Set<P>> polls = new TreeMap<>();
 
   void add(K subject, P poll) {
-    polls.computeIfAbsent(subject, unused -> new LinkedHashSet<>()).add(poll);
+    polls.computeIfAbsent(subject, _ -> new LinkedHashSet<>()).add(poll);
   }
 
   void remove(K subject, P poll) {
-    polls.computeIfPresent(
-        subject, (unused, set) -> set.remove(poll) && set.isEmpty() ? null : set);
+    polls.computeIfPresent(subject, (_, set) -> set.remove(poll) && set.isEmpty() ? null : set);
   }
 
   void forEach(K subject, Consumer<P> action) {
@@ -37,8 +36,7 @@ final class Subscribers<K extends Comparable<K>, P> {
 
   /** Tests each poll of a subject, and removes those that match. */
   void removeIf(K subject, Predicate<P> filter) {
-    polls.computeIfPresent(
-        subject, (unused, set) -> set.removeIf(filter) && set.isEmpty() ? null : set);
+    polls.computeIfPresent(subject, (_, set) -> set.removeIf(filter) && set.isEmpty() ? null : set);
   }
 
   /** Returns the greatest subject that is not above the given one, or null. */

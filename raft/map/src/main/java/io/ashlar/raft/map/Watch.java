@@ -73,7 +73,7 @@ public final class Watch implements AutoCloseable {
       isPolling = true;
       query = MapFormat.encode(MapFormat.Query.WATCH, prefix, cursor, caller.settings().maxBytes());
     }
-    Object unused = caller.poll(query).whenComplete(this::onReply);
+    Object _ = caller.poll(query).whenComplete(this::onReply);
   }
 
   private void onReply(byte @Nullable [] reply, @Nullable Throwable failure) {
@@ -189,7 +189,7 @@ public final class Watch implements AutoCloseable {
     // cancelled the future or timed out.
     CompletableFuture<Boolean> readyOrAbandoned =
         signal().applyToEither(result.handle((events, failure) -> true), done -> done);
-    Object unused =
+    Object _ =
         caller
             .deliver(readyOrAbandoned)
             .thenRun(() -> {

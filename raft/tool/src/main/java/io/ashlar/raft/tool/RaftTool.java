@@ -158,7 +158,7 @@ public final class RaftTool {
                         .filter(Predicate.not(String::isEmpty))
                         .toArray(String[]::new))
                 .build();
-        Probes unused = probeAddress.map(address -> new Probes(node, address)).orElse(null)) {
+        Probes _ = probeAddress.map(address -> new Probes(node, address)).orElse(null)) {
       Runtime.getRuntime().addShutdownHook(new Thread(node::close));
       node.onFailure(failure::complete);
       out.println(self + " has failed: " + failure.get());

@@ -240,7 +240,7 @@ public final class RedisLimiter {
     if (response.isDone()) {
       admit(future, response.join());
     } else {
-      var unused =
+      var _ =
           response.thenAcceptAsync(waitNanos -> admit(future, waitNanos), SharedThreads.WORKERS);
     }
     return future;

@@ -78,7 +78,7 @@ final class Script {
         if (failure != null && Calls.cause(failure) instanceof RedisNoScriptException) {
           RedisFuture<Long> byText = redis.eval(text, ScriptOutputType.INTEGER, keys, arguments);
           // After a timeout, the client must not send this command either when it reconnects.
-          var unused = response.handle((ignored, timeout) -> byText.cancel(true));
+          var _ = response.handle((ignored, timeout) -> byText.cancel(true));
           return byText.handle(
               (retryResult, retryFailure) -> settle(response, retryResult, retryFailure));
         }
@@ -93,7 +93,7 @@ final class Script {
               },
               timeoutNanos,
               TimeUnit.NANOSECONDS);
-      var unused = response.handle((result, failure) -> timer.cancel(false));
+      var _ = response.handle((result, failure) -> timer.cancel(false));
     } catch (RuntimeException closed) {
       settle(response, null, closed);
     }

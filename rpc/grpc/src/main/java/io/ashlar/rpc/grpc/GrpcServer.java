@@ -224,7 +224,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private void stopThreads() {
-    Object unused = loops.shutdownGracefully();
+    Object _ = loops.shutdownGracefully();
   }
 
   @Override

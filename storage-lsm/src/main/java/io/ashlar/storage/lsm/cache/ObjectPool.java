@@ -88,6 +88,7 @@ public final class ObjectPool<T> {
 
   /** Returns the index of a slot, counted from the calling thread's own. */
   private static int slot(int distance) {
-    return ((((int) Thread.currentThread().getId() + distance) & (SLOT_COUNT - 1)) + 1) * SPACING;
+    return ((((int) Thread.currentThread().threadId() + distance) & (SLOT_COUNT - 1)) + 1)
+        * SPACING;
   }
 }

@@ -22,6 +22,6 @@ final class Stripes {
    * stripes far apart.
    */
   static int current() {
-    return (int) ((Thread.currentThread().getId() * GOLDEN_RATIO) >>> (Long.SIZE - BITS));
+    return (int) ((Thread.currentThread().threadId() * GOLDEN_RATIO) >>> (Long.SIZE - BITS));
   }
 }

@@ -3,6 +3,7 @@ package io.ashlar.network.peer;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +37,7 @@ final class CertificateNames {
               .forEach(name -> names.add(String.valueOf(name.get(1))));
         }
       }
-      return names;
+      return Collections.unmodifiableSet(names);
     } catch (SSLPeerUnverifiedException | InvalidNameException | CertificateParsingException e) {
       return Set.of();
     }

@@ -101,7 +101,7 @@ final class Member {
             waiting = false;
             retry.run();
           };
-      Future<?> unused = loop.schedule(task, nextPauseMillis(random), TimeUnit.MILLISECONDS);
+      Future<?> _ = loop.schedule(task, nextPauseMillis(random), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -85,20 +85,16 @@ public final class CapacityApp implements Runnable {
    */
   private static int handle(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
-    if (failure instanceof NoSuchFileException missing) {
-      command.getErr().println("there is no file " + missing.getFile());
-    } else if (failure instanceof FileSystemException unreadable) {
-      command
-          .getErr()
-          .println("cannot read " + unreadable.getFile() + ": " + TextFile.reason(unreadable));
-    } else if (failure instanceof IOException unwritable) {
-      command.getErr().println(TextFile.reason(unwritable));
-    } else if (failure instanceof InputFileException
-        || failure instanceof IllegalArgumentException) {
-      command.getErr().println(failure.getMessage());
-    } else {
-      throw failure;
-    }
+    String message =
+        switch (failure) {
+          case NoSuchFileException missing -> "there is no file " + missing.getFile();
+          case FileSystemException unreadable ->
+              "cannot read " + unreadable.getFile() + ": " + TextFile.reason(unreadable);
+          case IOException unwritable -> TextFile.reason(unwritable);
+          case InputFileException _, IllegalArgumentException _ -> failure.getMessage();
+          default -> throw failure;
+        };
+    command.getErr().println(message);
     return 1;
   }
 

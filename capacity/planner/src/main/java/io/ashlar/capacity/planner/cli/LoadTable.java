@@ -3,6 +3,7 @@ package io.ashlar.capacity.planner.cli;
 import de.siegmar.fastcsv.reader.CommentStrategy;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.ashlar.capacity.planner.InputFileException;
 import io.ashlar.capacity.planner.text.Numeral;
 import io.ashlar.capacity.planner.text.TextFile;
@@ -78,13 +79,14 @@ final class LoadTable {
         "no row is a header that names the two columns; write load,throughput above them");
   }
 
+  @SuppressWarnings("removal") // With the wrong separator, text follows each closing quote.
   private static List<CsvRecord> records(String text, char separator) throws IOException {
     try (CsvReader<CsvRecord> reader =
         CsvReader.builder()
             .fieldSeparator(separator)
             .commentStrategy(CommentStrategy.SKIP)
-            .allowExtraFields(true)
-            .allowMissingFields(true)
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .allowExtraCharsAfterClosingQuote(true)
             .ofCsvRecord(
                 LEADING_ERROR.matcher(text.replaceAll("(?m)^\\h+#", "#")).replaceAll("\"$0\""))) {

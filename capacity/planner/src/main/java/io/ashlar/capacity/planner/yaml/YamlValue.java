@@ -1,7 +1,6 @@
 package io.ashlar.capacity.planner.yaml;
 
 import io.ashlar.capacity.planner.InputFileException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -173,11 +172,7 @@ public final class YamlValue {
   /** {@return the values of a list; a single value is a list of one} */
   public List<YamlValue> list() {
     if (node instanceof SequenceNode sequence) {
-      List<YamlValue> values = new ArrayList<>();
-      for (Node item : sequence.getValue()) {
-        values.add(new YamlValue(file, item));
-      }
-      return values;
+      return sequence.getValue().stream().map(item -> new YamlValue(file, item)).toList();
     }
     if (isText()) {
       return List.of(this);

@@ -81,7 +81,7 @@ final class Traffic implements AutoCloseable {
   }
 
   private void send(long due) {
-    Future<?> unused =
+    Future<?> _ =
         request()
             .whenComplete((page, failure) -> {
               boolean isSuccess = failure == null && !page.path("degraded").asBoolean();

@@ -57,7 +57,7 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
     // running in the meantime, so it is treated as having missed notices.
     AtomicBoolean hasFirstList = new AtomicBoolean();
     subscription = service.subscribe(endpoints -> update(endpoints, hasFirstList.getAndSet(true)));
-    Future<?> unused = upkeep.scheduleWithFixedDelay(this::repair, 250, 250, TimeUnit.MILLISECONDS);
+    Future<?> _ = upkeep.scheduleWithFixedDelay(this::repair, 250, 250, TimeUnit.MILLISECONDS);
   }
 
   private void update(List<Endpoint> endpoints, boolean haveMissed) {
@@ -84,7 +84,7 @@ public final class Broadcast implements Notice.Receiver, AutoCloseable {
   private void repair() {
     for (Recipient recipient : recipients.values()) {
       if (recipient.hasMissed.getAndSet(false)) {
-        Future<?> unused = recipient.send(Notice.EVERYTHING);
+        Future<?> _ = recipient.send(Notice.EVERYTHING);
       }
     }
   }

@@ -89,7 +89,7 @@ final class LiveUpdates implements AutoCloseable {
   LiveUpdates(Graph graph) {
     this.graph = graph;
     // Only a write reveals that a client has left.
-    Future<?> unused =
+    Future<?> _ =
         timer.scheduleAtFixedRate(
             () -> subscribers.forEach(subscriber -> subscriber.offer(HEARTBEAT)),
             10,

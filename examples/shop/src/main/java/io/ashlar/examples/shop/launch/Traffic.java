@@ -61,7 +61,7 @@ final class Traffic implements AutoCloseable {
     }
     product = JsonMapper.shared().readTree(created.body()).get("id").asLong();
     long renewalSeconds = TOKEN_RENEWAL_PERIOD.toSeconds();
-    Future<?> unused =
+    Future<?> _ =
         timer.scheduleAtFixedRate(tokens::clear, renewalSeconds, renewalSeconds, TimeUnit.SECONDS);
   }
 
@@ -87,13 +87,13 @@ final class Traffic implements AutoCloseable {
   private void visit() {
     long number = visits.incrementAndGet();
     for (String page : new String[] {"/products/" + product, "/api/v1/products?category=bricks"}) {
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           client.sendAsync(request(page).build(), HttpResponse.BodyHandlers.discarding());
     }
     String method = number % 10 == 0 ? "DECLINED_CARD" : number % 10 == 5 ? "TRANSFER" : "CARD";
     CompletableFuture<HttpResponse<String>> placed = order(number, method);
     if (method.equals("TRANSFER")) {
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           placed.thenCompose(response ->
               post(
                   response.headers().firstValue("Location").orElseThrow() + "/cancellation",

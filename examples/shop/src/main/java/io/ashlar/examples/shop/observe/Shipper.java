@@ -73,7 +73,7 @@ final class Shipper implements AutoCloseable {
             }
           }
         };
-    Future<?> unused = threads.scheduleWithFixedDelay(poll, 0, 2, TimeUnit.SECONDS);
+    Future<?> _ = threads.scheduleWithFixedDelay(poll, 0, 2, TimeUnit.SECONDS);
   }
 
   private static void respond(HttpExchange exchange, String type, String text) throws IOException {

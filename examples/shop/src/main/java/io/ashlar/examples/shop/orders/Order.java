@@ -58,40 +58,38 @@ record Order(
   }
 
   Order after(OrderEvent event) {
-    if (event instanceof OrderEvent.Placed placed) {
-      return new Order(
-          placed.id(),
-          placed.customer(),
-          placed.productId(),
-          placed.productName(),
-          placed.quantity(),
-          placed.cents(),
-          Status.PLACED,
-          null,
-          null,
-          0);
-    } else if (event instanceof OrderEvent.Reserved) {
-      return with(Status.RESERVED, null, null);
-    } else if (event instanceof OrderEvent.PaymentRequested request) {
-      return with(Status.AWAITING_PAYMENT, request.url(), null);
-    } else if (event instanceof OrderEvent.Confirmed) {
-      return with(Status.CONFIRMED, null, null);
-    } else if (event instanceof OrderEvent.Cancelled cancellation) {
-      return with(Status.CANCELLED, null, cancellation.reason());
-    } else if (event instanceof OrderEvent.Refunded refund) {
-      return new Order(
-          id,
-          customer,
-          productId,
-          productName,
-          quantity,
-          cents,
-          status,
-          null,
-          reason,
-          refund.cents());
-    }
-    return this;
+    return switch (event) {
+      case OrderEvent.Placed placed ->
+          new Order(
+              placed.id(),
+              placed.customer(),
+              placed.productId(),
+              placed.productName(),
+              placed.quantity(),
+              placed.cents(),
+              Status.PLACED,
+              null,
+              null,
+              0);
+      case OrderEvent.Reserved _ -> with(Status.RESERVED, null, null);
+      case OrderEvent.PaymentRequested request ->
+          with(Status.AWAITING_PAYMENT, request.url(), null);
+      case OrderEvent.Confirmed _ -> with(Status.CONFIRMED, null, null);
+      case OrderEvent.Cancelled cancellation -> with(Status.CANCELLED, null, cancellation.reason());
+      case OrderEvent.Refunded refund ->
+          new Order(
+              id,
+              customer,
+              productId,
+              productName,
+              quantity,
+              cents,
+              status,
+              null,
+              reason,
+              refund.cents());
+      case OrderEvent.Paid _ -> this;
+    };
   }
 
   private Order with(Status next, @Nullable String url, @Nullable String why) {

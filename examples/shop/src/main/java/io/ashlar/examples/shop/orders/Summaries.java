@@ -46,8 +46,7 @@ class Summaries implements AutoCloseable {
     this.table = table;
     this.events = events;
     this.transaction = transaction;
-    Object unused =
-        projector.scheduleWithFixedDelay(this::catchUp, 100, 100, TimeUnit.MILLISECONDS);
+    Object _ = projector.scheduleWithFixedDelay(this::catchUp, 100, 100, TimeUnit.MILLISECONDS);
   }
 
   private void catchUp() {

@@ -200,7 +200,7 @@ public class Problems extends ResponseEntityExceptionHandler {
             header == null ? result.getMethodParameter().getParameterName() : header.value();
         result.getResolvableErrors().forEach(error -> violations.add(violation("" + name, error)));
       }
-      return violations;
+      return List.copyOf(violations);
     }
     if (failure instanceof MissingRequestHeaderException missing) {
       return List.of(new Violation(missing.getHeaderName(), "is required"));

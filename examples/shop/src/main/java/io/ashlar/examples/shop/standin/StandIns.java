@@ -236,7 +236,7 @@ public final class StandIns implements AutoCloseable {
     if (charge.status().equals("PAID")) {
       Delivery delivery = webhook(key, Instant.now());
       // One attempt is enough, because the shop also polls.
-      CompletableFuture<?> unused =
+      CompletableFuture<?> _ =
           client
               .sendAsync(delivery.to(shop).build(), HttpResponse.BodyHandlers.discarding())
               .thenRun(() -> wiretap.put(key, delivery));

@@ -97,7 +97,7 @@ public final class Clusters {
    * a request may have chosen the cluster from the previous routes without being counted yet.
    */
   private void closeWhenIdle(Cluster cluster) {
-    Future<?> unused =
+    Future<?> _ =
         scheduler.schedule(
             () -> {
               if (!cluster.limit().isIdle()) {

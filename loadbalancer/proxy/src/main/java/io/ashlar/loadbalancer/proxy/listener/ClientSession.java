@@ -303,7 +303,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
     }
     maxLingerDeadline = loop.deadline(MAX_LINGER_NANOS);
     deadline = loop.deadline(LINGER_NANOS);
-    ChannelFuture unused = socket.shutdownOutput();
+    ChannelFuture _ = socket.shutdownOutput();
   }
 
   /** Extends the lingering close, because the client still sends. */
@@ -319,7 +319,7 @@ final class ClientSession implements ClientConnection, MemoryBudget.Holder {
    */
   void close() {
     ChannelHandlerContext first = socket.pipeline().firstContext();
-    ChannelFuture unused = first == null ? socket.close() : first.close();
+    ChannelFuture _ = first == null ? socket.close() : first.close();
   }
 
   /** Closes the connection with a TCP reset. */

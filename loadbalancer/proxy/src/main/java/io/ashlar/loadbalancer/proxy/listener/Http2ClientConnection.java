@@ -192,7 +192,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       session.record(reason, detail);
     }
     List.copyOf(streams).forEach(stream -> stream.cancel(reason, detail));
-    ChannelFuture unused =
+    ChannelFuture _ =
         frameWriter()
             .writeGoAway(
                 ctx,
@@ -227,7 +227,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
       // The first GOAWAY still admits the streams that are on their way: RFC 9113, section 6.8.
       int lastStream =
           goAwaysSent++ == 0 ? Integer.MAX_VALUE : connection().remote().lastStreamCreated();
-      ChannelFuture unused =
+      ChannelFuture _ =
           goAway(
               context(),
               lastStream,
@@ -265,7 +265,7 @@ final class Http2ClientConnection extends Http2Link implements ClientSession.Pro
   public void releaseMemory() {
     // Netty later closes the connection again with the void promise, and fails if the first close
     // used a different promise.
-    Future<?> unused = connection().close(context().voidPromise());
+    Future<?> _ = connection().close(context().voidPromise());
   }
 
   private final class RequestFrames extends Frames {

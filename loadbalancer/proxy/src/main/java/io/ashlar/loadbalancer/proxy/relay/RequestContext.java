@@ -13,6 +13,7 @@ import io.ashlar.loadbalancer.proxy.message.Sender;
 import io.ashlar.loadbalancer.proxy.route.HeaderEdits;
 import io.ashlar.loadbalancer.proxy.route.Route;
 import io.ashlar.loadbalancer.proxy.route.Template;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
@@ -262,7 +263,7 @@ final class RequestContext implements Template.Values {
     for (String name : connection.split(",", -1)) {
       listed.add(name.strip());
     }
-    return listed;
+    return Collections.unmodifiableSet(listed);
   }
 
   private static boolean isListed(Headers headers, int index, Set<String> listed) {

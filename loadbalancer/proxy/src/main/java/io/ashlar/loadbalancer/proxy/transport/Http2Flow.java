@@ -214,7 +214,7 @@ public abstract class Http2Flow {
   public void sendReset(Http2Error error) {
     discardBacklog();
     if (stream.state() != Http2Stream.State.CLOSED) {
-      ChannelFuture unused =
+      ChannelFuture _ =
           link.resetStream(link.context(), stream.id(), error.code(), link.context().newPromise());
       link.scheduleFlush();
     }

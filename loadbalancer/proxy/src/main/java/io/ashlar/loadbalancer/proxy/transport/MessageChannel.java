@@ -93,7 +93,7 @@ public final class MessageChannel {
       gather(length).writeBytes(input, length);
     } else {
       writeGathered();
-      ChannelFuture unused =
+      ChannelFuture _ =
           channel.write(buffers.take(channel.alloc(), input, length), channel.voidPromise());
     }
     if (chunked) {
@@ -118,7 +118,7 @@ public final class MessageChannel {
 
   private void writeGathered() {
     if (gathered.isReadable()) {
-      ChannelFuture unused = channel.write(takeGathered(), channel.voidPromise());
+      ChannelFuture _ = channel.write(takeGathered(), channel.voidPromise());
     }
   }
 
@@ -132,7 +132,7 @@ public final class MessageChannel {
   /** Sends everything that was written. */
   public void flush() {
     if (gathered.isReadable()) {
-      ChannelFuture unused = channel.writeAndFlush(takeGathered(), channel.voidPromise());
+      ChannelFuture _ = channel.writeAndFlush(takeGathered(), channel.voidPromise());
     } else {
       channel.flush();
     }
@@ -144,7 +144,7 @@ public final class MessageChannel {
     finishOutput(
         channel,
         () -> {
-          ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
+          ChannelFuture _ = ((DuplexChannel) channel).shutdownOutput();
         });
   }
 
@@ -215,7 +215,7 @@ public final class MessageChannel {
 
   public void close() {
     release();
-    ChannelFuture unused = channel.close();
+    ChannelFuture _ = channel.close();
   }
 
   /** Releases what was not sent before the channel was closed. */

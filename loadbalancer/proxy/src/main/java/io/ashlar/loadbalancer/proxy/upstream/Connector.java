@@ -118,7 +118,7 @@ final class Connector {
   static void cancel(ChannelFuture opening) {
     opening.cancel(false);
     if (opening.channel().isRegistered()) {
-      ChannelFuture unused = opening.channel().close();
+      ChannelFuture _ = opening.channel().close();
     }
   }
 
@@ -180,7 +180,7 @@ final class Connector {
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
       if (!hasFailed) {
         hasFailed = true;
-        ChannelFuture unused = context.close();
+        ChannelFuture _ = context.close();
         onFailure.accept(Cause.SERVER_TLS, MessageChannel.describe(failure));
       }
     }

@@ -57,7 +57,7 @@ final class HealthRequest implements Requester {
                               "no response within " + check.timeout().toMillis() + " ms"),
                       check.timeout().toNanos(),
                       TimeUnit.NANOSECONDS);
-          CompletableFuture<Boolean> unused =
+          CompletableFuture<Boolean> _ =
               probe.result.whenComplete((healthy, failure) -> timer.cancel(false));
           probe.pool.connect(probe);
         });

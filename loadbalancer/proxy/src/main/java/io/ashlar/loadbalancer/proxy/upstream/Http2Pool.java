@@ -68,7 +68,7 @@ final class Http2Pool {
   private void openShared() {
     if (!isConnecting) {
       isConnecting = true;
-      ChannelFuture unused = open(this::onReady, this::onConnectFailed);
+      ChannelFuture _ = open(this::onReady, this::onConnectFailed);
     }
   }
 

@@ -226,7 +226,7 @@ final class Http2ServerConnection extends Http2Link {
                 () -> exceptionCaught(context(), new IOException("no response to a ping")),
                 PING_TIMEOUT_SECONDS,
                 TimeUnit.SECONDS);
-    ChannelFuture unused = encoder().writePing(context(), false, 0, context().newPromise());
+    ChannelFuture _ = encoder().writePing(context(), false, 0, context().newPromise());
     scheduleFlush();
   }
 
@@ -303,7 +303,7 @@ final class Http2ServerConnection extends Http2Link {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
     MessageChannel.warnIfUnexpected(failure);
     closeReason = MessageChannel.describe(failure);
-    ChannelFuture unused = ctx.close();
+    ChannelFuture _ = ctx.close();
   }
 
   @Override

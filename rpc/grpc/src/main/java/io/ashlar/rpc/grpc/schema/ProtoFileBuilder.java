@@ -187,23 +187,20 @@ final class ProtoFileBuilder {
     }
     seen.add(model);
     List<TypeModel> parts = new ArrayList<>();
-    if (model instanceof TypeModel.Scalar scalar) {
-      outline.add(scalar.type());
-    } else if (model instanceof TypeModel.Enumeration enumeration) {
-      outline.add(enumeration.type());
-    } else if (model instanceof TypeModel.Struct struct) {
-      outline.add(struct.type());
-      struct.members().forEach(member -> parts.add(member.model()));
-    } else if (model instanceof TypeModel.Union union) {
-      outline.add(union.type());
-      union.variants().forEach(variant -> parts.add(variant.model()));
-    } else if (model instanceof TypeModel.Mapping mapping) {
-      parts.addAll(List.of(mapping.key(), mapping.value()));
-    } else {
-      parts.add(
-          model instanceof TypeModel.Sequence sequence
-              ? sequence.element()
-              : ((TypeModel.Adapter) model).substitute());
+    switch (model) {
+      case TypeModel.Scalar scalar -> outline.add(scalar.type());
+      case TypeModel.Enumeration enumeration -> outline.add(enumeration.type());
+      case TypeModel.Struct struct -> {
+        outline.add(struct.type());
+        struct.members().forEach(member -> parts.add(member.model()));
+      }
+      case TypeModel.Union union -> {
+        outline.add(union.type());
+        union.variants().forEach(variant -> parts.add(variant.model()));
+      }
+      case TypeModel.Mapping mapping -> parts.addAll(List.of(mapping.key(), mapping.value()));
+      case TypeModel.Sequence sequence -> parts.add(sequence.element());
+      default -> parts.add(((TypeModel.Adapter) model).substitute());
     }
     outline.add(model.getClass());
     parts.forEach(part -> outline(part, seen, outline));

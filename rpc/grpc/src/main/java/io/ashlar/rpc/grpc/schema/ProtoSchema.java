@@ -40,8 +40,8 @@ public final class ProtoSchema {
     for (MethodSignature method : methods) {
       ProtoName name = ProtoName.of(method);
       packages
-          .computeIfAbsent(name.protoPackage(), unused -> new TreeMap<>())
-          .computeIfAbsent(name.service(), unused -> new ArrayList<>())
+          .computeIfAbsent(name.protoPackage(), _ -> new TreeMap<>())
+          .computeIfAbsent(name.service(), _ -> new ArrayList<>())
           .add(method);
     }
     packages.forEach(

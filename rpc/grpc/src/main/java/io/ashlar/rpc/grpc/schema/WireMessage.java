@@ -107,7 +107,7 @@ final class WireMessage {
   }
 
   private void readValue(FieldDescriptor field, CodedInputStream in) throws IOException {
-    List<Object> all = values.computeIfAbsent(field, unused -> new ArrayList<>(1));
+    List<Object> all = values.computeIfAbsent(field, _ -> new ArrayList<>(1));
     if (!all.isEmpty()
         && !field.isRepeated()
         && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {

@@ -18,20 +18,21 @@ final class TypedJson {
   private TypedJson() {}
 
   static void write(Object value, JsonGenerator json) throws IOException {
-    if (value instanceof List<?> components) {
-      json.writeStartArray();
-      for (Object component : components) {
-        write(component, json);
+    switch (value) {
+      case List<?> components -> {
+        json.writeStartArray();
+        for (Object component : components) {
+          write(component, json);
+        }
+        json.writeEndArray();
       }
-      json.writeEndArray();
-    } else if (value instanceof byte[] bytes) {
-      json.writeStartObject();
-      json.writeStringField(HEX, HexFormat.of().formatHex(bytes));
-      json.writeEndObject();
-    } else if (value instanceof Number || value instanceof Boolean) {
-      json.writeObject(value);
-    } else {
-      json.writeString(value.toString());
+      case byte[] bytes -> {
+        json.writeStartObject();
+        json.writeStringField(HEX, HexFormat.of().formatHex(bytes));
+        json.writeEndObject();
+      }
+      case Number _, Boolean _ -> json.writeObject(value);
+      default -> json.writeString(value.toString());
     }
   }
 

@@ -169,7 +169,7 @@ public enum KeyComponentType {
       int stored = key[index];
       ALL.stream().filter(type -> type.code == stored).forEach(types::add);
     }
-    return types;
+    return List.copyOf(types);
   }
 
   private int endOfValue(byte[] key, int index, int limit) {
