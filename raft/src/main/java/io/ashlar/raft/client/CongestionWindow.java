@@ -28,8 +28,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Confined to the event loop.
  */
 final class CongestionWindow {
-  private static final double BACKLOG_FRACTION = 1.0 / 3;
-
   /** Short enough for the renewals of a default lease. */
   private static final long CEILING_QUEUEING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
@@ -41,7 +39,9 @@ final class CongestionWindow {
 
   /** Returns whether another attempt may be sent, given how many commands are unfinished. */
   boolean admits(int inFlight, int backlog) {
-    return inFlight <= Math.max(floor, Math.min(backlog * BACKLOG_FRACTION, ceiling));
+    // The third is a strict limit, or many small clients would each overtake a large one.
+    int third = Math.ceilDiv(backlog, 3);
+    return inFlight <= floor || (inFlight < third && inFlight <= ceiling);
   }
 
   /**

@@ -46,6 +46,15 @@ class CongestionWindowTest {
   }
 
   @Test
+  void smallClientSendsNoMoreThanItsThird() {
+    reply(2_500, 2_500, 2);
+
+    assertThat(sentOf(3)).isEqualTo(1);
+    assertThat(sentOf(6)).isEqualTo(2);
+    assertThat(sentOf(7)).isEqualTo(3);
+  }
+
+  @Test
   void slowestClientStillSendsOneCommand() {
     reply(60_000, 60_000, 1);
 
