@@ -362,8 +362,8 @@ public final class RaftSimulation {
     if (!progress) {
       throw new AssertionError(
           majority + " can reach each other, but made no progress for " + limit);
-    } else if (!simulation.runUntil(() -> haveApplied(cluster, majority, last), RECOVERY)) {
-      throw new AssertionError(majority + " have not applied entry " + last + " in " + RECOVERY);
+    } else if (!simulation.runUntil(() -> haveApplied(cluster, majority, last), limit)) {
+      throw new AssertionError(majority + " have not applied entry " + last + " in " + limit);
     }
     if (isCutOff
         && !simulation.runUntil(
