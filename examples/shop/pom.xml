@@ -34,6 +34,7 @@
     <!-- The parent's versions precede an imported BOM, so these repeat Boot's. -->
     <hikaricp.version>7.1.0</hikaricp.version>
     <jackson.version>2.21.9</jackson.version>
+    <jackson3.version>3.1.9</jackson3.version>
     <kafka.version>4.4.0</kafka.version>
     <lettuce.version>7.8.0.RELEASE</lettuce.version>
     <micrometer.version>1.18.1</micrometer.version>
