@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * makes them part of the operation. If two processors each use the other's key, {@link KeyLocks}
  * detects the deadlock and fails one of them. A loader runs under a lock only if a processor calls
  * it. Reads do not wait for that lock, but load the key themselves.
+ *
+ * <p>Locks, loads and events are registered under a copy of the key. They can outlast the call that
+ * registered them, whose caller may then change its key object.
  */
 final class JCacheEntryStore<K, V> {
   private final JCache<K, V> owner;
@@ -165,7 +168,7 @@ final class JCacheEntryStore<K, V> {
   /** Registers and runs a load, which may store its results with {@link Slot#setLoaded}. */
   <T extends @Nullable Object> T loading(
       Collection<? extends K> keys, Function<LoadRegistry.Load<K>, T> load) {
-    LoadRegistry.Load<K> open = loads.begin(keys);
+    LoadRegistry.Load<K> open = loads.begin(keys.stream().<K>map(this::copy).toList());
     try {
       return load.apply(open);
     } finally {
@@ -216,8 +219,9 @@ final class JCacheEntryStore<K, V> {
   /** Runs an operation on a key while no other thread can change it. */
   <T extends @Nullable Object> T withLock(K key, Function<Slot, T> operation) {
     return EventDispatcher.deferring(() -> {
-      locks.acquire(key);
-      return applyAndRelease(key, operation);
+      K copiedKey = copy(key);
+      locks.acquire(copiedKey);
+      return applyAndRelease(key, copiedKey, operation);
     });
   }
 
@@ -256,22 +260,24 @@ final class JCacheEntryStore<K, V> {
    */
   <T extends @Nullable Object> T reading(K key, Function<Slot, T> step) {
     return EventDispatcher.deferring(() -> {
-      if (locks.acquireUnless(key, loadingUnderLock::contains)) {
-        return applyAndRelease(key, step);
+      K copiedKey = copy(key);
+      if (locks.acquireUnless(copiedKey, loadingUnderLock::contains)) {
+        return applyAndRelease(key, copiedKey, step);
       }
-      return step.apply(new Slot(key, false, null));
+      return step.apply(new Slot(key, copiedKey, false, null));
     });
   }
 
-  private <T extends @Nullable Object> T applyAndRelease(K key, Function<Slot, T> operation) {
+  private <T extends @Nullable Object> T applyAndRelease(
+      K key, K copiedKey, Function<Slot, T> operation) {
     Slot enclosing = openSlots.get(key);
     try {
-      Slot slot = new Slot(key, true, enclosing);
+      Slot slot = new Slot(key, copiedKey, true, enclosing);
       openSlots.put(key, slot);
       return operation.apply(slot);
     } finally {
       openSlots.compute(key, (same, innermost) -> enclosing);
-      locks.release(key);
+      locks.release(copiedKey);
     }
   }
 
@@ -290,7 +296,7 @@ final class JCacheEntryStore<K, V> {
   /** Runs an operation while no other thread can change any of some keys. */
   <T extends @Nullable Object> T withLocks(Collection<K> keys, Supplier<T> operation) {
     return EventDispatcher.deferring(() -> {
-      List<K> locked = List.copyOf(keys);
+      List<K> locked = keys.stream().map(this::copy).toList();
       locks.acquireAll(locked);
       try {
         return operation.get();
@@ -350,15 +356,17 @@ final class JCacheEntryStore<K, V> {
   /** Gives one operation access to the entry of a key. */
   final class Slot {
     final K key;
+    private final K copiedKey;
     private final boolean locked;
     private final @Nullable Slot enclosing;
     private final long earlierClears = clearsEnded.get();
     private @Nullable ExpiringValue<V> stored;
 
-    private Slot(K key, boolean locked, @Nullable Slot enclosing) {
+    private Slot(K key, K copiedKey, boolean locked, @Nullable Slot enclosing) {
       this.enclosing = enclosing;
       this.locked = locked;
       this.key = key;
+      this.copiedKey = copiedKey;
       if (locked) {
         stored =
             JCacheEntryStore.this.<@Nullable ExpiringValue<V>>callInEventOrder(() -> find(key));
@@ -435,9 +443,8 @@ final class JCacheEntryStore<K, V> {
         publish(eventIfWanted(EventType.EXPIRED, key, next.value(), next.value()));
         updateOpenSlots(null);
       } else {
-        K copied = copy(key);
         runInEventOrder(() -> {
-          entries.put(copied, next);
+          entries.put(copiedKey, next);
           publish(event);
           if (clearsBegun.get() != earlierClears) {
             entries.invalidate(key);
@@ -455,7 +462,7 @@ final class JCacheEntryStore<K, V> {
 
     private void publish(@Nullable Event<K, V> event) {
       if (event != null) {
-        enqueue(key, () -> listeners.deliver(event));
+        enqueue(copiedKey, () -> listeners.deliver(event));
       }
     }
 
