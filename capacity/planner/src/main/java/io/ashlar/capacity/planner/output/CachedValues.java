@@ -15,25 +15,25 @@ import java.util.zip.ZipOutputStream;
  * Adds the values of formulas to a workbook.
  *
  * <p>A viewer that does not calculate shows the value stored next to a formula, and 0 without one.
- * The fastexcel library writes only formulas. We therefore pass each value in an XML comment inside
- * its formula, and move the values into place while copying the finished file. The copy also drops
- * timestamps, so the same model always produces the same bytes.
+ * The fastexcel library writes only formulas. We therefore append each value to its formula, and
+ * move the values into place while copying the finished file. The copy also drops timestamps, so
+ * the same model always produces the same bytes.
  */
 final class CachedValues {
-  private static final Pattern VALUE = Pattern.compile("<!--([^>]*)--></f>");
+  private static final String SEPARATOR = "#value=";
+  private static final Pattern VALUE = Pattern.compile(SEPARATOR + "([-+.\\w]+)</f>");
   private static final Pattern CREATED = Pattern.compile("<dcterms:created.*</dcterms:created>");
   private static final long FIXED_ENTRY_TIME_MILLIS = 1_767_225_600_000L; // 2026-01-01
 
   private CachedValues() {}
 
-  /** {@return a formula for the library, escaped and with its value} */
+  /** {@return a formula for the library, with its value} */
   static String formula(String formula, double value) {
-    String escaped = formula.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
-    return escaped + "<!--" + value + "-->";
+    return formula + SEPARATOR + value;
   }
 
   /**
-   * Copies a workbook and moves each value from its comment into a value element.
+   * Copies a workbook and moves each value from its formula into a value element.
    *
    * @param workbook a file, since the library's archives can only be read from their end
    */
