@@ -89,6 +89,35 @@ class FormsInABrowserTest {
     }
   }
 
+  @Test
+  void errorsLeaveTheReaderOnTheForm(RunningSite site, @TempDir Path profile)
+      throws IOException, SQLException {
+    User reader = site.signUp("reader");
+    User author = site.signUp("author");
+    try (Chromium browser = new Chromium(profile)) {
+      browser.open(site.url.resolve("/login"), "Password");
+      browser.type("name", reader.name());
+      browser.type("password", "a typo in it");
+      browser.doubleClick("main button");
+      browser.awaitText("The name or the password is wrong.");
+      browser.inspect("login");
+      browser.type("password", "a password"); // The form has kept the name.
+      browser.click("main button");
+      browser.awaitText("Popular");
+
+      browser.open(site.url.resolve("/users/" + author.name()), "Followers: 0");
+      // The proxy responds like this while no instance is up.
+      browser.evaluate(
+          "window.healthyFetch = fetch; window.fetch = async () => new Response('', {status: 503})");
+      browser.click("#follow");
+      browser.awaitText("The site is unavailable.");
+
+      browser.evaluate("window.fetch = healthyFetch");
+      browser.click("#follow");
+      browser.awaitText("Followers: 1");
+    }
+  }
+
   /** Shows the two newest of an author's four posts to a new follower. */
   private static void openFeedOf(User author, Chromium browser, RunningSite site)
       throws SQLException {

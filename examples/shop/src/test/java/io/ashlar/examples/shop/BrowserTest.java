@@ -47,8 +47,7 @@ class BrowserTest {
       browser.type("password", "click click"); // The form has kept the email.
       browser.doubleClick("main button");
       look(browser, "checkout", "Place order");
-      browser.evaluate("document.querySelector('[name=quantity]').value = ''");
-      browser.type("quantity", "3");
+      chooseThree(browser);
       browser.awaitText("$597.00");
       browser.click("[value=TRANSFER]");
       browser.doubleClick("main button");
@@ -74,6 +73,8 @@ class BrowserTest {
 
       browser.click("[href=\"/swagger-ui.html\"]");
       browser.awaitText("/api/v1/sales/{id}/orders");
+      browser.open(shop.standIns.url(), "bea@clicks.example");
+      browser.inspect("mails");
     }
   }
 
@@ -81,17 +82,90 @@ class BrowserTest {
   void checkoutShowsTheTotalBeforeTheCharge(RunningShop shop, @TempDir Path profile)
       throws IOException {
     try (Chromium browser = new Chromium(profile)) {
-      browser.open(shop.url.resolve("/checkout/2"), "Create an account");
-      browser.type("username", shop.visitor().register(Map.of()));
-      browser.type("password", Visitor.PASSWORD);
-      browser.click("main button");
-      browser.awaitText("Place order");
+      openCheckout(browser, shop);
 
-      browser.evaluate("document.querySelector('[name=quantity]').value = ''");
-      browser.type("quantity", "3");
+      chooseThree(browser);
 
       assertThat(browser.evaluate("document.body.innerText")).contains("$597.00");
     }
+  }
+
+  @Test
+  void changedPriceAppearsOnTheCheckoutWithItsTotal(RunningShop shop, @TempDir Path profile)
+      throws IOException {
+    try (Chromium browser = new Chromium(profile)) {
+      openCheckout(browser, shop);
+      browser.evaluate("document.querySelector('[name=priceCents]').value = 100");
+      chooseThree(browser);
+
+      browser.click("main button");
+
+      browser.awaitText("The price is $199.00 now");
+      assertThat(browser.evaluate("total.innerText")).contains("$597.00");
+      assertThat(browser.evaluate("document.activeElement.innerText")).isEqualTo("Place order");
+    }
+  }
+
+  @Test
+  void rateLimitAndOutageAppearOnTheCheckoutWhichKeepsItsValues(@TempDir Path profile)
+      throws IOException {
+    Chromium.assumeInstalled();
+    Map<String, String> oneOrderADay =
+        Map.of(
+            "ashlar.guards.orders.rate-limit.permits", "1",
+            "ashlar.guards.orders.rate-limit.period", "1d",
+            "ashlar.guards.orders.rate-limit.burst", "1",
+            "spring.data.redis.timeout", "10s");
+    String values = "new URLSearchParams(new FormData(document.forms[0])).toString()";
+    try (RunningShop shop = new RunningShop(ShopApplication.class, oneOrderADay);
+        Chromium browser = new Chromium(profile)) {
+      openCheckout(browser, shop);
+      browser.click("main button");
+      browser.awaitText("Your order");
+      browser.open(shop.url.resolve("/checkout/2"), "Place order");
+      chooseThree(browser);
+      String chosen = browser.evaluate(values);
+
+      browser.click("main button");
+      browser.awaitText("Too many requests");
+      assertThat(browser.evaluate(values)).isEqualTo(chosen).contains("key=", "quantity=3");
+      browser.inspect("limited");
+
+      shop.redis.kill();
+      browser.click("main button");
+      browser.awaitText("A part of the shop is unavailable");
+      assertThat(browser.evaluate(values)).isEqualTo(chosen);
+      shop.redis.restart();
+    }
+  }
+
+  @Test
+  void logoutReachesAnotherTab(RunningShop shop, @TempDir Path profile) throws IOException {
+    try (Chromium browser = new Chromium(profile)) {
+      openCheckout(browser, shop);
+      browser.open(shop.url, "@shop.example");
+      browser.evaluate("void (window.other = open('/account'))");
+      browser.await(
+          "other.location.pathname == '/account' && other.document.readyState == 'complete'");
+
+      browser.evaluate("other.document.querySelector('main button').click()");
+
+      browser.await("document.querySelector('#account').innerText == 'Log in'");
+    }
+  }
+
+  /** Logs a new customer in, and leaves the browser at the checkout of a product for $199. */
+  private static void openCheckout(Chromium browser, RunningShop shop) {
+    browser.open(shop.url.resolve("/checkout/2"), "Create an account");
+    browser.type("username", shop.visitor().register(Map.of()));
+    browser.type("password", Visitor.PASSWORD);
+    browser.click("main button");
+    browser.awaitText("Place order");
+  }
+
+  private static void chooseThree(Chromium browser) {
+    browser.evaluate("document.querySelector('[name=quantity]').value = ''");
+    browser.type("quantity", "3");
   }
 
   private static void buyInTheSaleAndCancel(Chromium browser, RunningShop shop) throws IOException {

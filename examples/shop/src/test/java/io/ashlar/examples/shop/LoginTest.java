@@ -201,6 +201,17 @@ class LoginTest {
   }
 
   @Test
+  void onlyTheLoginOfAnOAuthFlowIsMarkedAsLeavingTheSite() {
+    Visitor stranger = browser.stranger();
+    stranger.get("/account").expect(302);
+    assertThat(stranger.get("/login").body()).doesNotContain("data-leaves-site");
+
+    stranger.authorize(Visitor.CALLBACK, "v".repeat(43)).expect(302);
+
+    assertThat(stranger.get("/login").body()).contains("data-leaves-site");
+  }
+
+  @Test
   void secondSubmitOfARegistrationSucceedsToo() {
     Map<String, String> form =
         Map.of("email", "again-" + email, "name", "Eve", "password", Visitor.PASSWORD);

@@ -7,12 +7,6 @@ const age = seconds => seconds < 120 ? `${number(seconds)} s` : `${number(second
 const STALE_SECONDS = 10;
 const INFINITY = 2 ** 31 - 1;
 
-function toast(message) {
-  Object.assign(one('toast'), {textContent: message, hidden: false});
-  clearTimeout(toast.timer);
-  toast.timer = setTimeout(() => one('toast').hidden = true, 6000);
-}
-
 async function command(path, success) {
   const response = await fetch(path, {method: 'POST', headers: {'X-Control-Room': '1'}}).catch(() => null);
   if (!response) toast('The launcher does not respond.');

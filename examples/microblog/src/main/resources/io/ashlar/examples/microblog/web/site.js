@@ -4,13 +4,6 @@ const one = (selector, root = document) => root.querySelector(selector);
 const articles = root => [...root.querySelectorAll('#posts > article')];
 const idOf = article => BigInt(article.dataset.id);
 
-function toast(message) {
-  Object.assign(one('#toast'), {textContent: message, hidden: false});
-  clearTimeout(toast.timer);
-  toast.timer = setTimeout(() => one('#toast').hidden = true, 8000);
-}
-
-const UNAVAILABLE = 'The site is unavailable. Try again in a moment.';
 const request = (url, options) => fetch(url, options).catch(() => Promise.reject(new Error(UNAVAILABLE)));
 const isDegraded = page => one('#degraded', page)?.hidden === false;
 const moreOf = page => one('#more a', page)?.getAttribute('href');
@@ -111,14 +104,13 @@ async function like(form) {
 async function publish(form) {
   const {text, image, key} = form.elements, sent = text.value, file = image?.files[0];
   const renewKey = () => key.value = crypto.getRandomValues(new Uint32Array(4)).join('-');
-  const report = message => Object.assign(one('[role=alert]', form), {textContent: message, hidden: !message});
-  if (file?.size > Number(image?.dataset.maxBytes)) return report(`The image has ${Math.ceil(file.size / 1e6)} MB, which is too large.`);
-  report('');
+  if (file?.size > Number(image?.dataset.maxBytes)) return report(form, `The image has ${Math.ceil(file.size / 1e6)} MB, which is too large.`);
+  report(form, '');
   try {
     await send(form);
   } catch (error) {
     if (error.status === 409) renewKey();
-    return report(error.status === 409 ? 'Your earlier text was posted after all. Click again to post this one, too.' : error.message);
+    return report(form, error.status === 409 ? 'Your earlier text was posted after all. Click again to post this one, too.' : error.message);
   }
   renewKey();
   // Whatever was typed or chosen during the upload belongs to the next post.

@@ -1,5 +1,7 @@
 package io.ashlar.examples.shop.accounts;
 
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotBlank;
@@ -12,6 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.security.web.savedrequest.HttpSessionRequestCache;
+import org.springframework.security.web.savedrequest.SavedRequest;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.validation.BindingResult;
@@ -54,7 +58,12 @@ class AccountPages {
   String login(
       @RequestParam Map<String, String> query,
       @SessionAttribute(required = false) @Nullable String typedEmail,
+      HttpServletRequest request,
+      HttpServletResponse response,
       Model model) {
+    // After the login, an OAuth flow continues on the site of its client.
+    SavedRequest next = new HttpSessionRequestCache().getRequest(request, response);
+    model.addAttribute("forClient", next != null && next.getRedirectUrl().contains("/oauth2/"));
     model.addAttribute("email", query.containsKey("error") ? typedEmail : null);
     for (String notice : List.of("error", "expired", "logout", "registered")) {
       model.addAttribute(notice, query.containsKey(notice));

@@ -158,7 +158,11 @@ public class Problems extends ResponseEntityExceptionHandler {
       throws IOException {
     if (!sendIfExpected(request, response, failure)) {
       LOG.error("{} has failed", request.getRequestURI(), failure);
-      send(request, response, HttpStatus.INTERNAL_SERVER_ERROR, "The log has the cause.");
+      send(
+          request,
+          response,
+          HttpStatus.INTERNAL_SERVER_ERROR,
+          "The shop has failed. Its log has the cause.");
     }
   }
 
