@@ -116,7 +116,8 @@ class ShortenerExampleTest {
     try (Launcher own = new Launcher(settings);
         Deployment processes = new Deployment(own, settings)) {
       BreakIt reader = new BreakIt(processes);
-      String link = reader.send("POST", processes.urlOf("n1") + "/links", "example.org").body();
+      String link =
+          reader.send("POST", processes.urlOf("n1") + "/links", "https://example.org").body();
       String code = link.strip().replaceFirst(".*/", "");
       reader.read("GET", processes.urlOf("n1") + "/" + code);
 

@@ -139,7 +139,7 @@ class BrowserTest {
         .endsWith("lost: 0, duplicated: 0");
   }
 
-  /** The tiles of these servers once said "up" whatever had happened to them. */
+  /** Fails if the tiles of these servers say "up" whatever has happened to them. */
   private static void killServersBehindTheLaunchersBack(Launcher launcher, Chromium operator)
       throws IOException {
     List<String> servers = List.of("db1", "db2", "kafka");
