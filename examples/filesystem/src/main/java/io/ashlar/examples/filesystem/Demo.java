@@ -17,26 +17,27 @@ public final class Demo {
 
   static Node start(Console console, Launcher launcher, Settings settings) {
     Deployment deployment = new Deployment(launcher, settings);
-    Client client = deployment.client;
-    console.print("The file system is ready, with " + client.list("/").size() + " files.");
+    console.print(
+        "The file system is ready, with " + deployment.client.list("/").size() + " files.");
     console.print("Try: put README.md /readme");
-    Shell.addTo(console, client);
+    Shell.addTo(console, deployment::requireClient);
     console.add(
         "where PATH",
         "lists the servers of each chunk",
         args ->
-            client.chunksOf(args.get(0)).stream()
+            deployment.requireClient().chunksOf(args.get(0)).stream()
                 .map(chunk -> chunk.id() + " " + deployment.holders(chunk))
                 .collect(Collectors.joining("\n")));
     console.add(
         "servers", "lists the addresses of the chunk servers", args -> deployment.addresses());
-    console.add("leader", "names the master that leads", args -> client.leader());
+    console.add(
+        "leader", "names the master that leads", args -> deployment.requireClient().leader());
     console.add(
         "corrupt PATH",
         "flips a bit in one replica of a file",
         args -> {
           Chunk chunk =
-              client.chunksOf(args.get(0)).stream()
+              deployment.requireClient().chunksOf(args.get(0)).stream()
                   .filter(each -> !each.servers().isEmpty())
                   .findFirst()
                   .orElseThrow(() -> new IllegalArgumentException("the file has no replica"));
@@ -48,9 +49,7 @@ public final class Demo {
         "break",
         "kills two servers at once, then the leader of the masters",
         args -> {
-          if (launcher.describe().contains(" is down")) {
-            return "Start the nodes that are down first:\n" + launcher.describe();
-          }
+          launcher.requireAlive(launcher.names());
           return report(new BreakIt(deployment, settings).run(launcher, console::print));
         });
     return deployment;

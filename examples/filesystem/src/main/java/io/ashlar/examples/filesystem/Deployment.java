@@ -12,12 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Three masters and six chunk servers on this machine. */
 final class Deployment implements Node {
   static final int PORT = 8300;
   static final int PORTS = 9;
+
+  private static final List<String> MASTERS = List.of("m1", "m2", "m3");
 
   final Client client;
 
@@ -35,9 +36,15 @@ final class Deployment implements Node {
     }
     Settings settings =
         given.with("MASTERS", masters(port)).with("SERVERS", String.join(",", names.keySet()));
-    Stream.of("m1", "m2", "m3").forEach(name -> launcher.start(name, Master.class, settings));
+    MASTERS.forEach(name -> launcher.start(name, Master.class, settings));
     launcher.awaitReady();
     client = new Client(settings);
+  }
+
+  /** Returns the client, or throws if it would wait in vain for a majority of the masters. */
+  Client requireClient() {
+    launcher.requireMajority(MASTERS);
+    return client;
   }
 
   static String masters(int port) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 
 /** The commands {@code put}, {@code get}, {@code ls} and {@code rm}. */
 public final class Shell {
@@ -24,26 +25,28 @@ public final class Shell {
   static Node start(Console console, Launcher launcher, Settings settings) {
     String masters = settings.text("MASTERS", Deployment.masters(settings.port(Deployment.PORT)));
     Client client = new Client(settings.with("MASTERS", masters));
-    addTo(console, client);
+    addTo(console, () -> client);
     return client::close;
   }
 
-  static void addTo(Console console, Client client) {
+  static void addTo(Console console, Supplier<Client> client) {
     console.add(
         "put LOCAL PATH",
         "stores a local file",
-        args -> put(client, Path.of(args.get(0)), requireDecoded(args.get(1))));
+        args -> put(client.get(), Path.of(args.get(0)), requireDecoded(args.get(1))));
     console.add(
         "get PATH LOCAL",
         "fetches a file",
-        args -> get(client, requireDecoded(args.get(0)), Path.of(args.get(1))));
+        args -> get(client.get(), requireDecoded(args.get(0)), Path.of(args.get(1))));
     console.add(
-        "ls [PREFIX]", "lists files", args -> list(client, args.isEmpty() ? "/" : args.get(0)));
+        "ls [PREFIX]",
+        "lists files",
+        args -> list(client.get(), args.isEmpty() ? "/" : args.get(0)));
     console.add(
         "rm PATH",
         "removes a file",
         args -> {
-          client.remove(requireDecoded(args.get(0)));
+          client.get().remove(requireDecoded(args.get(0)));
           return "removed " + args.get(0);
         });
   }

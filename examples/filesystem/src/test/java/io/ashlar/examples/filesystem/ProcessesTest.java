@@ -34,4 +34,18 @@ class ProcessesTest {
         .containsPattern("(?s)s\\d is down.*s\\d is down.*m\\d is down")
         .doesNotContain("error:");
   }
+
+  @Test
+  void commandThatNeedsAStoppedNodeNamesIt() {
+    Settings settings =
+        FileSystemExampleTest.SMALL
+            .with("PORT", FreePorts.nextRange(Deployment.PORTS))
+            .with("MODE", "threads");
+
+    String printed = Console.script(Demo::start, settings, "kill m2", "break", "kill m1", "ls");
+
+    assertThat(printed)
+        .containsSubsequence(
+            "error: m2 is down; type start m2", "error: m1 is down; type start m1");
+  }
 }

@@ -175,6 +175,13 @@ public final class Launcher implements AutoCloseable {
     }
   }
 
+  /** Throws as {@link #requireAlive} does, but only if no majority of some nodes is up. */
+  public void requireMajority(List<String> names) {
+    if (2 * names.stream().filter(name -> probe(name) == State.UP).count() <= names.size()) {
+      requireAlive(names);
+    }
+  }
+
   /** Kills a node, and deletes its files. */
   public void wipe(String name) {
     kill(name);

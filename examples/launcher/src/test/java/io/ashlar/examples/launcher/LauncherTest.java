@@ -78,6 +78,22 @@ class LauncherTest {
   @TempDir Path directory;
 
   @Test
+  void commandThatNeedsAMajorityToleratesOneStoppedNodeOfThree() {
+    List<String> names = List.of("a", "b", "c");
+    try (Launcher launcher = new Launcher(Settings.none().with("MODE", "threads"))) {
+      names.forEach(name -> launcher.start(name, Diary.class, HELLO));
+      launcher.awaitReady();
+
+      launcher.kill("c");
+      launcher.requireMajority(names);
+
+      launcher.kill("b");
+      assertThatThrownBy(() -> launcher.requireMajority(names))
+          .hasMessage("b is down; type start b");
+    }
+  }
+
+  @Test
   @Tag("long")
   void killedProcessRunsNoCodeAndRestartsWithItsFiles() {
     try (Launcher launcher = new Launcher(Settings.none().with("DIRECTORY", directory))) {

@@ -7,6 +7,7 @@ import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ public final class Demo {
         "send COMMAND...",
         "sends a command, if redis-cli is not at hand",
         args -> {
+          launcher.requireAlive(List.of("redis"));
           try (Client client = new Client(port)) {
             Stream<String> words = args.stream().map(word -> Text.of(word.getBytes(UTF_8)));
             return new String(Text.bytes(client.call(words.toArray(String[]::new)) + ""), UTF_8);

@@ -140,10 +140,12 @@ class RedisExampleTest {
   void commandBreakKillsAServerWithEachPersistence() {
     Settings settings = small().with("PORT", FreePorts.next());
 
-    String printed = Console.script(Demo::start, settings, "send ECHO grüß", "break");
+    String printed =
+        Console.script(Demo::start, settings, "send ECHO grüß", "break", "kill redis", "send PING");
 
     assertThat(printed)
         .contains("$grüß", "Each server recovered a prefix of its writes.")
+        .contains("error: redis is down; type start redis")
         .containsPattern("none .* s +[1-9]")
         .containsPattern("everysec .* s +0 ")
         .containsPattern("always .* s +0 +0\\b");

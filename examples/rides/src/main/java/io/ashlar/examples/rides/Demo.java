@@ -4,7 +4,6 @@ import io.ashlar.examples.launcher.Console;
 import io.ashlar.examples.launcher.Launcher;
 import io.ashlar.examples.launcher.Node;
 import io.ashlar.examples.launcher.Settings;
-import io.ashlar.examples.launcher.State;
 
 /** Starts the city and its map, with a prompt. */
 public final class Demo {
@@ -23,7 +22,7 @@ public final class Demo {
         "concert",
         "600 riders request a ride in one cell",
         args -> {
-          requireMajority(launcher);
+          launcher.requireMajority(City.NAMES);
           return city.endConcert(600).size() + " riders request a ride; watch the price on the map";
         });
     console.add(
@@ -45,13 +44,6 @@ public final class Demo {
       map.close();
       city.close();
     };
-  }
-
-  /** The ledger of rides works with any two of the three nodes. */
-  private static void requireMajority(Launcher launcher) {
-    if (City.NAMES.stream().filter(name -> launcher.probe(name) == State.UP).count() < 2) {
-      launcher.requireAlive(City.NAMES);
-    }
   }
 
   private static String report(BreakIt.Result result) {

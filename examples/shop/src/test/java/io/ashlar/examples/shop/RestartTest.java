@@ -4,9 +4,11 @@ import static io.ashlar.examples.shop.RunningShop.RELAXED;
 import static io.ashlar.examples.shop.RunningShop.awaitStatus;
 import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.examples.shop.attack.Visitor;
 import io.ashlar.examples.shop.attack.Visitor.Reply;
+import io.ashlar.examples.shop.launch.BreakIt;
 import io.ashlar.examples.shop.launch.Deployment;
 import io.ashlar.testkit.process.FreePorts;
 import java.io.IOException;
@@ -55,6 +57,8 @@ class RestartTest {
       assertThat(browser.get("/products/1").body()).contains("499 in stock");
 
       shop.launcher().kill("postgres");
+      assertThatThrownBy(() -> BreakIt.run(shop, shop.services(), line -> {}))
+          .hasMessage("postgres is down; type start postgres");
 
       browser.stranger().logIn("ann@shop.example", "ann-password").expect(503);
       Instant stale = Instant.now().plusSeconds(8); // Beyond freshFor and staleWhileRevalidate.

@@ -221,7 +221,15 @@ final class Deployment implements AutoCloseable {
   }
 
   Operations operationsOfLeader() {
+    launcher.requireMajority(instances());
     return requireNonNull(operations.get(leader()));
+  }
+
+  /** Throws if a process is down without which some posts cannot be written or delivered. */
+  void requireService() {
+    launcher.requireAlive(databases());
+    launcher.requireAlive(List.of(KAFKA));
+    launcher.requireMajority(instances());
   }
 
   /** Waits until the system can survive the next fault. */

@@ -92,7 +92,10 @@ public final class Lab implements Node {
     console.add(
         "audience FILE",
         "adds the benchmark's users, and writes their tokens",
-        args -> "written " + Files.write(Path.of(args.get(0)), lab.population.loadAudience()));
+        args -> {
+          lab.deployment.requireService();
+          return "written " + Files.write(Path.of(args.get(0)), lab.population.loadAudience());
+        });
     console.print(
         "The site: "
             + lab.site()
@@ -149,6 +152,7 @@ public final class Lab implements Node {
         || (onlyInstances && !arguments.get(1).equals("instances"))) {
       throw new IllegalArgumentException("use break [MINUTES] [instances]");
     }
+    deployment.requireService();
     out.accept("EXAMPLE_SEED=" + seed);
     experiments.writeOldData();
     long start = System.nanoTime();
@@ -168,6 +172,7 @@ public final class Lab implements Node {
 
   /** Returns the verdict on new and old data, or throws if anything is lost or duplicated. */
   public String audit() {
+    deployment.requireService();
     return experiments.audit();
   }
 

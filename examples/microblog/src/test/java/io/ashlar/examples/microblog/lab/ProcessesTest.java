@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,9 @@ class ProcessesTest {
       assertThat(press(lab, "/experiments/kill?target=n9")).isEqualTo(400);
 
       launcher.kill("db1");
+      assertThatThrownBy(lab::audit).hasMessage("db1 is down; type start db1");
+      assertThatThrownBy(() -> lab.breakAtRandom(List.of()))
+          .hasMessage("db1 is down; type start db1");
       assertThat(room.get("", "/state").join().at("/processes/db1").asText()).isEqualTo("down");
       eventually(() ->
           assertThat(Client.insist(() -> site.get("", "/search")).get("degraded").asBoolean())

@@ -36,6 +36,7 @@ public final class BreakIt {
   /** Returns a report, or throws if an order is lost or duplicated. */
   public static String run(Deployment shop, List<String> victims, Consumer<String> progress)
       throws IOException {
+    shop.launcher().requireAlive(shop.launcher().names());
     try (Traffic customers = new Traffic(shop)) {
       BreakIt run = new BreakIt(shop, customers);
       try (Load load = new Load(2, Duration.ofMillis(500), run::order)) {
