@@ -42,6 +42,13 @@ public final class HtmlReport {
       code { font: 12.5px ui-monospace, "DejaVu Sans Mono", monospace; color: var(--soft); }
       .finding { border-left: 3px solid var(--warm); padding: 4px 12px; margin: 8px 0; }
       .finding b { color: var(--warm); }
+      @media (max-width: 600px) {
+        main { padding-inline: 12px; }
+        .tiles { grid-template-columns: 1fr 1fr; gap: 8px; }
+        .tile { padding: 8px 10px; overflow-wrap: anywhere; }
+        table { font-size: 13px; }
+        td:first-child { white-space: normal; }
+      }
       """;
 
   private final StringBuilder body = new StringBuilder();

@@ -33,11 +33,13 @@ final class LogPage {
   private static final int MAX_VALUE_LENGTH = 360;
   private static final String HEAD =
       """
-      <!doctype html><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Logs</title>
+      <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+      <meta name="color-scheme" content="light dark"><title>Logs</title>
       <style>
         body { font: 14px/1.4 system-ui; margin: 1rem } input { width: 60% ; font: inherit } table { border-collapse: collapse; width: 100% }
         td { border-top: 1px solid #8884; padding: .3rem .6rem; vertical-align: top; white-space: nowrap } td:last-child { white-space: normal }
         small { opacity: .75; overflow-wrap: anywhere } .ERROR { color: #e33 } .WARN { color: #c80 }
+        @media (max-width: 600px) { tr { display: flex; flex-wrap: wrap; border-top: 1px solid #8884 } td { border: 0 } td:last-child { width: 100%; overflow-wrap: anywhere } }
       </style>
       """;
 
@@ -45,9 +47,9 @@ final class LogPage {
 
   static String render(LogIndex index, String query) {
     StringBuilder page = new StringBuilder(HEAD);
-    page.append("<form>OpenSearch: <input name=q value=\"")
+    page.append("<form><label>OpenSearch: <input name=q value=\"")
         .append(htmlEscape(query))
-        .append("\"> <button>Search</button></form><p><table>");
+        .append("\"></label> <button>Search</button></form><p><table>");
     try {
       List<JsonNode> lines = index.search(query);
       for (int i = lines.size() - 1; i >= 0; i--) {

@@ -59,7 +59,7 @@ public final class StandIns implements AutoCloseable {
           """
           <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
           <title>Stand-in</title><link rel="stylesheet" href="/ashlar.css">
-          <main class="card" style="display: grid; gap: 1rem; max-width: 34rem; margin: 12vh auto"><h1>%s</h1>%s</main>
+          <main class="card" style="display: grid; gap: 1rem; width: min(34rem, 100%% - 1rem); margin: 12vh auto; overflow-wrap: anywhere"><h1>%s</h1>%s</main>
           """
               .formatted(title, html);
       return new Reply(200, "text/html; charset=utf-8", page);

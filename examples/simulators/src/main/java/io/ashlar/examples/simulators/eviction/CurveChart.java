@@ -28,6 +28,7 @@ final class CurveChart {
       body { margin: 2rem auto; max-width: 900px; padding: 0 1rem; background: var(--paper);
         color: var(--ink); font: 15px/1.5 system-ui, "Segoe UI", sans-serif; }
       h2 { font-size: 1.1rem; margin: 2rem 0 0; } p { color: var(--soft); margin: .25rem 0; }
+      figure { margin: 0; overflow-x: auto; } figure svg { min-width: 760px; }
       """;
 
   private final HitRatios result;
@@ -57,7 +58,7 @@ final class CurveChart {
     for (HitRatios result : results) {
       page.append("<h2>" + Svg.escape(result.trace()) + "</h2>\n");
       page.append(String.format(Locale.ROOT, "<p>%,d requests</p>\n", result.requests()));
-      page.append(new CurveChart(result).render());
+      page.append("<figure>" + new CurveChart(result).render() + "</figure>\n");
     }
     return page.append("</html>\n").toString();
   }
