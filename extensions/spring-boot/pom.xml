@@ -285,6 +285,7 @@
         <spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
         <spring-cloud-netflix.version>5.1.1</spring-cloud-netflix.version>
         <jackson.version>2.21.9</jackson.version>
+        <jackson3.version>3.1.9</jackson3.version>
         <junit.version>5.14.5</junit.version>
         <lettuce.version>7.8.0.RELEASE</lettuce.version>
         <logback.version>1.6.8</logback.version>
