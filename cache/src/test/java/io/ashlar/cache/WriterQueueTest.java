@@ -52,10 +52,9 @@ class WriterQueueTest {
     assertThat(parks.sum() / writers).isLessThan(12);
   }
 
-  @SuppressWarnings("deprecation") // threadId() needs Java 19
   private static long parksOfThisThread() {
     return ManagementFactory.getThreadMXBean()
-        .getThreadInfo(Thread.currentThread().getId())
+        .getThreadInfo(Thread.currentThread().threadId())
         .getWaitedCount();
   }
 

@@ -132,8 +132,7 @@ class SteadyStateTest {
           client.conditionalBucket("conditional " + storage, String.class, byte[].class, options));
     }
     Thread impatient =
-        VirtualThreads.factoryIfAvailable()
-            .newThread(() -> catchThrowable(() -> buckets.get(1).delete(prefix)));
+        Thread.ofVirtual().unstarted(() -> catchThrowable(() -> buckets.get(1).delete(prefix)));
     impatient.start();
     impatient.interrupt();
     List<CompletableFuture<Void>> calls = new ArrayList<>();

@@ -157,8 +157,7 @@ class SteadyStateTest {
   private static void visit(RaftClient client) throws InterruptedException {
     String note = "x".repeat(1_000);
     Thread impatient =
-        VirtualThreads.factoryIfAvailable()
-            .newThread(() -> catchThrowable(() -> client.call(TYPES, note)));
+        Thread.ofVirtual().unstarted(() -> catchThrowable(() -> client.call(TYPES, note)));
     impatient.start();
     List<CompletableFuture<Integer>> calls =
         Stream.generate(() -> client.callAsync(TYPES, note)).limit(CALLS_PER_CLIENT).toList();

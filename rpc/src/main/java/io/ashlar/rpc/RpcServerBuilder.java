@@ -171,8 +171,7 @@ public final class RpcServerBuilder {
   }
 
   /**
-   * Sets where handlers run. Default: a pool that grows while its threads block, with virtual
-   * threads on JDK 21 and later.
+   * Sets where handlers run. Default: virtual threads, one for each handler that blocks.
    *
    * @param executor the executor, which the server never shuts down. A call that it rejects fails
    *     with {@link StatusCode#RESOURCE_EXHAUSTED}

@@ -1,6 +1,5 @@
 package io.ashlar.benchmarks.cache;
 
-import io.ashlar.testkit.steady.VirtualThreads;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
@@ -20,7 +19,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Measures how long it takes many threads to each write one of four keys through {@code compute}.
  * The function takes a millisecond, as a write-through to a database would, so nearly all threads
- * wait. They are virtual threads, or platform threads before JDK 21.
+ * wait. They are virtual threads.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -44,7 +43,7 @@ public class HotKeyWritersBenchmark {
   @Benchmark
   public Map<Long, Long> compute() throws InterruptedException {
     Map<Long, Long> counts = MeasuredCache.of(library, 100, key -> 0L).asMap();
-    ThreadFactory threads = VirtualThreads.factoryIfAvailable();
+    ThreadFactory threads = Thread.ofVirtual().factory();
     CountDownLatch finished = new CountDownLatch(writers);
     for (long i = 0; i < writers; i++) {
       long key = i % KEYS;

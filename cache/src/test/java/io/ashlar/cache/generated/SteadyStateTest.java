@@ -58,8 +58,7 @@ class SteadyStateTest {
         .verify(round -> {
           ExecutorService threads =
               Executors.newFixedThreadPool(
-                  THREADS,
-                  random.nextBoolean() ? VirtualThreads.factoryIfAvailable() : Thread::new);
+                  THREADS, random.nextBoolean() ? Thread.ofVirtual().factory() : Thread::new);
           List<Future<?>> callers = new ArrayList<>();
           for (int i = 0; i < THREADS; i++) {
             Random choices = new Random(random.nextLong());

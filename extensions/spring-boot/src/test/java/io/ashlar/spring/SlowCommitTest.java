@@ -1,7 +1,6 @@
 package io.ashlar.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.testkit.postgres.PostgresServer;
 import java.util.ArrayList;
@@ -84,7 +83,6 @@ class SlowCommitTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void noCellCommitsTwice(boolean isVirtual) {
-    assumeTrue(!isVirtual || Runtime.version().feature() >= 21, "virtual threads need JDK 21");
     DataSource database = new DriverManagerDataSource(PostgresServer.shared().createDatabase());
     JdbcTemplate jdbc = new JdbcTemplate(database);
     jdbc.execute("CREATE TABLE orders (cell text)");

@@ -13,7 +13,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The default threads for guards without a custom executor or scheduler. They are daemon threads
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedThreads {
   private static final long IDLE_SECONDS = 60;
-  private static final @Nullable ThreadFactory VIRTUAL =
-      Threads.virtualFactory("ashlar-virtual-call");
+  private static final ThreadFactory VIRTUAL = Threads.virtualFactory("ashlar-virtual-call");
 
   /** Runs calls that may take long or hang. */
   public static final ExecutorService WORKERS =
@@ -39,7 +37,7 @@ public final class SharedThreads {
   public static final Executor LIKE_THE_CALLER =
       task -> {
         Thread caller = Thread.currentThread();
-        if (VIRTUAL != null && Threads.isVirtual(caller)) {
+        if (caller.isVirtual()) {
           Thread thread = VIRTUAL.newThread(task);
           thread.setContextClassLoader(caller.getContextClassLoader());
           thread.start();

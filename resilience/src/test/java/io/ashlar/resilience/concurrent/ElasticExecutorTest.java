@@ -11,10 +11,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The pool that JDK 17 uses, on any JDK. */
 @Timeout(60)
 class ElasticExecutorTest {
-  private final ElasticExecutor pool = new ElasticExecutor("test", null);
+  private final ElasticExecutor pool = ElasticExecutor.create("test");
 
   @AfterEach
   void close() {
@@ -26,14 +25,8 @@ class ElasticExecutorTest {
   }
 
   @Test
-  void oneTaskAtATimeNeedsOneThread() {
-    Thread first = runOne();
-    for (int i = 0; i < 100; i++) {
-      while (first.getState() != Thread.State.TIMED_WAITING) {
-        Thread.yield();
-      }
-      assertThat(runOne()).isSameAs(first);
-    }
+  void tasksRunInVirtualThreads() {
+    assertThat(runOne().isVirtual()).isTrue();
   }
 
   @Test
@@ -83,16 +76,14 @@ class ElasticExecutorTest {
   @Test
   void oneDispatchRunsAWholeBatch() throws InterruptedException {
     CountDownLatch remaining = new CountDownLatch(1_000);
-    try (ElasticExecutor executor = ElasticExecutor.create("batch")) {
-      for (int i = 0; i < 1_000; i++) {
-        executor.add(remaining::countDown);
-      }
-      assertThat(remaining.getCount()).isEqualTo(1_000);
-
-      assertThat(executor.dispatch()).isTrue();
-
-      remaining.await();
+    for (int i = 0; i < 1_000; i++) {
+      pool.add(remaining::countDown);
     }
+    assertThat(remaining.getCount()).isEqualTo(1_000);
+
+    assertThat(pool.dispatch()).isTrue();
+
+    remaining.await();
   }
 
   @Test

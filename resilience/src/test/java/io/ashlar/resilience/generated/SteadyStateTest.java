@@ -70,7 +70,7 @@ class SteadyStateTest {
           try (ResilienceMetrics metrics = new ResilienceMetrics().pipeline(shortLived)) {
             metrics.bindTo(registry);
             ThreadFactory threads =
-                random.nextBoolean() ? VirtualThreads.factoryIfAvailable() : Thread::new;
+                random.nextBoolean() ? Thread.ofVirtual().factory() : Thread::new;
             CompletableFuture.runAsync(
                     () -> {
                       for (int i = 0; i < USERS_PER_ROUND; i++) {

@@ -14,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ten thousand virtual threads wait in one line, in real time, and none holds its carrier. */
@@ -25,10 +23,8 @@ class VirtualThreadsTest {
   @TempDir private Path folder;
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_21)
   void waitingVirtualThreadsDoNotPinTheirCarriers() throws Exception {
-    ExecutorService threads =
-        (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     RateLimiter line = RateLimiter.of(Limit.leakyBucket(Rate.perSecond(THREADS), THREADS));
     List<Future<?>> calls = new ArrayList<>();
     // The first one that waits loads classes, which holds a carrier in any thread.

@@ -34,7 +34,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 /** What a time limiter promises, and the mistakes that timeouts are known for. */
 @Tag("jdk")
@@ -479,13 +478,12 @@ class TimeLimiterTest {
   }
 
   @Test
-  @EnabledForJreRange(minVersion = 21)
   void createsNoPlatformThreadForAVirtualCaller() throws Exception {
     TimeLimiter shared = TimeLimiter.of(Duration.ofMinutes(1));
     FutureTask<Thread> caller = new FutureTask<>(() -> shared.call(Thread::currentThread));
 
-    Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, caller);
+    Thread.startVirtualThread(caller);
 
-    assertThat(Thread.class.getMethod("isVirtual").invoke(caller.get())).isEqualTo(true);
+    assertThat(caller.get().isVirtual()).isTrue();
   }
 }

@@ -120,8 +120,7 @@ class SteadyStateTest {
   }
 
   private static void callBatch(Prices prices, SeededRandom random) throws InterruptedException {
-    Thread blocking =
-        VirtualThreads.factoryIfAvailable().newThread(() -> catchThrowable(prices::count));
+    Thread blocking = Thread.ofVirtual().unstarted(() -> catchThrowable(prices::count));
     blocking.start();
     List<CompletableFuture<Integer>> hanging = Stream.generate(prices::hang).limit(25).toList();
     blocking.interrupt();

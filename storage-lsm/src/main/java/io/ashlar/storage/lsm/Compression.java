@@ -29,8 +29,7 @@ public final class Compression {
   /**
    * {@return the Zstandard codec} It compresses better than LZ4 but is slower in both directions.
    * Requires {@code com.github.luben:zstd-jni}, which is not a transitive dependency of this
-   * module. Its native library makes JDK 24 and later print a warning unless native access is
-   * enabled.
+   * module. Its native library makes the JVM print a warning unless native access is enabled.
    *
    * @param level 1 (fastest) to 22 (smallest)
    * @throws io.ashlar.storage.log.StorageException if the library is missing

@@ -37,8 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * there, because the JVM would skip those writes, and report that only after several of them had
  * been acknowledged.
  *
- * <p>The store runs in a child process, which mounts an image file in a namespace of its own. The
- * loss was seen on JDK 17, so the child uses the JDK in {@code JAVA_17_HOME} if that is set.
+ * <p>The store runs in a child process, which mounts an image file in a namespace of its own.
  */
 @Tag("long")
 class FullCopyOnWriteContractTest {
@@ -72,12 +71,11 @@ class FullCopyOnWriteContractTest {
   @CsvSource({"BTRFS, BTREE", "BTRFS, LSM", "XFS, BTREE", "XFS, LSM"})
   void fullDiskLosesNoAcknowledgedWrite(FileSystem fileSystem, Engine engine) throws Exception {
     assumeTrue(canMount(fileSystem), "needs root, a loop device and " + fileSystem.debianPackage);
-    String jdk = System.getenv().getOrDefault("JAVA_17_HOME", System.getProperty("java.home"));
 
     int status =
         runOnNew(
             fileSystem,
-            Path.of(jdk, "bin", "java").toString(),
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",
             "-cp",
             System.getProperty("java.class.path"),

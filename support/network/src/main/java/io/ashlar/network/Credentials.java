@@ -100,7 +100,7 @@ sealed interface Credentials {
         };
     Signature signature = Signature.getInstance(algorithm);
     signature.initSign(key);
-    signature.update((byte) 0); // JDK 17 cannot verify an empty message with EdDSA.
+    signature.update((byte) 0); // Any message serves to compare the keys.
     byte[] signed = signature.sign();
     try {
       signature.initVerify(certified);

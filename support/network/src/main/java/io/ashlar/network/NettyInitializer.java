@@ -3,7 +3,6 @@ package io.ashlar.network;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.security.PrivilegedAction;
 import java.util.Objects;
 
 /**
@@ -22,7 +21,7 @@ final class NettyInitializer {
     if (done) {
       return;
     }
-    Thread thread = Runtime.version().feature() < 24 ? newThreadWithoutCallers() : newThread();
+    Thread thread = new Thread(NettyInitializer::initialize, "ashlar-netty-start");
     thread.setDaemon(true);
     thread.start();
     try {
@@ -33,23 +32,9 @@ final class NettyInitializer {
     done = true;
   }
 
-  private static Thread newThread() {
-    return new Thread(NettyInitializer::initialize, "ashlar-netty-start");
-  }
-
   private static void initialize() {
     Objects.requireNonNull(ByteBufAllocator.DEFAULT);
     Objects.requireNonNull(PooledByteBufAllocator.DEFAULT);
     Objects.requireNonNull(GlobalEventExecutor.INSTANCE); // keeps an exception in Netty 4.1
-  }
-
-  /**
-   * Creates the thread in a privileged action. Up to JDK 23, a thread otherwise inherits the access
-   * control context of its creator's call stack, which the flight recorder then retains.
-   */
-  @SuppressWarnings("removal")
-  private static Thread newThreadWithoutCallers() {
-    return java.security.AccessController.doPrivileged(
-        (PrivilegedAction<Thread>) NettyInitializer::newThread);
   }
 }

@@ -33,8 +33,7 @@ class NettyInitializerTest {
   static final class Container extends ClassLoader {
     public static void main(String[] arguments) throws Exception {
       WeakReference<ClassLoader> loader = deploy();
-      // Netty's global executor outlives close() by a second, and up to JDK 23 its thread refers to
-      // the class loaders of its creator's callers.
+      // Netty's global executor outlives close() by a second.
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
       while (!loader.refersTo(null) && System.nanoTime() - deadline < 0) {
         System.gc();

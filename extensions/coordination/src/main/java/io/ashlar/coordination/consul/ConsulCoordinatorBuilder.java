@@ -9,7 +9,6 @@ import java.net.http.HttpClient;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Builds a coordinator on Consul. All options have defaults. Not thread-safe. */
 public final class ConsulCoordinatorBuilder {
@@ -81,21 +80,8 @@ public final class ConsulCoordinatorBuilder {
     Coordinator coordinator =
         new Services(scope, new SessionLocks(scope, api, store), store, new Catalog(api, options));
     if (client == null) {
-      coordinator.onClose(() -> shutDown(http));
+      coordinator.onClose(http::shutdown);
     }
     return coordinator;
-  }
-
-  /**
-   * Shuts the client down on JDK 21 and newer. On older JDKs, a client stops only when it is
-   * garbage-collected.
-   */
-  private static void shutDown(HttpClient http) {
-    try {
-      HttpClient.class.getMethod("shutdown").invoke(http);
-    } catch (ReflectiveOperationException e) {
-      LoggerFactory.getLogger(ConsulCoordinator.class)
-          .debug("this JDK cannot shut down an HttpClient");
-    }
   }
 }

@@ -73,8 +73,7 @@ class SteadyStateTest {
         .gauge("meters", () -> registry.getMeters().size(), 0)
         .verify(round -> {
           long from = firstRow + round * LIVE_ROWS / 2;
-          ThreadFactory threads =
-              random.nextBoolean() ? VirtualThreads.factoryIfAvailable() : Thread::new;
+          ThreadFactory threads = random.nextBoolean() ? Thread.ofVirtual().factory() : Thread::new;
           Thread cancelled =
               threads.newThread(
                   () -> catchThrowable(() -> store.tree("rounds", ints(), ints()).put(0, round)));

@@ -28,8 +28,8 @@ public final class Codecs {
 
   /**
    * Returns the Zstandard codec. It compresses better than LZ4 but is slower in both directions.
-   * Requires {@code com.github.luben:zstd-jni}, whose native library makes JDK 24 and later print a
-   * warning unless native access is enabled.
+   * Requires {@code com.github.luben:zstd-jni}, whose native library makes the JVM print a warning
+   * unless native access is enabled.
    *
    * @param level 1 (fastest) to 22 (smallest)
    * @return codec 2

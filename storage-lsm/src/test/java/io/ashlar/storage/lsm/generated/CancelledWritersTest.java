@@ -32,7 +32,7 @@ class CancelledWritersTest {
 
   @Seeds(value = 10, longTier = 2, quick = 1)
   void interruptedWritersLeaveOtherVirtualThreadsRunning(SeededRandom random) throws Exception {
-    ThreadFactory threads = VirtualThreads.factoryIfAvailable();
+    ThreadFactory threads = Thread.ofVirtual().factory();
     // Not closed after a failure, because closing would wait for the frozen writers.
     LsmStore store = LsmStore.open(directory);
     for (int round = 0; round < ROUNDS; round++) {

@@ -27,9 +27,6 @@ import java.util.function.LongSupplier;
 final class CrashFileChannel extends FileChannel {
   private static final int TRANSFER_BYTES = 1 << 16;
 
-  /** Whether {@code transferFrom} extends a file to the given position, as it does since JDK 21. */
-  private static final boolean TRANSFERS_BEYOND_THE_END = Runtime.version().feature() >= 21;
-
   private final CrashFileSystem fileSystem;
   private final Inode inode;
   private final CrashPath openedAs;
@@ -359,9 +356,6 @@ final class CrashFileChannel extends FileChannel {
     requireNotNegative("position", to);
     requireNotNegative("count", count);
     requireWritable();
-    if (to > size() && !TRANSFERS_BEYOND_THE_END) {
-      return 0;
-    }
     long done = 0;
     while (done < count) {
       ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(count - done, TRANSFER_BYTES));

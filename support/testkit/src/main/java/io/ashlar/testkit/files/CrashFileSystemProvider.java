@@ -43,6 +43,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
   private static final int MAX_NAME_BYTES = 255;
 
   static final String SCHEME = "crash";
+  private static final String NOT_A_DIRECTORY = "Not a directory";
 
   private final CrashFileSystem fileSystem;
 
@@ -119,7 +120,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     List<String> names = path.absoluteNames();
     for (int i = 1; i < names.size(); i++) {
       if (find(names.subList(0, i)) instanceof Inode.OfFile) {
-        return new FileSystemException(path.toString(), null, "Not a directory");
+        return new FileSystemException(path.toString(), null, NOT_A_DIRECTORY);
       }
     }
     return new NoSuchFileException(path.toString());
@@ -443,7 +444,7 @@ final class CrashFileSystemProvider extends FileSystemProvider {
 
           @Override
           public BasicFileAttributes readAttributes() throws IOException {
-            return fileSystem.attributes(file);
+            return attributes(file);
           }
 
           @Override
@@ -467,13 +468,22 @@ final class CrashFileSystemProvider extends FileSystemProvider {
     if (type != BasicFileAttributes.class) {
       throw new UnsupportedOperationException("no attributes of type " + type.getName());
     }
-    return type.cast(fileSystem.attributes(requireOwnPath(path)));
+    return type.cast(attributes(requireOwnPath(path)));
   }
 
   @Override
   public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options)
       throws IOException {
-    return fileSystem.attributes(requireOwnPath(path)).named(attributes);
+    return attributes(requireOwnPath(path)).named(attributes);
+  }
+
+  /** When it reads attributes, and only then, the JDK reports a path below a file as missing. */
+  private CrashFileAttributes attributes(CrashPath path) throws FileSystemException {
+    try {
+      return fileSystem.attributes(path);
+    } catch (FileSystemException e) {
+      throw NOT_A_DIRECTORY.equals(e.getReason()) ? new NoSuchFileException(path.toString()) : e;
+    }
   }
 
   @Override

@@ -213,9 +213,10 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
   }
 
   /**
-   * Shuts down without waiting. Overrides, from JDK 19 on, a default method that would wait
-   * indefinitely, because time passes only between tasks.
+   * Shuts down without waiting. The inherited method would wait indefinitely, because time passes
+   * only between tasks.
    */
+  @Override
   public void close() {
     shutdown();
   }

@@ -78,6 +78,7 @@ class DifferentialTest {
                     Channels.newChannel(new ByteArrayInputStream(new byte[] {1, 2})), 10, 2)
                 + " "
                 + channel.size());
+    operations.put("size below a file", channel -> Files.size(root.resolve("file/below")));
     for (String name : List.of("a".repeat(255), "a".repeat(256), "\u00fc".repeat(128))) {
       Path path = root.resolve(name);
       operations.put("write " + name, channel -> Files.writeString(path, "text").equals(path));

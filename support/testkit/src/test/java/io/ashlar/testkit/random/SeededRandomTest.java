@@ -30,11 +30,6 @@ class SeededRandomTest {
   void agreesWithTheJdksGeneratorOfTheSameName() {
     byte[] state = new byte[32];
     SeededRandom.of(7).nextBytes(state);
-    for (int i = 0; i < state.length; i++) {
-      // JDK 17 extends the sign of a seed's bytes (JDK-8283083); positive ones are right
-      // everywhere.
-      state[i] &= 0x7f;
-    }
     ByteBuffer words = ByteBuffer.wrap(state);
     SeededRandom ours =
         new SeededRandom(words.getLong(), words.getLong(), words.getLong(), words.getLong());

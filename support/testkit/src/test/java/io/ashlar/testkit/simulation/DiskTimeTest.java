@@ -339,7 +339,7 @@ class DiskTimeTest {
     }
   }
 
-  /** The same value on JDK 17 and 25: disk times, crashes within operations and their images. */
+  /** The same value on every JDK: disk times, crashes within operations and their images. */
   @Test
   @Tag("jdk")
   void theTraceOfASeedWithDisksIsTheSameOnEveryJdk() {

@@ -78,8 +78,8 @@ class SimulationTest {
   }
 
   /**
-   * The same value on JDK 17 and 25, and in every JVM start. Fails if nextExponential differs by
-   * one part in a billion, as another JVM's {@code Math.log} might.
+   * The same value on every JDK, and in every JVM start. Fails if nextExponential differs by one
+   * part in a billion, as another JVM's {@code Math.log} might.
    */
   @Test
   @Tag("jdk")

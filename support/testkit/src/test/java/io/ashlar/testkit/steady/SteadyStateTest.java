@@ -61,11 +61,7 @@ class SteadyStateTest {
   }
 
   @Test
-  void threadsAreVirtualWhereTheJdkHasThem() {
-    Thread thread = VirtualThreads.factoryIfAvailable().newThread(() -> {});
-
-    assertThat(thread.toString().startsWith("VirtualThread"))
-        .isEqualTo(Runtime.version().feature() >= 21);
+  void idleSchedulerRunsAVirtualThread() {
     VirtualThreads.assertSchedulable();
   }
 

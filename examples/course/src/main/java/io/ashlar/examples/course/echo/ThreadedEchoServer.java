@@ -32,8 +32,8 @@ import java.net.Socket;
  * <h2>Which one to use</h2>
  *
  * Use threads if handlers call databases or other blocking services, and the number of connections
- * is limited; virtual threads (JDK 21) remove most of their costs. Use an event loop for many
- * connections with short work, as proxies, caches and Netty do.
+ * is limited; virtual threads remove most of their costs. Use an event loop for many connections
+ * with short work, as proxies, caches and Netty do.
  */
 public final class ThreadedEchoServer implements Closeable {
   /** CR LF CR LF: the empty line that ends a request. */

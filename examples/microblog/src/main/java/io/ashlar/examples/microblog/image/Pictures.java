@@ -95,10 +95,7 @@ final class Pictures {
   }
 
   private static byte[] withoutMetadata(byte[] file) {
-    if (Png.isPng(file)) {
-      return Png.withoutMetadata(file);
-    }
-    return Gif.isGif(file) ? Gif.withoutMetadata(file) : file;
+    return Png.isPng(file) ? Png.withoutMetadata(file) : file;
   }
 
   private static BufferedImage read(ImageReader reader) throws IOException {

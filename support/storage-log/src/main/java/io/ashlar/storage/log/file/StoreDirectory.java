@@ -215,11 +215,6 @@ public final class StoreDirectory implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException e) {
-      for (Path ancestor = file.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
-        if (Files.isRegularFile(ancestor)) {
-          return null; // On JDK 17, "Not a directory" has no exception type of its own.
-        }
-      }
       throw new StorageException("cannot find out whether " + file + " exists", e);
     }
   }
