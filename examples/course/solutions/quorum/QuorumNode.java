@@ -113,16 +113,18 @@ public final class QuorumNode {
 
   /** Handles a request as a replica, or a reply as a coordinator. */
   public void receive(String sender, Message message) {
-    if (message instanceof Write write) {
-      // Writes arrive late and twice, so a replica merges them instead of overwriting.
-      host.store(write.key(), reconcile(List.of(host.load(write.key()), write.versions())));
-      host.send(sender, new WriteReply(write.id()));
-    } else if (message instanceof Read read) {
-      host.send(sender, new ReadReply(read.id(), host.load(read.key())));
-    } else if (message instanceof WriteReply reply && puts.containsKey(reply.id())) {
-      onWriteReply(puts.get(reply.id()), sender);
-    } else if (message instanceof ReadReply reply && gets.containsKey(reply.id())) {
-      onReadReply(gets.get(reply.id()), sender, reply.versions());
+    switch (message) {
+      case Write write -> {
+        // Writes arrive late and twice, so a replica merges them instead of overwriting.
+        host.store(write.key(), reconcile(List.of(host.load(write.key()), write.versions())));
+        host.send(sender, new WriteReply(write.id()));
+      }
+      case Read read -> host.send(sender, new ReadReply(read.id(), host.load(read.key())));
+      case WriteReply reply when puts.containsKey(reply.id()) ->
+          onWriteReply(puts.get(reply.id()), sender);
+      case ReadReply reply when gets.containsKey(reply.id()) ->
+          onReadReply(gets.get(reply.id()), sender, reply.versions());
+      case WriteReply _, ReadReply _ -> {} // The call has already ended.
     }
   }
 

@@ -121,7 +121,7 @@ public final class Fleet {
   public static long withSpareZone(long machines, int zones) {
     Checks.count("machines", machines, 0, MAX_MACHINES);
     Checks.count("zones", zones, 2, Integer.MAX_VALUE);
-    long perZone = -Math.floorDiv(-machines, zones - 1); // rounds up
+    long perZone = Math.ceilDiv(machines, zones - 1);
     return perZone * zones;
   }
 

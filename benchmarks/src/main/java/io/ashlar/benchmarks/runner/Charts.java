@@ -107,7 +107,7 @@ public final class Charts {
 
   /** Ratios beyond the ends of the axis are drawn at those ends. */
   private static int ratioX(double ratio) {
-    double doublings = Math.log(Math.max(MIN_RATIO, Math.min(MAX_RATIO, ratio))) / Math.log(2);
+    double doublings = Math.log(Math.clamp(ratio, MIN_RATIO, MAX_RATIO)) / Math.log(2);
     return LEVEL_X + (int) Math.round(doublings * PIXELS_PER_DOUBLING);
   }
 

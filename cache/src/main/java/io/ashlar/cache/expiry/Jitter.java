@@ -50,6 +50,6 @@ public final class Jitter {
       return nanos;
     }
     double factor = 1 + share * (2 * random.nextDouble() - 1);
-    return Math.min(DurationOptions.MAX_NANOS, Math.max(1, (long) (nanos * factor)));
+    return Math.clamp((long) (nanos * factor), 1, DurationOptions.MAX_NANOS);
   }
 }

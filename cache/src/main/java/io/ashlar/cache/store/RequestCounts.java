@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestCounts {
   private static final int CELL_COUNT =
-      Integer.highestOneBit(
-          Math.max(4, Math.min(64, 4 * Runtime.getRuntime().availableProcessors())));
+      Integer.highestOneBit(Math.clamp(4L * Runtime.getRuntime().availableProcessors(), 4, 64));
 
   private static final VarHandle CELLS = MethodHandles.arrayElementVarHandle(Cell[].class);
   private static final VarHandle SHARED;

@@ -318,7 +318,7 @@ public final class HashTable<K, V> {
       bucket++;
     }
     // The first hash of the next bucket.
-    long next = ((long) bucket * MAX_BUCKETS + table.length - 1) / table.length;
+    long next = Math.ceilDiv((long) bucket * MAX_BUCKETS, table.length);
     CollisionIndex<K, V> others = collisions;
     if (others != null) {
       others.collect(position, next, into);

@@ -76,7 +76,7 @@ public final class FrequencySketch {
           (int)
               Math.min(
                   MAXIMUM_BLOCKS,
-                  ceilDiv(saturatedMultiply(entries, bytesPerEntry), BYTES_PER_BLOCK));
+                  Math.ceilDiv(saturatedMultiply(entries, bytesPerEntry), BYTES_PER_BLOCK));
       table = new long[blocks * LONGS_PER_BLOCK];
     }
     while (blocks < MAXIMUM_BLOCKS && entries > entries(blocks)) {
@@ -198,9 +198,5 @@ public final class FrequencySketch {
 
   private static long saturatedMultiply(long entries, int times) {
     return entries > Long.MAX_VALUE / times ? Long.MAX_VALUE : entries * times;
-  }
-
-  private static long ceilDiv(long dividend, long divisor) {
-    return dividend / divisor + (dividend % divisor == 0 ? 0 : 1);
   }
 }

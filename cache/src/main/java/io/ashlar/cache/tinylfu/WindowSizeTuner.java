@@ -162,7 +162,7 @@ final class WindowSizeTuner {
     }
     double lead = trials[best].hits() - trials[closest].hits();
     if (lead > NOISE * Math.sqrt(trials[best].hits())) {
-      share += Math.max(-STEP, Math.min(STEP, SHARES[best] - share));
+      share += Math.clamp(SHARES[best] - share, -STEP, STEP);
       publishedShare = share;
     }
     for (SampledCacheSimulator trial : trials) {

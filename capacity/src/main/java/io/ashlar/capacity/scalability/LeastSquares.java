@@ -186,8 +186,7 @@ final class LeastSquares {
     // Gamma is recomputed from the new alpha and beta instead of being stepped. It is therefore
     // optimal even if a bound has shortened the step of alpha or beta.
     return withOptimalGamma(
-        Math.max(0, Math.min(1, current.alpha() + step[ALPHA])),
-        Math.max(0, current.beta() + step[BETA]));
+        Math.clamp(current.alpha() + step[ALPHA], 0, 1), Math.max(0, current.beta() + step[BETA]));
   }
 
   /** Solves three equations by elimination; the matrix is positive definite. */

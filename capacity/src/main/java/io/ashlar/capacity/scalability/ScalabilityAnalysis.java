@@ -73,7 +73,7 @@ public final class ScalabilityAnalysis {
             .filter(fit -> !(typicalError(fit, points) > 2 * smallest + TOLERANCE))
             .min(Comparator.comparingDouble(ScalabilityFit::aicc))
             .orElseThrow();
-    return new ScalabilityAnalysis(points, List.copyOf(fits), best, fits.get(fits.size() - 1));
+    return new ScalabilityAnalysis(points, List.copyOf(fits), best, fits.getLast());
   }
 
   /**
@@ -165,7 +165,7 @@ public final class ScalabilityAnalysis {
           "The lowest load is %s, so the throughput at load 1 and the contention are extrapolated."
               .formatted(NumberFormatter.number(points.get(0).load())));
     }
-    double measured = points.get(points.size() - 1).load();
+    double measured = points.getLast().load();
     best.peakLoad()
         .ifPresent(peak -> {
           if (peak > measured) {

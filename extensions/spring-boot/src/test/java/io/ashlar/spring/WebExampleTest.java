@@ -150,8 +150,9 @@ class WebExampleTest {
             "http://127.0.0.1:"
                 + application.getEnvironment().getProperty("local.server.port")
                 + path);
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
   }
 
   private static RestClient.Builder client() {

@@ -24,7 +24,7 @@ enum CostFunction {
     double slowness(Member member, Member other) {
       // At least a nanosecond, so that running calls count before the first response.
       double ratio = Math.max(1, member.latencyNanos()) / Math.max(1, other.latencyNanos());
-      return Math.max(1 / MAX_LATENCY_RATIO, Math.min(ratio, MAX_LATENCY_RATIO));
+      return Math.clamp(ratio, 1 / MAX_LATENCY_RATIO, MAX_LATENCY_RATIO);
     }
   };
 

@@ -78,7 +78,7 @@ final class RoundRobinPicker implements Picker {
     this.indexes = indexes;
     this.cycle = cycle;
     this.context = context;
-    int repetitions = cycle.length == 0 ? 0 : (MIN_TURNS + cycle.length - 1) / cycle.length;
+    int repetitions = cycle.length == 0 ? 0 : Math.ceilDiv(MIN_TURNS, cycle.length);
     this.turns = new int[repetitions * cycle.length];
     for (int turn = 0; turn < turns.length; turn++) {
       int place = cycle[turn % cycle.length];

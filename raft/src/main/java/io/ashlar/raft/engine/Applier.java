@@ -256,7 +256,7 @@ final class Applier {
     public void run() {
       long beginNanos = ticker.getAsLong();
       long commandsBefore = state.commands();
-      Entry last = entries.get(entries.size() - 1);
+      Entry last = entries.getLast();
       int nextCaller = 0;
       for (Entry entry : entries) {
         if (stopReason != null) {

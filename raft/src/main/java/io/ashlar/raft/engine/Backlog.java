@@ -62,7 +62,7 @@ final class Backlog {
       bytes += entries.get(i).heapBytes();
     }
     if (bytes > 0) {
-      unapplied.add(entries.get(entries.size() - 1).index(), bytes);
+      unapplied.add(entries.getLast().index(), bytes);
     }
     unwrittenBytes += bytes;
     return bytes;

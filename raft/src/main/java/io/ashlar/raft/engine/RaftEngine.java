@@ -522,7 +522,7 @@ final class RaftEngine implements Network.Inputs {
     }
     List<Entry> committed = output.committed();
     if (!committed.isEmpty()) {
-      handedOut = committed.get(committed.size() - 1).index();
+      handedOut = committed.getLast().index();
       applier.apply(committed, proposals.takeUpTo(handedOut));
       snapshots.onCommitted(committed);
     }

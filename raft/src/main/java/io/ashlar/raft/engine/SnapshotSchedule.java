@@ -88,7 +88,7 @@ final class SnapshotSchedule {
     for (int i = 0; i < entries.size(); i++) {
       position += entries.get(i).heapBytes();
     }
-    handedOut = entries.get(entries.size() - 1).index();
+    handedOut = entries.getLast().index();
   }
 
   /** Records that a snapshot of all committed entries begins, which may still fail. */

@@ -258,7 +258,7 @@ public final class MemberStorage implements AutoCloseable {
       discardAfter(entries.get(0).index() - 1);
     }
     index.add(position, entries);
-    parts.getLast().greatestIndex = entries.get(entries.size() - 1).index();
+    parts.getLast().greatestIndex = entries.getLast().index();
   }
 
   /**

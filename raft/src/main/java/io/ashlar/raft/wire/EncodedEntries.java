@@ -53,9 +53,7 @@ public final class EncodedEntries {
     long begin = others.get(0).index() - entries.get(0).index();
     long last = begin + others.size() - 1;
     // If the last entry matches, so do all earlier ones (Log Matching Property).
-    return begin >= 0
-        && last < entries.size()
-        && others.get(others.size() - 1) == entries.get((int) last);
+    return begin >= 0 && last < entries.size() && others.getLast() == entries.get((int) last);
   }
 
   /**

@@ -59,31 +59,33 @@ public final class MessageFormat {
 
   public static void encode(Message message, MessageWriter out) {
     ByteBuffer body = out.buffer(MAX_FIXED_FIELDS_BYTES).putLong(message.term());
-    if (message instanceof AppendRequest append) {
-      body.putLong(append.previousIndex())
-          .putLong(append.previousTerm())
-          .putLong(append.commitIndex())
-          .putLong(append.round());
-      out.entries(append.entries());
-    } else if (message instanceof AppendResponse append) {
-      body.put(flag(append.accepted()))
-          .putLong(append.index())
-          .putLong(append.hintIndex())
-          .putLong(append.hintTerm())
-          .putLong(append.round());
-    } else if (message instanceof VoteRequest vote) {
-      body.putLong(vote.lastIndex()).putLong(vote.lastTerm()).put(flag(vote.preVote()));
-      body.put(flag(vote.isTransfer()));
-    } else if (message instanceof VoteResponse vote) {
-      body.put(number(vote.decision())).put(flag(vote.preVote()));
-    } else if (message instanceof SnapshotRequest snapshot) {
-      body.putLong(snapshot.index()).putLong(snapshot.indexTerm());
-      byte[] membership = snapshot.membership().encode();
-      out.buffer(membership.length).put(membership);
-    } else if (message instanceof ReadIndexRequest read) {
-      body.putLong(read.batch());
-    } else if (message instanceof ReadIndexResponse read) {
-      body.putLong(read.batch()).putLong(read.index());
+    switch (message) {
+      case AppendRequest append -> {
+        body.putLong(append.previousIndex())
+            .putLong(append.previousTerm())
+            .putLong(append.commitIndex())
+            .putLong(append.round());
+        out.entries(append.entries());
+      }
+      case AppendResponse append ->
+          body.put(flag(append.accepted()))
+              .putLong(append.index())
+              .putLong(append.hintIndex())
+              .putLong(append.hintTerm())
+              .putLong(append.round());
+      case VoteRequest vote -> {
+        body.putLong(vote.lastIndex()).putLong(vote.lastTerm()).put(flag(vote.preVote()));
+        body.put(flag(vote.isTransfer()));
+      }
+      case VoteResponse vote -> body.put(number(vote.decision())).put(flag(vote.preVote()));
+      case SnapshotRequest snapshot -> {
+        body.putLong(snapshot.index()).putLong(snapshot.indexTerm());
+        byte[] membership = snapshot.membership().encode();
+        out.buffer(membership.length).put(membership);
+      }
+      case ReadIndexRequest read -> body.putLong(read.batch());
+      case ReadIndexResponse read -> body.putLong(read.batch()).putLong(read.index());
+      case TimeoutNow _ -> {}
     }
   }
 

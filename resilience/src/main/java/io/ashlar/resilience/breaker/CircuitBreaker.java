@@ -628,14 +628,11 @@ public final class CircuitBreaker implements Guard {
    *     until the state is set manually
    */
   public long retryAfterNanos() {
-    Phase current = phase;
-    if (current instanceof Phase.Waiting waiting) {
-      return waiting.leftNanos(ticker.getAsLong());
-    }
-    if (current instanceof HalfOpenPhase halfOpen) {
-      return halfOpen.leftNanos(ticker.getAsLong());
-    }
-    return 0;
+    return switch (phase) {
+      case Phase.Passing _ -> 0;
+      case Phase.Waiting waiting -> waiting.leftNanos(ticker.getAsLong());
+      case HalfOpenPhase halfOpen -> halfOpen.leftNanos(ticker.getAsLong());
+    };
   }
 
   /** {@return a snapshot of the statistics} */

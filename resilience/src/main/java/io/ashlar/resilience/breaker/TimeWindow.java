@@ -122,7 +122,7 @@ final class TimeWindow extends CallWindow {
   TimeWindow(long windowNanos, int slices, int minimumCalls, int maxStripes, long nowNanos) {
     this.slices = slices;
     this.minimumCalls = minimumCalls;
-    this.sliceNanos = (windowNanos + slices - 1) / slices;
+    this.sliceNanos = Math.ceilDiv(windowNanos, slices);
     this.origin = nowNanos;
     this.maxStripes = maxStripes;
     this.stripes = new Ring[] {new Ring(slices)};

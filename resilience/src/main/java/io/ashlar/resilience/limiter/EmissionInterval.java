@@ -60,7 +60,7 @@ record EmissionInterval(long unitsPerNano, long units) {
 
   /** Converts a number of units to nanoseconds, rounded up. */
   long toNanos(long duration) {
-    return unitsPerNano == 1 ? duration : -Math.floorDiv(-duration, unitsPerNano);
+    return unitsPerNano == 1 ? duration : Math.ceilDiv(duration, unitsPerNano);
   }
 
   /**

@@ -130,7 +130,7 @@ public final class ProbeConnection extends FramedConnection<ProbeConnection.Ping
       throw new ProtocolException("received the response to a different ping");
     }
     boolean healthy = body.readByte() == 1;
-    int inFlight = (int) Math.min(Math.max(body.readVarint(), 0), Integer.MAX_VALUE);
+    int inFlight = Math.clamp(body.readVarint(), 0, Integer.MAX_VALUE);
     long latency = Math.max(body.readVarint(), 0);
     hasProgressed.set(true);
     unanswered.decrementAndGet();

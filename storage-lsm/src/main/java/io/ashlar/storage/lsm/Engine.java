@@ -261,7 +261,7 @@ final class Engine implements AutoCloseable {
 
   private SegmentedLog openLog(Manifest manifest) {
     boolean mapped = options.writeOptions.durability() != Durability.SYNC;
-    int stepBytes = (int) Math.max(MIN_LOG_STEP, Math.min(options.memTableBytes, MAX_LOG_STEP));
+    int stepBytes = Math.clamp(options.memTableBytes, MIN_LOG_STEP, MAX_LOG_STEP);
     return SegmentedLog.createEmbedded(
         directory,
         Math.max(manifest.logNumber(), LogPosition.segment(manifest.logEnd()) + 1),

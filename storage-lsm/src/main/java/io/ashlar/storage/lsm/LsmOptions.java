@@ -80,7 +80,7 @@ public final class LsmOptions {
     compression = builder.compression;
     memory = builder.memory;
     memoryBytes = memory == null ? builder.memoryBytes : memory.bytes();
-    memTableBytes = orElse(builder.memTableBytes, clamp(memoryBytes / 16, 64 << 10, 64 << 20));
+    memTableBytes = orElse(builder.memTableBytes, Math.clamp(memoryBytes / 16, 64 << 10, 64 << 20));
     tableBytes = orElse(builder.tableBytes, memTableBytes);
     blockBytes = builder.blockBytes;
     filterBitsPerKey = builder.filterBitsPerKey;
@@ -119,16 +119,12 @@ public final class LsmOptions {
    */
   private static long compactionThreadsFor(CompactionStyle style) {
     int minThreads = style == CompactionStyle.LEVELED ? 1 : 2;
-    return clamp(Runtime.getRuntime().availableProcessors() / 2, minThreads, 4);
+    return Math.clamp(Runtime.getRuntime().availableProcessors() / 2, minThreads, 4);
   }
 
   /** Returns the configured value, or the default if the builder's field is still 0 (not set). */
   private static long orElse(long configured, long defaultValue) {
     return configured == 0 ? defaultValue : configured;
-  }
-
-  static long clamp(long value, long min, long max) {
-    return Math.max(min, Math.min(value, max));
   }
 
   /** {@return the default options} */

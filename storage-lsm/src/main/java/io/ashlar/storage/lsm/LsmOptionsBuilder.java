@@ -29,7 +29,7 @@ public final class LsmOptionsBuilder {
   @Nullable MergeOperator mergeOperator;
   PrefixRule prefixRule = PrefixRule.NONE;
   CompressionCodec compression = Compression.lz4();
-  long memoryBytes = LsmOptions.clamp(Runtime.getRuntime().maxMemory() / 4, 4 << 20, 512 << 20);
+  long memoryBytes = Math.clamp(Runtime.getRuntime().maxMemory() / 4, 4 << 20, 512 << 20);
   @Nullable MemoryBudget memory;
 
   /** 0 if it is not set. {@link LsmOptions} then derives it from the memory limit. */

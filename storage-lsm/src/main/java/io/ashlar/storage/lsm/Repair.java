@@ -156,7 +156,7 @@ final class Repair {
     while (!unassigned.isEmpty()) {
       List<FileMetadata> run = new ArrayList<>();
       for (FileMetadata file : unassigned) {
-        if (run.isEmpty() || run.get(run.size() - 1).keys().isBefore(file.keys(), order)) {
+        if (run.isEmpty() || run.getLast().keys().isBefore(file.keys(), order)) {
           run.add(file);
         }
       }

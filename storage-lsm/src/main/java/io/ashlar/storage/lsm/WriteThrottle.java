@@ -134,7 +134,7 @@ final class WriteThrottle {
    * @param pressure 0 for none. At 1 and above, writers are throttled most
    */
   void setPressure(double pressure) {
-    double p = Math.min(Math.max(pressure, 0), MAX_PRESSURE);
+    double p = Math.clamp(pressure, 0, MAX_PRESSURE);
     double before = delayNanos;
     double next = costNanos * p / (1 - p);
     delayNanos = next;

@@ -32,7 +32,7 @@ public record LimitForecast(
 
   /** {@return the probability that the limit is reached within the model's period} */
   public Percent probability() {
-    return probabilities.get(probabilities.size() - 1);
+    return probabilities.getLast();
   }
 
   /**

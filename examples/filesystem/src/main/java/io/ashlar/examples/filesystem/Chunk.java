@@ -7,7 +7,7 @@ record Chunk(ChunkId id, int length, List<String> servers) {
   static final int REPLICAS = 3;
 
   int blockCount() {
-    return (length + Block.BYTES - 1) / Block.BYTES;
+    return Math.ceilDiv(length, Block.BYTES);
   }
 
   /** Returns the same chunk with a different list of servers. */

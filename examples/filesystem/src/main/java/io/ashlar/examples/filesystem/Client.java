@@ -194,7 +194,7 @@ final class Client implements AutoCloseable {
     List<Namespace.FileStatus> files = new ArrayList<>();
     Namespace.Page page;
     do {
-      String after = files.isEmpty() ? "" : files.get(files.size() - 1).path();
+      String after = files.isEmpty() ? "" : files.getLast().path();
       page =
           (Namespace.Page) master.query(Namespace.QUERIES, new Namespace.ListFiles(prefix, after));
       files.addAll(page.files());

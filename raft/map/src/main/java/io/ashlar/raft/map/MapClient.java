@@ -88,7 +88,7 @@ final class MapClient implements ReplicatedMap {
 
   private CompletableFuture<Listing> list(
       String prefix, long revision, List<KeyValue> all, long timeoutNanos) {
-    String after = all.isEmpty() ? "" : all.get(all.size() - 1).key();
+    String after = all.isEmpty() ? "" : all.getLast().key();
     int generation = caller.generation();
     long begin = caller.settings().ticker().getAsLong();
     return call(

@@ -111,7 +111,7 @@ public final class RaftTool {
    */
   private static int execute(ParseResult parsed) {
     List<CommandLine> commands = parsed.asCommandLineList();
-    CommandLine command = commands.get(commands.size() - 1);
+    CommandLine command = commands.getLast();
     if ((command.isUsageHelpRequested() || command.isVersionHelpRequested())
         && parsed.originalArgs().size() > commands.size()) {
       throw new ParameterException(

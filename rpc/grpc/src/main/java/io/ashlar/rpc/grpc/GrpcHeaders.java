@@ -97,9 +97,7 @@ final class GrpcHeaders {
   /** Adds the delay of a rate limit, which gRPC's retries honor. A negative one means never. */
   static void putPushback(io.grpc.Metadata trailers, long nanos) {
     long millis =
-        nanos == Long.MAX_VALUE
-            ? -1
-            : Math.min(Integer.MAX_VALUE, -Math.floorDiv(-nanos, 1_000_000));
+        nanos == Long.MAX_VALUE ? -1 : Math.min(Integer.MAX_VALUE, Math.ceilDiv(nanos, 1_000_000));
     trailers.put(textKey("grpc-retry-pushback-ms"), Long.toString(millis));
   }
 

@@ -124,7 +124,7 @@ public final class PageBuilder {
       byte[] first = part.get(0).key();
       byte[] bound = previous == null ? lowerBound : level > 0 ? first : separator(previous, first);
       parents.add(Cell.ofChild(bound, create(level, part)));
-      previous = part.get(part.size() - 1).key();
+      previous = part.getLast().key();
     }
     return parents;
   }

@@ -62,7 +62,7 @@ final class RecentWrites {
   private int indexed;
 
   void add(Cell entry) {
-    isSorted &= cells.isEmpty() || Keys.isBelow(cells.get(cells.size() - 1).key(), entry.key());
+    isSorted &= cells.isEmpty() || Keys.isBelow(cells.getLast().key(), entry.key());
     cells.add(entry);
   }
 

@@ -143,7 +143,7 @@ final class SvgDrawing {
       drawText("key", box.middle(), box.top() + 18, keys.get(0));
     }
     if (keys.size() > 1) {
-      drawText("key", box.middle(), box.bottom() - 9, keys.get(keys.size() - 1));
+      drawText("key", box.middle(), box.bottom() - 9, keys.getLast());
     }
     if (keys.size() > 2) {
       drawText("more", box.middle(), box.top() + box.height() / 2 + 4, "+" + (keys.size() - 2));

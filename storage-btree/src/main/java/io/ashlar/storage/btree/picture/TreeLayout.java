@@ -149,7 +149,7 @@ final class TreeLayout {
       children.add(place(child, childTop));
     }
     Box first = children.get(0);
-    Box last = children.get(children.size() - 1);
+    Box last = children.getLast();
     return detail == Detail.KEYS
         ? compact(node, top, (first.middle() + last.middle()) / 2, children)
         : stretched(node, top, boxHeight, children);
@@ -186,7 +186,7 @@ final class TreeLayout {
       }
     }
     double left = children.get(0).left;
-    Box last = children.get(children.size() - 1);
+    Box last = children.getLast();
     double boxWidth = last.left + last.width - left;
     return new Box(node, left, top, boxWidth, boxHeight, ports, separators, children);
   }

@@ -303,7 +303,7 @@ public record Leveled(TreeShape shape) implements CompactionStrategy {
    */
   private int extendToLowerLevels(
       Version version, double[] targets, List<SortedRun> inputs, Predicate<FileMetadata> busy) {
-    int output = inputs.get(inputs.size() - 1).level();
+    int output = inputs.getLast().level();
     double bytes = inputs.stream().mapToLong(SortedRun::bytes).sum();
     while (bytes > targets[output] && output < version.bottommostLevel()) {
       List<FileMetadata> files = inputs.stream().flatMap(run -> run.files().stream()).toList();

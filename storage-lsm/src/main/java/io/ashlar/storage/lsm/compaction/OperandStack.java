@@ -74,8 +74,8 @@ final class OperandStack {
   }
 
   private void foldOldestTwo() {
-    Operand older = partials.remove(partials.size() - 1);
-    Operand newer = partials.get(partials.size() - 1);
+    Operand older = partials.removeLast();
+    Operand newer = partials.getLast();
     byte[] folded = folder.fold(older.bytes, newer.bytes);
     if (folded == null) {
       output.accept(takeAll());

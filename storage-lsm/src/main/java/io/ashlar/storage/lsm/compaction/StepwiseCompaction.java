@@ -49,7 +49,7 @@ public final class StepwiseCompaction {
               .toList();
       if (!due.isEmpty()) {
         // In level 0, only the oldest table may move below the others.
-        return compactIntoLowerLevel(version, level, due.get(due.size() - 1));
+        return compactIntoLowerLevel(version, level, due.getLast());
       }
     }
     List<SortedRun> untouched =

@@ -40,7 +40,7 @@ final class Tiers {
    * for its obsolete part.
    */
   double newerOverOldest() {
-    long oldestBytes = Math.max(1, runs.get(runs.size() - 1).bytes());
+    long oldestBytes = Math.max(1, runs.getLast().bytes());
     return (double) version.bytes() / oldestBytes - 1;
   }
 

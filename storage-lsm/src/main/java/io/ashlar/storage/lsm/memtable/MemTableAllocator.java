@@ -83,7 +83,7 @@ public final class MemTableAllocator {
    */
   int nextChunkBytes(long allocatedBytes) {
     long part = Long.highestOneBit(Math.max(allocatedBytes, expectedBytes) / CHUNK_DIVISOR);
-    return (int) Math.max(MIN_CHUNK_BYTES, Math.min(part, ChunkPool.CHUNK_BYTES));
+    return Math.clamp(part, MIN_CHUNK_BYTES, ChunkPool.CHUNK_BYTES);
   }
 
   /** Returns an array with arbitrary content. */

@@ -90,7 +90,7 @@ public final class PrefixScan {
    */
   List<FileMetadata> probeLevel(TableSet tables, int level) {
     List<FileMetadata> files = tables.version.level(level);
-    KeyRange bounds = boundsWithin(files.get(0), files.get(files.size() - 1));
+    KeyRange bounds = boundsWithin(files.getFirst(), files.getLast());
     List<FileMetadata> needed = new ArrayList<>();
     for (FileMetadata file : tables.version.overlapping(level, bounds)) {
       if (probeFilter(tables.open(file), bounds)) {

@@ -169,7 +169,7 @@ public final class BloomFilter extends CacheEntry {
      * @return the number of lines
      */
     int finish(int bitsPerKey, ByteSink page, Runnable writePage) {
-      int lines = Math.toIntExact(((long) count * bitsPerKey + LINE_BITS - 1) / LINE_BITS);
+      int lines = Math.toIntExact(Math.ceilDiv((long) count * bitsPerKey, LINE_BITS));
       int length = Math.multiplyExact(lines, WORDS_PER_LINE);
       if (words.length < length) {
         words = new long[length];
@@ -205,7 +205,7 @@ public final class BloomFilter extends CacheEntry {
      * times the bits per key. The result is slightly lower, because lines are not equally full.
      */
     private static int probes(int bitsPerKey) {
-      return Math.max(1, Math.min(Math.round(bitsPerKey * 0.6f), MAX_PROBES));
+      return Math.clamp(Math.round(bitsPerKey * 0.6f), 1, MAX_PROBES);
     }
   }
 }

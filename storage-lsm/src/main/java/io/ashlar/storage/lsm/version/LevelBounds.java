@@ -62,7 +62,7 @@ final class LevelBounds {
    */
   private static int commonPrefix(List<FileMetadata> files) {
     byte[] first = files.get(0).largest();
-    int mismatch = Arrays.mismatch(first, files.get(files.size() - 1).largest());
+    int mismatch = Arrays.mismatch(first, files.getLast().largest());
     return mismatch < 0 ? first.length : mismatch;
   }
 

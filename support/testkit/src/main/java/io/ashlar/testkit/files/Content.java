@@ -98,7 +98,7 @@ final class Content {
   /** Truncates the file, or extends it with zeros. */
   void resize(long newSize) {
     if (newSize < size) {
-      pages = pages.first((newSize + PAGE_BYTES - 1) / PAGE_BYTES);
+      pages = pages.first(Math.ceilDiv(newSize, PAGE_BYTES));
       int tail = (int) (newSize % PAGE_BYTES);
       if (tail != 0 && pages.get(newSize / PAGE_BYTES) != null) {
         Arrays.fill(writablePage(newSize / PAGE_BYTES), tail, PAGE_BYTES, (byte) 0);

@@ -320,10 +320,9 @@ final class CrashFileChannel extends FileChannel {
         fileSystem.disk().failForce(inode);
       }
       applyOutcome(outcome);
-      if (inode instanceof Inode.OfFile file) {
-        fileSystem.disk().force(file, metaData);
-      } else {
-        fileSystem.disk().force((Inode.OfDirectory) inode);
+      switch (inode) {
+        case Inode.OfFile file -> fileSystem.disk().force(file, metaData);
+        case Inode.OfDirectory directory -> fileSystem.disk().force(directory);
       }
       return 0;
     });

@@ -140,8 +140,8 @@ final class CrashPath implements Path {
     List<String> kept = new ArrayList<>();
     for (String name : names) {
       boolean up = name.equals("..");
-      if (up && !kept.isEmpty() && !kept.get(kept.size() - 1).equals("..")) {
-        kept.remove(kept.size() - 1);
+      if (up && !kept.isEmpty() && !kept.getLast().equals("..")) {
+        kept.removeLast();
       } else if (!name.equals(".") && !(up && absolute)) {
         kept.add(name);
       }

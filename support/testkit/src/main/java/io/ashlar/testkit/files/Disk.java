@@ -58,15 +58,15 @@ final class Disk {
   }
 
   private @Nullable Inode load(long number) {
-    Stored stored = durableState.get(number);
-    Inode inode = null;
-    if (stored instanceof Stored.OfFile file) {
-      inode = new Inode.OfFile(number, file.image(), file.links(), file.modified());
-    } else if (stored instanceof Stored.OfDirectory directory) {
-      inode =
-          new Inode.OfDirectory(
-              number, directory.entries(), directory.links(), directory.modified());
-    }
+    Inode inode =
+        switch (durableState.get(number)) {
+          case null -> null;
+          case Stored.OfFile file ->
+              new Inode.OfFile(number, file.image(), file.links(), file.modified());
+          case Stored.OfDirectory directory ->
+              new Inode.OfDirectory(
+                  number, directory.entries(), directory.links(), directory.modified());
+        };
     if (inode != null) {
       inodes.put(number, inode);
     }
@@ -216,7 +216,7 @@ final class Disk {
   void forceRange(Inode.OfFile file, long position, int length, boolean metadata) {
     int sector = Change.Write.SECTOR_BYTES;
     long start = position / sector * sector;
-    long end = (position + length + sector - 1) / sector * sector;
+    long end = Math.ceilDiv(position + length, sector) * sector;
     List<Change.OfFile> forced = new ArrayList<>();
     List<Change.Write> remaining = new ArrayList<>();
     for (Change.OfFile change : file.unsynced) {
@@ -360,17 +360,18 @@ final class Disk {
 
   /** Simulates a failed {@code force}, which drops unsynced changes instead of storing them. */
   void failForce(Inode inode) {
-    if (inode instanceof Inode.OfFile file) {
+    switch (inode) {
       // Writes are dropped, but truncations are kept. Otherwise, the next fsync would bring back
       // bytes beyond an end of file that programs have already seen.
-      file.diverged |= file.unsynced.removeIf(Change.Write.class::isInstance);
-      releaseIfPossible(file.number);
-    } else if (inode instanceof Inode.OfDirectory directory) {
-      while (!directory.unsynced.isEmpty()) {
-        drop(directory, directory.unsynced.removeFirst());
+      case Inode.OfFile file ->
+          file.diverged |= file.unsynced.removeIf(Change.Write.class::isInstance);
+      case Inode.OfDirectory directory -> {
+        while (!directory.unsynced.isEmpty()) {
+          drop(directory, directory.unsynced.removeFirst());
+        }
       }
-      releaseIfPossible(directory.number);
     }
+    releaseIfPossible(inode.number);
   }
 
   private void drop(Inode.OfDirectory directory, Change.Entry change) {
@@ -390,10 +391,9 @@ final class Disk {
   /** Makes everything durable. */
   void sync() {
     for (Inode inode : List.copyOf(unsettled.values())) {
-      if (inode instanceof Inode.OfFile file) {
-        force(file, true);
-      } else if (inode instanceof Inode.OfDirectory directory) {
-        force(directory);
+      switch (inode) {
+        case Inode.OfFile file -> force(file, true);
+        case Inode.OfDirectory directory -> force(directory);
       }
     }
   }
@@ -448,11 +448,12 @@ final class Disk {
     if (inode.pins > 0 || inode.diverged || inode.touched) {
       return false;
     }
-    if (inode instanceof Inode.OfFile file) {
-      return file.unsynced.isEmpty()
-          && durableState.file(file.number).forcedSize() == file.content.size();
-    }
-    return ((Inode.OfDirectory) inode).unsynced.isEmpty();
+    return switch (inode) {
+      case Inode.OfFile file ->
+          file.unsynced.isEmpty()
+              && durableState.file(file.number).forcedSize() == file.content.size();
+      case Inode.OfDirectory directory -> directory.unsynced.isEmpty();
+    };
   }
 
   // Decay

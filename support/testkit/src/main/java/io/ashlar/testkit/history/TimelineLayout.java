@@ -196,7 +196,7 @@ record TimelineLayout(
             byProcess.computeIfAbsent(operation.process(), process -> new ArrayList<>());
         List<Operation<I, O>> row =
             rows.stream()
-                .filter(r -> r.get(r.size() - 1).returned() < operation.invoked())
+                .filter(r -> r.getLast().returned() < operation.invoked())
                 .findFirst()
                 .orElseGet(() -> {
                   List<Operation<I, O>> fresh = new ArrayList<>();

@@ -92,7 +92,7 @@ public sealed interface Verdict<S, I, O> {
 
     /** {@return the state in which the prefix ends} */
     public S stateAtEnd() {
-      return prefix.isEmpty() ? initialState : prefix.get(prefix.size() - 1).state();
+      return prefix.isEmpty() ? initialState : prefix.getLast().state();
     }
 
     /** Returns a short explanation of the violation. */

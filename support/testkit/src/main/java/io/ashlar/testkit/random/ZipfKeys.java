@@ -60,7 +60,7 @@ final class ZipfKeys implements KeyDistribution {
     while (true) {
       double u = highArea + Draws.unit(random) * (lowArea - highArea);
       double x = areaInverse(u);
-      long k = Math.max(1, Math.min(keys, (long) (x + 0.5)));
+      long k = Math.clamp((long) (x + 0.5), 1, keys);
       if (k - x <= squeeze || u >= area(k + 0.5) - height(k)) {
         return k - 1;
       }

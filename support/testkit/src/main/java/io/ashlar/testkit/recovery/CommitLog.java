@@ -80,7 +80,7 @@ final class CommitLog {
 
   /** Returns the entries after the last commit. */
   Map<String, String> last() {
-    return states.get(states.size() - 1);
+    return states.getLast();
   }
 
   /** Checks that a store holds a prefix of the commits with all acknowledged ones. */

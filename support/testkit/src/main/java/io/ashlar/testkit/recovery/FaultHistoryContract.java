@@ -599,7 +599,7 @@ public abstract class FaultHistoryContract<T extends AutoCloseable, S> {
           sweepErrors(image);
         }
         indexOf(inspect(directory(image.disk)), image.oldestAfterKill, image.cause);
-        trace.remove(trace.size() - 1);
+        trace.removeLast();
       }
     }
     images.clear();

@@ -117,7 +117,7 @@ public abstract class WriteAheadLogContract {
    * @return the last of them unless overridden
    */
   protected Path last(List<Path> files) {
-    return files.get(files.size() - 1);
+    return files.getLast();
   }
 
   /**

@@ -20,7 +20,7 @@ final class Durations {
 
   /** Clamps a delay to the range from zero to ten years. Executors treat a negative one as zero. */
   static long clamp(long nanos) {
-    return Math.max(0, Math.min(nanos, MAX_NANOS));
+    return Math.clamp(nanos, 0, MAX_NANOS);
   }
 
   /** Returns a time, which is never negative, as seconds: {@code 1.000000001s}. */

@@ -54,7 +54,7 @@ final class FaultEffects {
     SimulatedNetwork network = simulation.network();
     SimulatedNode node = simulation.node(names.get(0));
     String first = node.name();
-    String second = names.get(names.size() - 1);
+    String second = names.getLast();
     return switch (fault.kind()) {
       case PARTITION -> Effect.until(network.partition(names, others(names))::end);
       case ONE_WAY_PARTITION ->
@@ -169,10 +169,7 @@ final class FaultEffects {
     }
     List<PlannedFault> nodeDrifts = drifts.computeIfAbsent(node.name(), name -> new ArrayList<>());
     Runnable applyNewestDrift =
-        () ->
-            node.clock()
-                .setDrift(
-                    nodeDrifts.isEmpty() ? 0 : nodeDrifts.get(nodeDrifts.size() - 1).amount());
+        () -> node.clock().setDrift(nodeDrifts.isEmpty() ? 0 : nodeDrifts.getLast().amount());
     nodeDrifts.add(fault);
     applyNewestDrift.run();
     return Effect.until(() -> {

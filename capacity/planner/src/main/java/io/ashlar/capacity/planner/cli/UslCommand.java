@@ -79,7 +79,7 @@ final class UslCommand implements Callable<Integer> {
           fit -> fit.throughput(load));
     }
     analysis.warnings().forEach(warning -> out.println("Note: " + warning));
-    double maxMeasuredLoad = analysis.points().get(analysis.points().size() - 1).load();
+    double maxMeasuredLoad = analysis.points().getLast().load();
     if (predictions.stream().anyMatch(load -> load > maxMeasuredLoad)) {
       out.println(
           "Note: Predictions beyond load "

@@ -57,12 +57,12 @@ public record Printer(UnaryOperator<String> names) implements Visitor<String> {
 
   private String nested(Expression expression, int precedence) {
     String text = expression.accept(this);
-    int ownPrecedence = ATOM_PRECEDENCE;
-    if (expression instanceof Operation operation) {
-      ownPrecedence = operation.operator().precedence();
-    } else if (expression instanceof Negation) {
-      ownPrecedence = NEGATION_PRECEDENCE;
-    }
+    int ownPrecedence =
+        switch (expression) {
+          case Operation operation -> operation.operator().precedence();
+          case Negation _ -> NEGATION_PRECEDENCE;
+          case Literal _, Reference _, Call _ -> ATOM_PRECEDENCE;
+        };
     return ownPrecedence < precedence ? "(" + text + ")" : text;
   }
 }

@@ -33,8 +33,7 @@ final class BarChart {
         value ->
             nameColumnWidth
                 + (max > 0
-                    ? (width - nameColumnWidth - valueColumnWidth)
-                        * Math.max(0, Math.min(1, value / max))
+                    ? (width - nameColumnWidth - valueColumnWidth) * Math.clamp(value / max, 0, 1)
                     : 0);
     double y = 30;
     for (Bar bar : bars) {

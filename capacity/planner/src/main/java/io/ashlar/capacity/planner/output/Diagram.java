@@ -362,14 +362,14 @@ public final class Diagram {
       x = next.x + next.width;
       y = next.middle();
     }
-    Node last = path.get(path.size() - 1);
+    Node last = path.getLast();
     svg.path("edge", line.toString());
     svg.path("tip", "M%s %s l-9 -4.5 v9 z".formatted(Svg.at(last.x), Svg.at(last.middle())));
   }
 
   private static void drawLabel(Svg svg, Edge edge) {
     if (!edge.label().isEmpty()) {
-      Node last = edge.path().get(edge.path().size() - 1);
+      Node last = edge.path().getLast();
       Node before = edge.path().get(edge.path().size() - 2);
       double x = (before.x + before.width + last.x) / 2;
       double y = (before.middle() + last.middle()) / 2 + 4;

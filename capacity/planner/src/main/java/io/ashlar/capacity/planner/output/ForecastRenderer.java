@@ -8,7 +8,6 @@ import io.ashlar.capacity.planner.plan.Simulation;
 import io.ashlar.capacity.planner.plan.Timeline;
 import io.ashlar.capacity.planner.plan.Value;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.DoubleUnaryOperator;
@@ -47,7 +46,7 @@ public final class ForecastRenderer {
     for (Value value : values) {
       List<List<String>> rows = new ArrayList<>(List.of(List.of("", "5 %", "median", "95 %")));
       List<SampleSummary> summaries = simulation.forecast(value.entry().name());
-      DisplayValue shown = plan.shown(value, summaries.get(summaries.size() - 1).median());
+      DisplayValue shown = plan.shown(value, summaries.getLast().median());
       for (int month : labeledMonths(summaries.size())) {
         List<String> row = new ArrayList<>(List.of(plan.heading().timeline().month(month)));
         row.addAll(summaries.get(month).figures(shown));
@@ -109,7 +108,7 @@ public final class ForecastRenderer {
    * {@return a month, a quarter, half a year or whole years, so that six steps cover the period}
    */
   private static int monthsBetweenLabels(int months) {
-    int minStep = (months + LABEL_STEPS - 1) / LABEL_STEPS;
+    int minStep = Math.ceilDiv(months, LABEL_STEPS);
     return IntStream.of(1, 3, 6)
         .filter(step -> step >= minStep)
         .findFirst()
@@ -147,7 +146,7 @@ public final class ForecastRenderer {
     DisplayValue shown = plan.shown(value, max);
     double[] ticks = Axis.linear(max / shown.factor());
     double top = Axis.last(ticks) * shown.factor();
-    DoubleUnaryOperator y = base -> BOTTOM - (BOTTOM - TOP) * Math.max(0, Math.min(1, base / top));
+    DoubleUnaryOperator y = base -> BOTTOM - (BOTTOM - TOP) * Math.clamp(base / top, 0, 1);
     int months = summaries.size();
 
     String title = Charts.words(name) + " by month";
@@ -163,9 +162,9 @@ public final class ForecastRenderer {
           "soft", "middle", x(month, months), BOTTOM + 18, plan.heading().timeline().month(month));
     }
     List<String> low = line(months, month -> y.applyAsDouble(summaries.get(month).low()));
-    Collections.reverse(low);
     List<String> high = line(months, month -> y.applyAsDouble(summaries.get(month).high()));
-    svg.path("band", "M" + String.join(" L", high) + " L" + String.join(" L", low) + " z");
+    svg.path(
+        "band", "M" + String.join(" L", high) + " L" + String.join(" L", low.reversed()) + " z");
     svg.path(
         "curve",
         "M"

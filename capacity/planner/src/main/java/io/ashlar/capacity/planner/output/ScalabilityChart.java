@@ -34,7 +34,7 @@ public final class ScalabilityChart {
     this.analysis = analysis;
     this.fit = analysis.best();
     List<LoadPoint> points = analysis.points();
-    double maxMeasuredLoad = points.get(points.size() - 1).load();
+    double maxMeasuredLoad = points.getLast().load();
     this.isLogarithmic = maxMeasuredLoad >= LOG_AXIS_RATIO * points.get(0).load();
     this.loadTicks =
         isLogarithmic
@@ -66,7 +66,7 @@ public final class ScalabilityChart {
     }
     svg.text("soft", "middle", (LEFT + RIGHT) / 2, HEIGHT - 8, "load");
     svg.text("soft", "start", 4, TOP - 12, "throughput");
-    double maxMeasuredLoad = analysis.points().get(analysis.points().size() - 1).load();
+    double maxMeasuredLoad = analysis.points().getLast().load();
     svg.path("curve", curve(Math.max(1, minLoad), Math.min(maxMeasuredLoad, maxLoad)));
     if (maxLoad > maxMeasuredLoad) {
       svg.path("curve beyond", curve(maxMeasuredLoad, maxLoad));
@@ -111,7 +111,7 @@ public final class ScalabilityChart {
   }
 
   private double y(double throughput) {
-    return BOTTOM - (BOTTOM - TOP) * Math.max(0, Math.min(1, throughput / maxThroughput));
+    return BOTTOM - (BOTTOM - TOP) * Math.clamp(throughput / maxThroughput, 0, 1);
   }
 
   private static String formatRounded(double value) {

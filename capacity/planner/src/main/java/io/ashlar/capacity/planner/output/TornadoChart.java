@@ -147,7 +147,7 @@ public final class TornadoChart {
 
   /** {@return the distance from the result, from -1 to 1} */
   private double offset(double value) {
-    return Math.max(-1, Math.min(1, (value - result.quantity().value()) / maxDeviation));
+    return Math.clamp((value - result.quantity().value()) / maxDeviation, -1, 1);
   }
 
   private String figure(double value) {

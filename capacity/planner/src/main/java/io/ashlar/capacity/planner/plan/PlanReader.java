@@ -225,7 +225,7 @@ public final class PlanReader {
       }
       (value.quantity().dimension().isAmount() ? oneTimeCosts : monthly).add(name);
     }
-    Entry last = computed.value(costs.get(costs.size() - 1)).entry();
+    Entry last = computed.value(costs.getLast()).entry();
     if (monthly.isEmpty()) {
       monthly.add("0 " + currency + "/day");
     }

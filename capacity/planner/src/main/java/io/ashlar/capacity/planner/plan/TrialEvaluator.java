@@ -81,8 +81,7 @@ final class TrialEvaluator implements Visitor<TrialEvaluator.Column> {
     this.blockSize =
         (int) Math.max(1, Math.min(Math.min(trials, MAX_BLOCK_SIZE), MAX_CELLS / width));
     Set<String> needed = new HashSet<>(monthlyEntries);
-    for (int i = plan.order().size() - 1; i >= 0; i--) {
-      Entry entry = plan.order().get(i);
+    for (Entry entry : plan.order().reversed()) {
       if (needed.contains(entry.name())) {
         needed.addAll(entry.operands());
       }

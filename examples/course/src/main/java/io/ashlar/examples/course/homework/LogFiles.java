@@ -28,7 +28,7 @@ public final class LogFiles implements RecoverableLog {
   public LogFiles(Path directory) throws IOException {
     this.directory = directory;
     List<Long> generations = generations();
-    generation = generations.isEmpty() ? 1 : generations.get(generations.size() - 1);
+    generation = generations.isEmpty() ? 1 : generations.getLast();
     file = FileChannel.open(path(generation), CREATE, READ, WRITE);
     try {
       recovered = SimpleLog.recover(file, ByteBuffer.wrap(Files.readAllBytes(path(generation))));

@@ -56,16 +56,12 @@ public final class RaftMember {
   /** Handles a message from another member. */
   public void receive(String sender, Message message) {
     observeTerm(message.term());
-    if (message instanceof RequestVote request) {
-      onRequestVote(sender, request);
-    } else if (message instanceof VoteReply reply) {
-      onVoteReply(sender, reply);
-    } else if (message instanceof AppendEntries request) {
-      onAppendEntries(sender, request);
-    } else if (message instanceof AppendReply reply) {
-      onAppendReply(sender, reply);
-    } else if (message instanceof InstallSnapshot request) {
-      onInstallSnapshot(sender, request);
+    switch (message) {
+      case RequestVote request -> onRequestVote(sender, request);
+      case VoteReply reply -> onVoteReply(sender, reply);
+      case AppendEntries request -> onAppendEntries(sender, request);
+      case AppendReply reply -> onAppendReply(sender, reply);
+      case InstallSnapshot request -> onInstallSnapshot(sender, request);
     }
   }
 

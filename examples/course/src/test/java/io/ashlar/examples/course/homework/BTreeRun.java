@@ -162,7 +162,7 @@ final class BTreeRun {
               .map(BTreeStep::toString)
               .collect(Collectors.joining("; ", "  ", "\n")));
     }
-    BTreeStep last = performed.get(performed.size() - 1);
+    BTreeStep last = performed.getLast();
     story.append("The tree before ").append(last).append(":\n").append(before.toString().indent(2));
     if (after != null) {
       story.append("The tree after it:\n").append(after.toString().indent(2));

@@ -89,8 +89,7 @@ final class LsmOutages {
     if (change == null) {
       return;
     }
-    boolean isRepeated =
-        !operations.isEmpty() && operations.get(operations.size() - 1).equals(change);
+    boolean isRepeated = !operations.isEmpty() && operations.getLast().equals(change);
     if (isRepeated && operation.kind() == OperationKind.WRITE) {
       // Without a buffer, one table takes hundreds of writes, whose outages are much alike.
       cut(Moment.WHILE_WRITING_A_FILE, List.of(POLICIES.get(random.nextInt(POLICIES.size()))));

@@ -270,7 +270,7 @@ final class RaftCluster {
       throw new RaftViolation(
           "Log replication (section 5.3)",
           "%s did not all apply '%s' within %s seconds"
-              .formatted(connected, commands.get(commands.size() - 1), COMMIT_LIMIT.toSeconds()),
+              .formatted(connected, commands.getLast(), COMMIT_LIMIT.toSeconds()),
           "The leader sends each follower the entries from its nextIndex on, and lowers nextIndex"
               + " after a rejection. Leader and followers apply what is committed."
               + (includes(Phase.SNAPSHOTS)

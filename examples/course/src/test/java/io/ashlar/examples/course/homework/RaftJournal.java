@@ -62,7 +62,7 @@ final class RaftJournal {
 
   /** Records the member's current state, which may be unchanged. */
   void observe(State state) {
-    State before = periods.isEmpty() ? null : periods.get(periods.size() - 1).state();
+    State before = periods.isEmpty() ? null : periods.getLast().state();
     if (state.equals(before)) {
       return;
     }
@@ -85,7 +85,7 @@ final class RaftJournal {
     Deque<String> lines = new ArrayDeque<>();
     List<Event> remaining = new ArrayList<>(events);
     while (!remaining.isEmpty() && lines.size() < LINES_SHOWN) {
-      Event last = remaining.get(remaining.size() - 1);
+      Event last = remaining.getLast();
       int start = remaining.size() - 1;
       while (start > 0 && last.continues(remaining.get(start - 1))) {
         start--;

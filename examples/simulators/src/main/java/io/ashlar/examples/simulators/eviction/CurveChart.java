@@ -90,7 +90,7 @@ final class CurveChart {
   }
 
   private static double last(Curve curve) {
-    return curve.percents().get(curve.percents().size() - 1);
+    return curve.percents().getLast();
   }
 
   private void line(Curve curve, double labelHeight) {

@@ -219,7 +219,7 @@ public final class OverloadCommand implements Callable<Integer> {
     List<Trial> trials = trials();
     PrintWriter out = spec.commandLine().getOut();
     out.print(OverloadTable.render(trials));
-    OverloadRun run = trials.get(trials.size() - 1).run();
+    OverloadRun run = trials.getLast().run();
     boolean recovers = run.recoverySecond().isPresent();
     out.printf(
         "%nYour clients %s.%n",

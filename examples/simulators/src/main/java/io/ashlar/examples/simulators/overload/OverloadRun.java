@@ -146,6 +146,6 @@ public final class OverloadRun {
    */
   int windowSeconds() {
     double rate = scenario.demand().load() * scenario.service().capacityPerSecond();
-    return (int) Math.min(Math.max(Math.ceil(ENOUGH_REQUESTS / rate), 1), MAX_WINDOW_SECONDS);
+    return (int) Math.clamp(Math.ceil(ENOUGH_REQUESTS / rate), 1, MAX_WINDOW_SECONDS);
   }
 }

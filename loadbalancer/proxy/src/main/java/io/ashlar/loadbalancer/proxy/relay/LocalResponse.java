@@ -76,15 +76,16 @@ record LocalResponse(ResponseHead head, String body, Cause cause, String detail)
     if (request.body().bytes() > route.maxBodyBytes()) {
       return bodyTooLarge(route);
     }
-    if (route.action() instanceof Action.Redirect redirect) {
+    return switch (route.action()) {
       // Browsers take a location that begins with two slashes for another host.
-      return redirect(
-          redirect.status(), redirect.location().expand(context).replaceFirst("^[/\\\\]{2,}", "/"));
-    }
-    if (route.action() instanceof Action.Respond fixed) {
-      return new LocalResponse(fixed.head(), fixed.body(), Cause.NONE, "");
-    }
-    return request.maxForwards() == 0 ? asFinalRecipient(request.method()) : null;
+      case Action.Redirect redirect ->
+          redirect(
+              redirect.status(),
+              redirect.location().expand(context).replaceFirst("^[/\\\\]{2,}", "/"));
+      case Action.Respond fixed -> new LocalResponse(fixed.head(), fixed.body(), Cause.NONE, "");
+      case Action.Forward _ ->
+          request.maxForwards() == 0 ? asFinalRecipient(request.method()) : null;
+    };
   }
 
   /** The proxy does not implement TRACE, which would reflect the request's credentials. */

@@ -65,7 +65,7 @@ final class WireMessage {
   Object get(FieldDescriptor field) {
     List<Object> all = all(field);
     if (!all.isEmpty()) {
-      return all.get(all.size() - 1);
+      return all.getLast();
     }
     return switch (field.getJavaType()) {
       case INT, ENUM -> 0L;

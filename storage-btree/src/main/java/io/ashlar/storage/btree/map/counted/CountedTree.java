@@ -170,7 +170,7 @@ public final class CountedTree {
    * number of nodes.
    */
   public void buildOn(List<Node> leaves) {
-    last = (Leaf) leaves.get(leaves.size() - 1);
+    last = (Leaf) leaves.getLast();
     List<Node> level = leaves;
     while (level.size() > 1) {
       level = parentsOf(level);
@@ -188,7 +188,7 @@ public final class CountedTree {
   }
 
   private List<Node> parentsOf(List<Node> level) {
-    int count = (level.size() + limits.order() - 1) / limits.order();
+    int count = Math.ceilDiv(level.size(), limits.order());
     List<Node> parents = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       InnerNode parent = new InnerNode(newId(), level.get(0).prefixes != null);

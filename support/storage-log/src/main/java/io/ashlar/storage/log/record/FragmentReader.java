@@ -75,7 +75,7 @@ final class FragmentReader {
   private int load(long offset) {
     long start = offset - offset % BLOCK_BYTES;
     if (start != blockStart) {
-      int bytes = (int) Math.max(0, Math.min(BLOCK_BYTES, size - start));
+      int bytes = Math.clamp(size - start, 0, BLOCK_BYTES);
       blockStart = -1;
       block.clear().limit(bytes);
       file.read(start, block.array(), 0, bytes);

@@ -118,7 +118,7 @@ final class Segment implements AutoCloseable {
   }
 
   private static long roundUp(long bytes, int step) {
-    return (bytes + step - 1) / step * step;
+    return Math.ceilDiv(bytes, step) * step;
   }
 
   long number() {

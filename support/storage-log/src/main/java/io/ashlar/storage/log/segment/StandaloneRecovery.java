@@ -46,7 +46,7 @@ final class StandaloneRecovery {
   RecoveryResult run() {
     ReleasedRange released = control.released();
     List<Long> numbers = directory.numbers(FileKind.LOG);
-    long last = numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
+    long last = numbers.isEmpty() ? 0 : numbers.getLast();
     long newest = LogPosition.segment(control.durable());
     long used = Math.max(control.used(), Math.max(last, newest));
     nextSegment = Math.max(released.below(), used + 1);
@@ -112,7 +112,7 @@ final class StandaloneRecovery {
     long last = recovery.lastSegment();
     // Drop an empty segment only if it is the newest file. A later segment may record that this one
     // was durable, and a crash during the deletions could leave only the later one.
-    boolean isNewest = last > 0 && last == numbers.get(numbers.size() - 1);
+    boolean isNewest = last > 0 && last == numbers.getLast();
     if (isNewest && !lastRecords.containsKey(last) && mode != RecoveryMode.SKIP_CORRUPT) {
       recovery.dropLastSegment();
     }

@@ -83,7 +83,7 @@ final class YieldingWait {
     if (start - pausedUntil < 0) {
       return; // Another thread has noticed the same delay.
     }
-    long doubled = Math.max(SHORTEST_PAUSE_NANOS, Math.min(2 * pauseNanos, MAX_PAUSE_NANOS));
+    long doubled = Math.clamp(2 * pauseNanos, SHORTEST_PAUSE_NANOS, MAX_PAUSE_NANOS);
     long length = fastWaits.getAndSet(0) < ENOUGH_FAST_WAITS ? doubled : 0;
     pauseNanos = length;
     pausedUntil = now + length;
