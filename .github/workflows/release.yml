@@ -24,6 +24,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: sudo apt-get update && sudo apt-get install --yes redis-server nginx-light prometheus gnumeric
       - name: Free the ports that the examples use
         run: sudo systemctl stop redis-server nginx prometheus

@@ -34,20 +34,19 @@ jobs:
       - run: .ci/run
 
   platforms:
-    name: ${{ matrix.os }}, JDK ${{ matrix.java }}
+    name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
-        java: [17, 21, 25]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - run: sudo apt-get update && sudo apt-get install --yes redis-server
         if: runner.os == 'Linux'
@@ -57,19 +56,15 @@ jobs:
 
   # The other modules start PostgreSQL, which does not run as the runner's administrator.
   windows:
-    name: The stable libraries on Windows, JDK ${{ matrix.java }}
+    name: The stable libraries on Windows
     runs-on: windows-2025
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - name: Test the stable libraries, but not the testkit that they need
         run: |

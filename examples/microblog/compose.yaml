@@ -66,7 +66,7 @@ services:
     environment: {POSTGRES_PASSWORD: microblog}
 
   kafka:
-    image: apache/kafka:4.1.2
+    image: apache/kafka:4.4.0
     restart: unless-stopped
     volumes: ["kafka:/var/lib/kafka/data"]
     environment:

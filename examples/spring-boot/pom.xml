@@ -10,7 +10,7 @@
   <version>1</version>
 
   <properties>
-    <boot.version>3.5.16</boot.version>
+    <boot.version>4.2.1</boot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
