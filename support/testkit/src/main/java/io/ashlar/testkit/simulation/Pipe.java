@@ -232,16 +232,12 @@ final class Pipe extends Event {
       }
       return;
     }
-    if (segment.kind == Kind.ACCEPT) {
-      target.established();
-    } else if (segment.kind == Kind.DATA) {
-      target.received(segment.bytes);
-    } else if (segment.kind == Kind.FIN) {
-      target.receivedEnd(ConnectionHandler.End.CLOSED_BY_PEER);
-    } else if (segment.kind == Kind.REFUSE) {
-      target.receivedEnd(ConnectionHandler.End.REFUSED);
-    } else {
-      target.receivedEnd(ConnectionHandler.End.RESET);
+    switch (segment.kind) {
+      case ACCEPT -> target.established();
+      case DATA -> target.received(segment.bytes);
+      case FIN -> target.receivedEnd(ConnectionHandler.End.CLOSED_BY_PEER);
+      case REFUSE -> target.receivedEnd(ConnectionHandler.End.REFUSED);
+      default -> target.receivedEnd(ConnectionHandler.End.RESET);
     }
   }
 }
