@@ -223,7 +223,7 @@ public final class FaultInjector {
         resolved.add(node);
       }
     }
-    return resolved;
+    return List.copyOf(resolved);
   }
 
   /**

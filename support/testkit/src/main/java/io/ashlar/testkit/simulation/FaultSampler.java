@@ -78,8 +78,8 @@ final class FaultSampler {
       // Put other nodes on the role's side, so that clients can reach an isolated leader and send
       // it requests that it cannot complete.
       List<String> side = new ArrayList<>(others.subList(0, random.nextInt(others.size())));
-      side.add(0, role);
-      return side;
+      side.addFirst(role);
+      return List.copyOf(side);
     }
     String other = others.get(0);
     return random.nextBoolean() ? List.of(role, other) : List.of(other, role);

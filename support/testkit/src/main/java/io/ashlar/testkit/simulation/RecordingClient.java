@@ -167,7 +167,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
 
     void pause() {
       long nanos = pause.nanos(node.random());
-      ScheduledFuture<?> unused = schedule(this::begin, nanos);
+      var _ = schedule(this::begin, nanos);
     }
 
     /** Schedules a step whose exception fails the run, because no caller reads its future. */
@@ -207,7 +207,7 @@ public final class RecordingClient<I, O> implements NodeProgram {
       if (output == null) {
         nextServer();
         int request = number;
-        ScheduledFuture<?> unused = schedule(() -> send(request), RETRY_PAUSE.toNanos());
+        var _ = schedule(() -> send(request), RETRY_PAUSE.toNanos());
         return;
       }
       call.ok(output);
