@@ -239,16 +239,41 @@ public final class TimerWheel<E extends Timed> {
    * expired or was postponed. Returns null if all have to stay.
    */
   private @Nullable E takeFromCurrentTick(Level slots, int slot, long now) {
-    for (Chunk chunk = slots.newest[slot]; chunk != null; chunk = chunk.older) {
+    Chunk newest = Objects.requireNonNull(slots.newest[slot]);
+    boolean isFound =
+        mayLeave(entry(newest, newest.count - 1), now) || moveLeavingToFront(newest, now);
+    return isFound ? takeNewest(slots, slot) : null;
+  }
+
+  private static boolean mayLeave(Timed entry, long now) {
+    long expiresAt = entry.expiresAt();
+    return entry.isGone() || expiresAt <= now || expiresAt >>> TICK_BITS > now >>> TICK_BITS;
+  }
+
+  /**
+   * Makes all entries that may leave the newest ones of their slot, so that the following polls
+   * need not pass the others again. Returns whether there are any.
+   */
+  private boolean moveLeavingToFront(Chunk newest, long now) {
+    boolean hasMoved = false;
+    Chunk front = newest;
+    int frontAt = newest.count;
+    for (Chunk chunk = newest; chunk != null; chunk = chunk.older) {
       for (int at = chunk.count - 1; at >= 0; at--) {
         E entry = entry(chunk, at);
-        long expiresAt = entry.expiresAt();
-        if (entry.isGone() || expiresAt <= now || expiresAt >>> TICK_BITS > now >>> TICK_BITS) {
-          return take(slots, slot, chunk, at);
+        if (mayLeave(entry, now)) {
+          if (frontAt == 0) {
+            front = Objects.requireNonNull(front.older);
+            frontAt = front.count;
+          }
+          frontAt--;
+          chunk.entries[at] = front.entries[frontAt];
+          front.entries[frontAt] = entry;
+          hasMoved = true;
         }
       }
     }
-    return null;
+    return hasMoved;
   }
 
   /** Removes an entry from its slot and fills the gap with the newest one. */

@@ -59,6 +59,22 @@ class TimerWheelTest {
     assertThat(wheel.size()).isZero();
   }
 
+  @Test
+  void pollingATickDoesNotPassItsLiveEntriesForEachExpiredOne() {
+    for (int i = 0; i < 1_000; i++) {
+      add(5 * TICK + i);
+    }
+    Timer.visits = 0;
+
+    int expired = 0;
+    while (wheel.pollExactly(5 * TICK + 499) != null) {
+      expired++;
+    }
+
+    assertThat(expired).isEqualTo(500);
+    assertThat(Timer.visits).isLessThan(5_000);
+  }
+
   @ParameterizedTest
   @ValueSource(
       longs = {
