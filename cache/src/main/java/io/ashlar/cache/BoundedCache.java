@@ -107,8 +107,8 @@ final class BoundedCache<K, V extends @Nullable Object> implements Cache<K, V> {
     return value != null ? value : writes.readUnderLock(key, entry.hash(), reader::peek);
   }
 
-  /** Collects the next batch of entries and their keys for an iterator. */
-  long fetch(long position, Collection<Entry<K, V>> entries, Collection<K> keys) {
+  /** Fetches the next batch of entries and their keys; see {@link EntryStore#collect}. */
+  long fetch(long position, List<Entry<K, V>> entries, List<@Nullable K> keys) {
     return store.collect(position, entries, keys);
   }
 

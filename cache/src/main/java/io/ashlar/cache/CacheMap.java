@@ -6,13 +6,13 @@ import io.ashlar.cache.table.HashTable;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -424,11 +424,12 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
 
   /** Fetches some entries at a time and returns each with its value at the time it is reached. */
   private final class EntryIterator implements Iterator<Map.Entry<K, V>> {
-    private final Queue<io.ashlar.cache.table.Entry<K, V>> fetched = new ArrayDeque<>();
+    private final List<io.ashlar.cache.table.Entry<K, V>> fetched = new ArrayList<>();
 
-    /** The keys of the fetched entries. */
-    private final Queue<K> keys = new ArrayDeque<>();
+    /** The keys of the fetched entries; null for a weak key that was collected. */
+    private final List<@Nullable K> keys = new ArrayList<>();
 
+    private int index;
     private long position;
     private @Nullable WriteThroughEntry upcoming;
     private @Nullable WriteThroughEntry current;
@@ -436,18 +437,26 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
     @Override
     public boolean hasNext() {
       while (upcoming == null) {
-        io.ashlar.cache.table.Entry<K, V> entry = fetched.poll();
-        if (entry != null) {
-          K key = keys.remove();
-          V value = cache.peek(key, entry);
-          upcoming = value == null ? null : new WriteThroughEntry(key, value);
+        if (index < keys.size()) {
+          upcoming = read(keys.get(index), fetched.get(index));
+          index++;
         } else if (position == HashTable.END) {
           return false;
         } else {
           position = cache.fetch(position, fetched, keys);
+          index = 0;
         }
       }
       return true;
+    }
+
+    private @Nullable WriteThroughEntry read(
+        @Nullable K key, io.ashlar.cache.table.Entry<K, V> entry) {
+      if (key == null) {
+        return null;
+      }
+      V value = cache.peek(key, entry);
+      return value == null ? null : new WriteThroughEntry(key, value);
     }
 
     @Override

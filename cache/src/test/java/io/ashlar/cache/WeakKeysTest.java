@@ -152,7 +152,9 @@ class WeakKeysTest {
   private static <K, V> List<Entry<K, V>> entriesOf(BoundedCache<K, V> cache) {
     List<Entry<K, V>> entries = new ArrayList<>();
     for (long position = 0; position != HashTable.END; ) {
-      position = cache.fetch(position, entries, new ArrayList<>());
+      List<Entry<K, V>> batch = new ArrayList<>();
+      position = cache.fetch(position, batch, new ArrayList<>());
+      entries.addAll(batch);
     }
     return entries;
   }

@@ -12,7 +12,6 @@ import io.ashlar.cache.table.WeakKey;
 import java.lang.ref.ReferenceQueue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -269,22 +268,20 @@ public final class EntryStore<K, V> {
   }
 
   /**
-   * Collects the next batch of entries for an iterator; see {@link HashTable#collect}.
+   * Replaces the content of two lists with the next batch of entries for an iterator; see {@link
+   * HashTable#collect}.
    *
-   * @param keys receives the key of each entry. An entry drops its key when it is removed, and the
-   *     iterator needs the key to find a replacement entry
+   * @param keys receives the key of each entry, or null if it was collected. An entry drops its key
+   *     when it is removed, and the iterator needs the key to find a replacement entry
    */
-  public long collect(long position, Collection<Entry<K, V>> entries, Collection<K> keys) {
-    List<Entry<K, V>> batch = new ArrayList<>();
+  public long collect(long position, List<Entry<K, V>> entries, List<@Nullable K> keys) {
+    entries.clear();
+    keys.clear();
     lock.lock();
     try {
-      long next = table.collect(position, batch);
-      for (Entry<K, V> entry : batch) {
-        K key = entry.reachableKey();
-        if (key != null) {
-          entries.add(entry);
-          keys.add(key);
-        }
+      long next = table.collect(position, entries);
+      for (Entry<K, V> entry : entries) {
+        keys.add(entry.reachableKey());
       }
       return next;
     } finally {
