@@ -162,11 +162,21 @@ public final class ByteInput {
     if (position < limit && bytes[position] >= 0) {
       return bytes[position++];
     }
+    return readLongerVarint();
+  }
+
+  /** A method of its own, so that {@link #readVarint} stays small enough to be inlined. */
+  private long readLongerVarint() {
     long value = 0;
-    for (int i = 0; i < MAX_VARINT_BYTES; i++) {
-      byte next = readByte();
-      value |= (long) (next & 0x7F) << (7 * i);
+    int at = position;
+    for (int shift = 0; shift < 7 * MAX_VARINT_BYTES; shift += 7) {
+      if (at >= limit) {
+        throw new CodecException("the value ends before its number is complete");
+      }
+      byte next = bytes[at++];
+      value |= (long) (next & 0x7F) << shift;
       if (next >= 0) {
+        position = at;
         return value;
       }
     }

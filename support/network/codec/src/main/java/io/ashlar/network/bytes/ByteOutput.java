@@ -148,7 +148,9 @@ public final class ByteOutput {
       writeByte((int) value);
       return;
     }
-    ensure(sizeOfVarint(value));
+    if (bytes.length - position < ByteInput.MAX_VARINT_BYTES) {
+      ensure(sizeOfVarint(value)); // Only near the end is the exact size worth computing.
+    }
     position = putVarint(bytes, position, value);
   }
 
@@ -332,7 +334,10 @@ public final class ByteOutput {
 
   /** Returns how many bytes {@link #writeVarint} writes: one for each seven bits. */
   private static int sizeOfVarint(long value) {
-    int bits = Long.SIZE - Long.numberOfLeadingZeros(value | 1);
+    if ((value & ~0x7FL) == 0) {
+      return 1; // Most blocks are short, and each asks three times.
+    }
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(value);
     return (bits + 6) / 7;
   }
 
