@@ -32,7 +32,7 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
         component.write(each, out);
       }
     } else {
-      PrimitiveArrays.write(requireOwnType(array), component, out);
+      PrimitiveArrays.write(requireOwnType(array), out);
     }
   }
 
@@ -63,7 +63,9 @@ final class ArrayShape extends Shape implements TypeModel.Sequence {
       return fromElements(elements);
     }
     Object array = Array.newInstance(componentType, length);
-    if (!decoder.equals(component) || !PrimitiveArrays.tryRead(array, in)) {
+    if (decoder.equals(component)) {
+      PrimitiveArrays.read(array, in);
+    } else {
       for (int i = 0; i < length; i++) {
         PrimitiveArrays.set(array, i, decoder.read(in));
       }

@@ -4,18 +4,17 @@ import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accesses the common kinds of primitive arrays directly. {@link Array#get} and {@link Array#set}
- * are native calls, which take many times as long as encoding the element.
+ * Accesses primitive arrays other than {@code byte[]} directly. {@link Array#get} and {@link
+ * Array#set} are native calls, which take many times as long as encoding the element.
  */
 final class PrimitiveArrays {
   private PrimitiveArrays() {}
 
   /** Writes the elements, each with the bytes that its {@link ScalarShape} gives it. */
-  static void write(Object array, Shape component, ByteOutput out) {
+  static void write(Object array, ByteOutput out) {
     switch (array) {
       case float[] floats -> out.writeFloats(floats);
       case long[] longs -> out.writeAllSigned(longs);
@@ -29,28 +28,58 @@ final class PrimitiveArrays {
           FieldHandles.write(each, out);
         }
       }
+      case short[] shorts -> {
+        for (short each : shorts) {
+          out.writeSigned(each);
+        }
+      }
+      case char[] chars -> {
+        for (char each : chars) {
+          out.writeVarint(each);
+        }
+      }
       default -> {
-        for (int i = 0, length = Array.getLength(array); i < length; i++) {
-          component.write(get(array, i), out);
+        for (boolean each : (boolean[]) array) {
+          FieldHandles.write(each, out);
         }
       }
     }
   }
 
-  /** Fills an array from bytes of its own type, unless it is of a less common type. */
-  static boolean tryRead(Object array, ByteInput in) {
+  /** Fills an array from bytes of its own type. */
+  static void read(Object array, ByteInput in) {
     switch (array) {
       case float[] floats ->
           take(in, (long) Float.BYTES * floats.length).asFloatBuffer().get(floats);
       case double[] doubles ->
           take(in, (long) Double.BYTES * doubles.length).asDoubleBuffer().get(doubles);
-      case long[] longs -> Arrays.setAll(longs, _ -> in.readSigned());
-      case int[] ints -> Arrays.setAll(ints, _ -> ScalarShape.readInt(in));
+      case long[] longs -> {
+        for (int i = 0; i < longs.length; i++) {
+          longs[i] = in.readSigned();
+        }
+      }
+      case int[] ints -> {
+        for (int i = 0; i < ints.length; i++) {
+          ints[i] = ScalarShape.readInt(in);
+        }
+      }
+      case short[] shorts -> {
+        for (int i = 0; i < shorts.length; i++) {
+          shorts[i] = ScalarShape.readShort(in);
+        }
+      }
+      case char[] chars -> {
+        for (int i = 0; i < chars.length; i++) {
+          chars[i] = ScalarShape.readChar(in);
+        }
+      }
       default -> {
-        return false;
+        boolean[] booleans = (boolean[]) array;
+        for (int i = 0; i < booleans.length; i++) {
+          booleans[i] = FieldHandles.readBoolean(in);
+        }
       }
     }
-    return true;
   }
 
   private static ByteBuffer take(ByteInput in, long length) {

@@ -287,11 +287,11 @@ final class ScalarShape extends Shape implements TypeModel.Scalar {
     throw new CodecException("a Void value must be null");
   }
 
-  private static short readShort(ByteInput in) {
+  static short readShort(ByteInput in) {
     return (short) inRange(in.readSigned(), Short.MIN_VALUE, Short.MAX_VALUE);
   }
 
-  private static char readChar(ByteInput in) {
+  static char readChar(ByteInput in) {
     return (char) inRange(in.readVarint(), Character.MIN_VALUE, Character.MAX_VALUE);
   }
 
