@@ -7,7 +7,6 @@ import io.ashlar.loadbalancer.hash.Murmur3;
 import io.ashlar.network.bytes.ByteInput;
 import io.ashlar.network.bytes.ByteOutput;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -57,13 +56,13 @@ public abstract class Shard {
    * For each leaf, a lower bound on its expiry times, so that a sweep can skip leaves without
    * expired values. May be null if no value expires.
    */
-  private long @Nullable [] firstExpiry;
+  private @Nullable LeafBounds firstExpiry;
 
   /**
    * For each leaf, a lower bound on its tombstones' counters. May be null if there are no
    * tombstones.
    */
-  private long @Nullable [] firstTombstone;
+  private @Nullable LeafBounds firstTombstone;
 
   Shard(byte[] prefix) {
     this.prefix = prefix;
@@ -139,13 +138,9 @@ public abstract class Shard {
     }
   }
 
-  private static long[] lower(long @Nullable [] bounds, int leaf, long value) {
-    long[] updated = bounds;
-    if (updated == null) {
-      updated = new long[MerkleTree.LEAVES];
-      Arrays.fill(updated, NOTHING_TO_SWEEP);
-    }
-    updated[leaf] = Math.min(updated[leaf], value);
+  private static LeafBounds lower(@Nullable LeafBounds bounds, int leaf, long value) {
+    LeafBounds updated = bounds == null ? new LeafBounds(NOTHING_TO_SWEEP) : bounds;
+    updated.lower(leaf, value);
     return updated;
   }
 
@@ -214,12 +209,7 @@ public abstract class Shard {
    * @return null if the leaves that may have expired values have more than about {@code maxBytes}
    */
   public final @Nullable Census census(long nowMillis, int maxBytes) {
-    BitSet leaves = new BitSet();
-    for (int leaf = 0; expiring > 0 && leaf < MerkleTree.LEAVES; leaf++) {
-      if (needsSweep(leaf, nowMillis)) {
-        leaves.set(leaf);
-      }
-    }
+    BitSet leaves = expiring > 0 ? leavesToSweep(nowMillis) : new BitSet();
     if (leaves.cardinality() > leavesOf(maxBytes)) {
       return null;
     }
@@ -239,9 +229,16 @@ public abstract class Shard {
     return new Census(values - expired[0], root[0]);
   }
 
-  private boolean needsSweep(int leaf, long nowMillis) {
-    return (firstExpiry != null && firstExpiry[leaf] <= nowMillis)
-        || (firstTombstone != null && firstTombstone[leaf] <= purged);
+  /** Returns the leaves that may have expired values or purgeable tombstones. */
+  private BitSet leavesToSweep(long nowMillis) {
+    BitSet leaves = new BitSet(MerkleTree.LEAVES);
+    if (firstExpiry != null) {
+      firstExpiry.collectAtMost(nowMillis, leaves);
+    }
+    if (firstTombstone != null) {
+      firstTombstone.collectAtMost(purged, leaves);
+    }
+    return leaves;
   }
 
   private boolean isDue(Cell cell, long nowMillis) {
@@ -260,11 +257,11 @@ public abstract class Shard {
   public final BitSet nextToSweep(int fromLeaf, long nowMillis) {
     firstExpiry = expiring == 0 ? null : firstExpiry;
     firstTombstone = tombstones == 0 ? null : firstTombstone;
+    BitSet due = leavesToSweep(nowMillis);
     BitSet leaves = new BitSet();
-    long left =
-        expiring + tombstones == 0 ? 0 : Math.min(MAX_SWEPT_LEAVES, leavesOf(MAX_SWEPT_BYTES));
+    long left = due.isEmpty() ? 0 : Math.min(MAX_SWEPT_LEAVES, leavesOf(MAX_SWEPT_BYTES));
     for (int leaf = fromLeaf; leaf < MerkleTree.LEAVES && left > 0; leaf++) {
-      if (needsSweep(leaf, nowMillis)) {
+      if (due.get(leaf)) {
         leaves.set(leaf);
         left--;
       } else if (!leaves.isEmpty() && tree.leaf(leaf) != 0) {
@@ -310,7 +307,7 @@ public abstract class Shard {
   private void setBounds(BitSet leaves, long value) {
     Stream.of(firstExpiry, firstTombstone)
         .filter(Objects::nonNull)
-        .forEach(bounds -> leaves.stream().forEach(leaf -> bounds[leaf] = value));
+        .forEach(bounds -> bounds.set(leaves, value));
   }
 
   /** Appends the counters and some leaves. */
@@ -341,10 +338,10 @@ public abstract class Shard {
       tree.add(leaf, in.readLong() - tree.leaf(leaf));
     }
     if (expiring > 0 && firstExpiry == null) {
-      firstExpiry = new long[MerkleTree.LEAVES];
+      firstExpiry = new LeafBounds(/* initial= */ 0);
     }
     if (tombstones > 0 && firstTombstone == null) {
-      firstTombstone = new long[MerkleTree.LEAVES];
+      firstTombstone = new LeafBounds(/* initial= */ 0);
     }
   }
 }
