@@ -149,7 +149,7 @@ public final class Backup {
         writeRecord(out, Kind.BUCKET, current::write);
         written = current;
       }
-      for (Map.Entry<byte[], Cell> entry : page.cells().entrySet()) {
+      for (Map.Entry<byte[], Cell> entry : page.cells()) {
         Cell cell = entry.getValue();
         for (byte[] payload : payloadsOf(cell)) {
           writeRecord(

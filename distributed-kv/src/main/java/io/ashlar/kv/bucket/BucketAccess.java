@@ -190,10 +190,11 @@ public final class BucketAccess<K, V> {
   /** Returns a page, with each live cell converted. */
   <T> Page<K, T> scan(String cursor, int quorum, BiFunction<byte[], Cell, T> converter) {
     Scanner.Cells cells = scanner.next(cursor, quorum, key -> textOf(decodeKey(key)));
-    List<Map.Entry<K, T>> entries = new ArrayList<>();
-    cells
-        .cells()
-        .forEach((key, cell) -> entries.add(Map.entry(decodeKey(key), converter.apply(key, cell))));
+    List<Map.Entry<K, T>> entries = new ArrayList<>(cells.cells().size());
+    for (Map.Entry<byte[], Cell> stored : cells.cells()) {
+      byte[] key = stored.getKey();
+      entries.add(Map.entry(decodeKey(key), converter.apply(key, stored.getValue())));
+    }
     return new Page<>(entries, cells.next());
   }
 
@@ -209,14 +210,15 @@ public final class BucketAccess<K, V> {
       for (Optional<String> cursor = Optional.of(""); cursor.isPresent(); ) {
         Scanner.Cells page = scanner.next(call, cursor.get(), quorum, ScanOptions.KEYS);
         // A deletion that has seen no sibling replaces an unreadable cell.
-        page.unreadable()
-            .forEach(
-                key -> page.cells().put(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));
+        for (byte[] key : page.unreadable()) {
+          page.cells().add(Map.entry(key, Cell.siblings(/* counter= */ 0, SiblingSet.EMPTY)));
+        }
         try (CallWindow window = new CallWindow(runtime, call)) {
-          page.cells()
-              .forEach((key, cell) ->
-                  window.<@Nullable Void>add(
-                      () -> deletion.apply(KeyLayout.encoded(key), cell), done -> {}));
+          for (Map.Entry<byte[], Cell> stored : page.cells()) {
+            window.<@Nullable Void>add(
+                () -> deletion.apply(KeyLayout.encoded(stored.getKey()), stored.getValue()),
+                _ -> {});
+          }
         }
         cursor = page.next();
       }

@@ -22,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
@@ -48,7 +46,8 @@ final class Scanner {
    * @param unreadable the stored keys whose reads fail, because their cells cannot be decoded
    * @param next the cursor of the next page, or an empty result on the last page
    */
-  record Cells(SortedMap<byte[], Cell> cells, List<byte[]> unreadable, Optional<String> next) {}
+  record Cells(
+      List<Map.Entry<byte[], Cell>> cells, List<byte[]> unreadable, Optional<String> next) {}
 
   private final KvRuntime runtime;
   private final Binding binding;
@@ -115,7 +114,7 @@ final class Scanner {
     private final int quorum;
     private final ScanOptions options;
     private final int firstPartition;
-    private final SortedMap<byte[], Cell> cells = new TreeMap<>(KeyLayout.ORDER);
+    private final List<Map.Entry<byte[], Cell>> cells = new ArrayList<>();
     private final List<byte[]> unreadable = new ArrayList<>();
 
     /** The responses for the partitions from {@link #partition} on that were requested early. */
@@ -143,9 +142,9 @@ final class Scanner {
     Cells read() {
       while (count() < MIN_ENTRIES && cellBytes < Entries.PAGE_BYTES) {
         ScanOperation.Result part = settle(call, nextPart(), quorum);
-        cells.putAll(part.cells());
+        cells.addAll(part.cells());
         unreadable.addAll(part.unreadable());
-        cellBytes += part.cells().values().stream().mapToLong(cell -> cell.length).sum();
+        cellBytes += part.cells().stream().mapToLong(entry -> entry.getValue().length).sum();
         responseBytes += part.responseBytes();
         after = part.isLast() ? null : KeyLayout.encoded(part.last());
         partition += part.isLast() ? 1 : 0;
@@ -201,25 +200,34 @@ final class Scanner {
 
   /** Reads the keys that a scan could not decide, and returns the corrected page. */
   private ScanOperation.Result settle(CompoundCall call, ScanOperation.Result page, int quorum) {
+    int decided = page.cells().size();
     try (CallWindow window = new CallWindow(runtime, call)) {
       for (byte[] key : page.undecided()) {
         window.add(
             () ->
                 new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), MAJORITY),
-            read -> page.cells().compute(key, (_, old) -> read.isLive() ? read.whole() : null));
+            read -> addIfLive(page, key, read));
       }
     }
-    page.unreadable().removeIf(key -> tryRead(call, key, quorum, page.cells()));
+    page.unreadable().removeIf(key -> tryRead(call, key, quorum, page));
+    if (page.cells().size() > decided) {
+      page.cells().sort(Map.Entry.comparingByKey(KeyLayout.ORDER));
+    }
     return page;
   }
 
+  private static void addIfLive(ScanOperation.Result page, byte[] key, ReadOperation.Result read) {
+    if (read.isLive()) {
+      page.cells().add(Map.entry(key, read.whole()));
+    }
+  }
+
   /** Adds a key's cell from the replicas that can decode it. Returns false if they are too few. */
-  private boolean tryRead(CompoundCall call, byte[] key, int quorum, Map<byte[], Cell> cells) {
+  private boolean tryRead(CompoundCall call, byte[] key, int quorum, ScanOperation.Result page) {
     ReadOperation read =
         new ReadOperation(runtime.coordinator(), binding, KeyLayout.encoded(key), quorum);
     try {
-      ReadOperation.Result result = runtime.call(call.step(read));
-      cells.compute(key, (_, old) -> result.isLive() ? result.whole() : null);
+      addIfLive(page, key, runtime.call(call.step(read)));
       return true;
     } catch (UnreadableCellException e) {
       return false;

@@ -15,14 +15,10 @@ import io.ashlar.kv.version.Merge;
 import io.ashlar.network.bytes.ByteInput;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one page of a partition from a quorum, and merges the responses. It repairs nothing. */
@@ -30,8 +26,9 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   /**
    * A page.
    *
-   * @param cells the live values by stored key
-   * @param undecided the stored keys that a read must settle, because their cells are in doubt
+   * @param cells the live values, in the order of their stored keys
+   * @param undecided the stored keys that a read must settle, because their cells are in doubt.
+   *     They are not in {@code cells}
    * @param unreadable the stored keys whose cells a replica cannot decode. They are not in {@code
    *     cells}, because only a read finds out whether other replicas make up for that
    * @param isLast whether the partition has no further keys
@@ -40,9 +37,9 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Result(
-      SortedMap<byte[], Cell> cells,
+      List<Map.Entry<byte[], Cell>> cells,
       List<byte[]> undecided,
-      NavigableSet<byte[]> unreadable,
+      List<byte[]> unreadable,
       boolean isLast,
       byte[] last,
       int responseBytes,
@@ -142,23 +139,29 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     // them, because not all responses cover the keys after it.
     Optional<byte[]> end =
         parts.stream().filter(part -> !part.isLast).map(this::endOf).min(KeyLayout.ORDER);
-    NavigableMap<byte[], Cell> cells = new TreeMap<>(KeyLayout.ORDER);
-    NavigableSet<byte[]> unreadable = new TreeSet<>(KeyLayout.ORDER);
-    for (Part part : parts) {
-      for (Entries.Entry entry : part.entries) {
-        Cell cell = entry.cell();
-        if (end.isPresent() && Arrays.compareUnsigned(entry.key(), end.get()) > 0) {
-          continue;
-        } else if (cell != null && !cell.isReadable()) {
-          unreadable.add(entry.key());
-        }
-        cells.compute(entry.key(), (_, known) -> Merge.of(known, NO_FLOOR, cell, NO_FLOOR));
+    List<Map.Entry<byte[], Cell>> cells = new ArrayList<>();
+    List<byte[]> undecided = new ArrayList<>();
+    List<byte[]> unreadable = new ArrayList<>();
+    for (List<Entries.Entry> copies : copiesByKey()) {
+      byte[] stored = copies.getFirst().key();
+      if (end.isPresent() && KeyLayout.ORDER.compare(stored, end.get()) > 0) {
+        break;
+      }
+      Cell newest = null;
+      boolean isReadable = true;
+      for (Entries.Entry copy : copies) {
+        Cell cell = copy.cell();
+        isReadable &= cell == null || cell.isReadable();
+        newest = Merge.of(newest, NO_FLOOR, cell, NO_FLOOR);
+      }
+      if (!isReadable) {
+        unreadable.add(stored);
+      } else if (newest != null && isUndecided(newest, copies)) {
+        undecided.add(stored);
+      } else if (newest != null && coordinator.isLive(newest)) {
+        cells.add(Map.entry(stored, newest));
       }
     }
-    unreadable.forEach(cells::remove);
-    List<byte[]> undecided =
-        bound.bucket().model() == Model.CONDITIONAL ? undecidedAmong(cells) : List.of();
-    cells.values().removeIf(cell -> !coordinator.isLive(cell));
     succeed(
         new Result(
             cells,
@@ -174,25 +177,34 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
     return options.looksAhead() ? key : part.entries.get(part.entries.size() - 1).key();
   }
 
-  /**
-   * Returns the keys whose newest cell has a promise or is missing from a response. During a move,
-   * it returns all keys, because a decided cell must also be on the target replicas, which a scan
-   * does not read.
-   */
-  private List<byte[]> undecidedAmong(SortedMap<byte[], Cell> cells) {
-    Map<byte[], Integer> holders = new TreeMap<>(KeyLayout.ORDER);
-    for (Part part : parts) {
-      for (Entries.Entry entry : part.entries) {
-        Cell newest = cells.get(entry.key());
-        if (newest != null
-            && !newest.hasPromise()
-            && newest.compareTags(Fields.present(entry.cell())) == 0) {
-          holders.merge(entry.key(), 1, Integer::sum);
-        }
+  /** Returns the entries of all parts, grouped by key and in the order of the keys. */
+  private List<List<Entries.Entry>> copiesByKey() {
+    List<Entries.Entry> all = new ArrayList<>();
+    parts.forEach(part -> all.addAll(part.entries));
+    // Each part is sorted already, so this merges them in linear time.
+    all.sort(Comparator.comparing(Entries.Entry::key, KeyLayout.ORDER));
+    List<List<Entries.Entry>> groups = new ArrayList<>(all.size());
+    int from = 0;
+    for (int to = 1; to <= all.size(); to++) {
+      if (to == all.size() || !Arrays.equals(all.get(from).key(), all.get(to).key())) {
+        groups.add(all.subList(from, to));
+        from = to;
       }
     }
-    return cells.keySet().stream()
-        .filter(stored -> replicas.isMoving() || holders.getOrDefault(stored, 0) < parts.size())
-        .toList();
+    return groups;
+  }
+
+  /**
+   * Returns whether the newest cell of a conditional key has a promise or is missing from a
+   * response. During a move, all such keys are undecided, because a decided cell must also be on
+   * the target replicas, which a scan does not read.
+   */
+  private boolean isUndecided(Cell newest, List<Entries.Entry> copies) {
+    return bound.bucket().model() == Model.CONDITIONAL
+        && (replicas.isMoving()
+            || newest.hasPromise()
+            || copies.size() < parts.size()
+            || copies.stream()
+                .anyMatch(copy -> newest.compareTags(Fields.present(copy.cell())) != 0));
   }
 }
