@@ -35,9 +35,24 @@ public final class Entries {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Entry(byte[] key, @Nullable Cell cell, boolean isWhole) {}
 
-  private final ByteOutput out = new ByteOutput(256);
+  private final ByteOutput out;
   private long previousWriter;
   private long previousCounter;
+
+  /** Creates a page whose size is unknown. */
+  public Entries() {
+    this(/* expectedBytes= */ 256);
+  }
+
+  /** Creates a page that is not copied while it grows to the given size. */
+  public Entries(int expectedBytes) {
+    out = new ByteOutput(expectedBytes);
+  }
+
+  /** Returns how many bytes {@link #writeTo} appends. */
+  public int size() {
+    return out.size();
+  }
 
   /** Returns whether a cell fits on this page. The first one always does. */
   public boolean fits(@Nullable Cell cell) {

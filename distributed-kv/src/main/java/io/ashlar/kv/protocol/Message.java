@@ -227,6 +227,19 @@ public final class Message {
     batch.writeArray(body);
   }
 
+  /** Appends a message whose body is the content of a buffer. */
+  public static void write(
+      ByteOutput batch,
+      MessageType type,
+      long call,
+      byte @Nullable [] key,
+      long number,
+      ByteOutput body) {
+    writeHeader(batch, type, call, key, number);
+    Fields.writeLength(batch, body.size());
+    batch.writeBytes(body.array(), 0, body.size());
+  }
+
   /** Appends a message whose body is a cell. */
   public static void write(
       ByteOutput batch,
