@@ -11,8 +11,21 @@
   <packaging>pom</packaging>
 
   <properties>
-    <opensearch.version>2.19.7</opensearch.version>
+    <opensearch.version>2.19.8</opensearch.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <!-- OpenSearch brings log4j-api, which must have the same version as log4j-core. -->
+        <groupId>org.apache.logging.log4j</groupId>
+        <artifactId>log4j-bom</artifactId>
+        <version>2.26.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -26,10 +39,8 @@
       <version>${opensearch.version}</version>
     </dependency>
     <dependency>
-      <!-- The version of OpenSearch's log4j-api. -->
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-core</artifactId>
-      <version>2.25.6</version>
     </dependency>
   </dependencies>
 
@@ -61,7 +72,7 @@
                 <artifactItem>
                   <groupId>io.zipkin</groupId>
                   <artifactId>zipkin-server</artifactId>
-                  <version>3.5.1</version>
+                  <version>3.6.1</version>
                   <classifier>exec</classifier>
                   <destFileName>zipkin.jar</destFileName>
                 </artifactItem>
