@@ -1,8 +1,8 @@
 package io.ashlar.rpc.examples;
 
+import static io.ashlar.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.ashlar.rpc.CloseableIterator;
 import io.ashlar.rpc.PushStream;
@@ -81,7 +81,7 @@ class PushExampleTest {
   void publisherLearnsThatASubscriberHasLeft() {
     subscribe().close();
 
-    await().until(newsroom.subscribers::isEmpty);
+    eventually(() -> assertThat(newsroom.subscribers).isEmpty());
   }
 
   @Test
