@@ -25,7 +25,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- gRPC's own dependencies name two patch versions. -->
+        <!-- gRPC's own dependencies name older versions. -->
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>4.37.1</version>
@@ -43,6 +43,10 @@
       <!-- Declared so that users get the versions that we test, rather than the older ones that gRPC names. -->
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>
