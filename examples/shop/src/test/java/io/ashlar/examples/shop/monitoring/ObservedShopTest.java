@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -151,12 +152,13 @@ class ObservedShopTest {
         .toList();
   }
 
-  private static List<JsonNode> awaitLogLine(String name, String trace, String text) {
+  /** Waits for all the texts, because the log of each process is shipped separately. */
+  private static List<JsonNode> awaitLogLines(String name, String trace, String... texts) {
     String query = "trace.id:" + trace;
     List<JsonNode> lines =
         await(
             () -> servers.logs().orElseThrow().search(query),
-            found -> found.toString().contains(text));
+            found -> Stream.of(texts).allMatch(found.toString()::contains));
     PICTURES.add(
         new Picture(name + "-log", address(Observatory.LOG_SEARCH).resolve("/?q=" + query), trace));
     URI viewer =
@@ -208,9 +210,8 @@ class ObservedShopTest {
             "notifications: process orders",
             "notifications: process mails");
 
-    List<JsonNode> lines = awaitLogLine("order", trace, "Mail sent");
+    awaitLogLines("order", trace, "Order placed", "POST /api/v1/orders 201", "Mail sent");
 
-    assertThat(lines.toString()).contains("Order placed", "POST /api/v1/orders 201");
     if (servers.address(Observatory.JAEGER).isPresent()) {
       JsonNode inJaeger = Http.get(address(Observatory.JAEGER).resolve("/api/traces/" + trace));
       assertThat(inJaeger.at("/data/0/processes").findValuesAsString("serviceName"))
@@ -269,7 +270,7 @@ class ObservedShopTest {
             "orders-next: send orders",
             "notifications: process orders failed");
 
-    assertThat(awaitLogLine("poison", trace, "dead letter").toString())
+    assertThat(awaitLogLines("poison", trace, "dead letter").toString())
         .contains("REFUNDED_IN_PART");
   }
 
@@ -285,7 +286,7 @@ class ObservedShopTest {
     String trace =
         traceWith(() -> failedTraces("payments"), "proxy: post orders", retry, retry, retry);
 
-    assertThat(awaitLogLine("retries", trace, "will be retried").toString())
+    assertThat(awaitLogLines("retries", trace, "will be retried").toString())
         .contains("down for maintenance");
     await(prometheus::firing, alerts -> alerts.contains("ShopLogsErrors"));
   }
@@ -301,7 +302,7 @@ class ObservedShopTest {
             () -> prometheus.exemplars("ashlar_proxy_request_duration_seconds_bucket", begin, 2.5),
             "catalog: get connection failed");
 
-    awaitLogLine("pool", trace, "Connection is not available");
+    awaitLogLines("pool", trace, "Connection is not available");
   }
 
   /** The pages of Prometheus are those of Debian's package. */
