@@ -1,5 +1,7 @@
 package io.ashlar.cache.jcache;
 
+import static java.util.stream.Collectors.toCollection;
+
 import io.ashlar.cache.jcache.ProcessedEntry.Change;
 import java.util.Arrays;
 import java.util.Collection;
@@ -138,7 +140,8 @@ final class JCache<K, V> implements Cache<K, V> {
   public void loadAll(
       Set<? extends K> keys, boolean replaceExisting, @Nullable CompletionListener listener) {
     beginAll(keys);
-    Set<K> keysToLoad = new HashSet<>(keys);
+    // The caller may change its keys while the load runs.
+    Set<K> keysToLoad = keys.stream().<K>map(slots::copy).collect(toCollection(HashSet::new));
     BackgroundLoads.execute(() -> {
       try {
         if (!replaceExisting) {

@@ -270,13 +270,13 @@ final class JCacheEntryStore<K, V> {
 
   private <T extends @Nullable Object> T applyAndRelease(
       K key, K copiedKey, Function<Slot, T> operation) {
-    Slot enclosing = openSlots.get(key);
+    Slot enclosing = openSlots.get(copiedKey);
     try {
       Slot slot = new Slot(key, copiedKey, true, enclosing);
-      openSlots.put(key, slot);
+      openSlots.put(copiedKey, slot);
       return operation.apply(slot);
     } finally {
-      openSlots.compute(key, (same, innermost) -> enclosing);
+      openSlots.compute(copiedKey, (same, innermost) -> enclosing);
       locks.release(copiedKey);
     }
   }

@@ -71,6 +71,19 @@ class MutableKeysTest {
   }
 
   @Test
+  void backgroundLoadIsNotAffectedByAKeyThatItsCallerReuses() throws Exception {
+    Date reused = new Date(1);
+    cache.loadAll(Set.of(reused), /* replaceExistingValues= */ true, refresh);
+    started.join();
+
+    reused.setTime(2);
+    resumed.complete(null);
+    refresh.get(1, MINUTES);
+
+    assertThat(cache).extracting(Cache.Entry::getKey).containsExactly(new Date(1));
+  }
+
+  @Test
   void waiterKeepsItsLockWhenThePreviousHolderReusesItsKey() throws Exception {
     cache.put(new Date(1), "first");
     FutureTask<String> second =
