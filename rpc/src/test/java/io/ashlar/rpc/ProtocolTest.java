@@ -143,7 +143,8 @@ class ProtocolTest {
     assertEnds("must be below 4096", PREFACE, "000004 06 00 00 00000000 FF FF 03 01");
     assertEnds(
         "stream=7 received a frame before its request", PREFACE, "000001 04 00 01 00000007 00");
-    assertEnds("ends after", PREFACE, METHOD, "000001 01 00 01 00000001 00");
+    assertEnds(
+        "ends before its number is complete", PREFACE, METHOD, "000001 01 00 01 00000001 00");
     assertEnds("metadata size 9000", PREFACE, METHOD, "000006 01 04 01 00000001 00 C0843D A846");
     assertEnds("no common version", "41534852 09 02 0000");
   }
