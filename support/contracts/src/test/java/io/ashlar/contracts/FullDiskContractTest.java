@@ -30,6 +30,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,22 @@ class FullDiskContractTest {
   @Test
   @Timeout(1200)
   void deletingAndCompactingFreesAFullDisk(@TempDir Path mount) throws Exception {
+    int step = Tier.select(7, 7, 1);
+    requireRecoveries(
+        mount, IntStream.iterate(0, run -> run < 36, run -> run + step).boxed().toList());
+  }
+
+  /**
+   * A reopened LSM store flushes at once, so that flush and the compaction race for the reserve.
+   */
+  @Test
+  @Timeout(1200)
+  void compactionSucceedsWhicheverThreadFreesTheReserve(@TempDir Path mount) throws Exception {
+    int lsmWithLargeValuesAndARestart = 21;
+    requireRecoveries(mount, Collections.nCopies(40, lsmWithLargeValuesAndARestart));
+  }
+
+  private static void requireRecoveries(Path mount, List<Integer> runs) throws Exception {
     assumeTrue(
         canMount(mount), "needs unshare (util-linux) and the permission to create a namespace");
     Process child =
@@ -74,12 +92,11 @@ class FullDiskContractTest {
             System.getProperty("java.class.path"),
             Runs.class.getName(),
             mount.toString(),
-            Integer.toString(Tier.select(7, 7, 1)));
+            runs.stream().map(String::valueOf).collect(Collectors.joining(",")));
     try {
       String output = new String(child.getInputStream().readAllBytes(), UTF_8);
       assertThat(child.waitFor()).as(output).isZero();
-      assertThat(output.lines().filter(line -> line.startsWith("recovered")))
-          .hasSize(Tier.select(6, 6, 36));
+      assertThat(output.lines().filter(line -> line.startsWith("recovered"))).hasSameSizeAs(runs);
     } finally {
       child.destroyForcibly();
     }
@@ -169,7 +186,7 @@ class FullDiskContractTest {
 
     public static void main(String[] arguments) throws IOException {
       Path directory = Path.of(arguments[0], "store");
-      for (int run = 0; run < 36; run += Integer.parseInt(arguments[1])) {
+      for (int run : Stream.of(arguments[1].split(",")).map(Integer::valueOf).toList()) {
         Engine engine = Engine.values()[run / 12];
         Shape shape = Shape.values()[run / 4 % 3];
         Deletion deletion = Deletion.values()[run / 2 % 2];

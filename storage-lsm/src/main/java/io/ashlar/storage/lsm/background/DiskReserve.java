@@ -8,6 +8,7 @@ import io.ashlar.storage.lsm.state.Health;
 import io.ashlar.storage.lsm.state.ReadState;
 import io.ashlar.storage.lsm.state.Tree;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
@@ -65,6 +66,8 @@ public final class DiskReserve {
   private long pausedUntilNanos;
 
   private volatile boolean isShort;
+
+  private final AtomicLong releases = new AtomicLong();
 
   public DiskReserve(
       SpaceReserve space,
@@ -150,10 +153,16 @@ public final class DiskReserve {
       }
       pausedUntilNanos = nanoTime.getAsLong() + PAUSE_NANOS;
       setShort(true);
+      releases.incrementAndGet();
       return true;
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns how often the space has been freed. */
+  long releases() {
+    return releases.get();
   }
 
   /**
