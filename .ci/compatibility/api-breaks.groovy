@@ -35,6 +35,8 @@ def codeOfEachEntry = steps.split(/(?m)^- /).collect { entry -> entry.findAll(/`
 
 def simpleName = { String name -> name.tokenize('.$').last() }
 def isBroken = { element -> element.compatibilityChanges.any { !it.binaryCompatible || !it.sourceCompatible } }
+// japicmp also reports the removal of a constructor that no user could call.
+def wasAccessible = { member -> member.accessModifier.oldModifier.orElse(null)?.name() in ['PUBLIC', 'PROTECTED'] }
 def word = { String name -> /\b${java.util.regex.Pattern.quote(name)}\b/ }
 
 def unnamed = new TreeSet()
@@ -57,7 +59,7 @@ for (type in jApiClasses) {
     expect("`${name}.${member.name}` ${member.compatibilityChanges*.type}", [word(name), word(member.name)])
   }
   if (!(type.fullyQualifiedName.tokenize('$').first() in growing)) {
-    for (constructor in type.constructors.findAll(isBroken)) {
+    for (constructor in type.constructors.findAll(wasAccessible).findAll(isBroken)) {
       expect("`new $name` ${constructor.compatibilityChanges*.type}", [/\bnew (\w+\.)*/ + word(name)])
     }
   }
