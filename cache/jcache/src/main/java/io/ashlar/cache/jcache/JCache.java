@@ -490,12 +490,16 @@ final class JCache<K, V> implements Cache<K, V> {
     Iterator<K> keys = slots.keyIterator();
     return new Iterator<>() {
       private @Nullable Entry<K, V> next;
-      private @Nullable Entry<K, V> last;
+
+      // The stored keys, because the caller may change the copy in an entry.
+      private @Nullable K nextKey;
+      private @Nullable K lastKey;
 
       @Override
       public boolean hasNext() {
         while (next == null && keys.hasNext()) {
           K key = keys.next();
+          nextKey = key;
           V value = slots.copyOrNull(slots.peek(key));
           next = value == null ? null : new JCacheEntry<>(slots.copy(key), value);
         }
@@ -514,18 +518,18 @@ final class JCache<K, V> implements Cache<K, V> {
           slots.access(current.getKey());
         }
         statistics.recordGet(true, startNanos);
-        last = current;
+        lastKey = nextKey;
         next = null;
         return current;
       }
 
       @Override
       public void remove() {
-        if (last == null) {
+        if (lastKey == null) {
           throw new IllegalStateException("no entry to remove: call next first");
         }
-        JCache.this.remove(last.getKey());
-        last = null;
+        JCache.this.remove(slots.copy(lastKey));
+        lastKey = null;
       }
     };
   }

@@ -311,7 +311,7 @@ final class JCacheEntryStore<K, V> {
    * its own copy.
    */
   @Nullable V loadShared(K key, CacheLoader<K, V> load) {
-    return copyOrNull(EventDispatcher.deferring(() -> joinOrRun(key, load)));
+    return copyOrNull(EventDispatcher.deferring(() -> joinOrRun(copy(key), load)));
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.URI;
 import java.util.Date;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -26,6 +27,7 @@ class MutableKeysTest {
       Caching.getCachingProvider().getCacheManager(URI.create("test:" + UUID.randomUUID()), null);
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+  private final CompletableFuture<Date> loadedKey = new CompletableFuture<>();
   private final CompletionListenerFuture refresh = new CompletionListenerFuture();
   private final Cache<Date, String> cache =
       manager.createCache(
@@ -38,6 +40,7 @@ class MutableKeysTest {
   private final class OverlappingLoader implements CacheLoader<Date, String> {
     @Override
     public String load(Date key) {
+      loadedKey.complete(key);
       cache.loadAll(Set.of(new Date(key.getTime())), /* replaceExistingValues= */ true, refresh);
       started.join();
       return "loaded";
@@ -81,6 +84,29 @@ class MutableKeysTest {
     refresh.get(1, MINUTES);
 
     assertThat(cache).extracting(Cache.Entry::getKey).containsExactly(new Date(1));
+  }
+
+  @Test
+  void iteratorRemovesTheEntryThatItReturnedEvenIfItsKeyWasReused() {
+    cache.put(new Date(1), "old");
+    Iterator<Cache.Entry<Date, String>> entries = cache.iterator();
+    Date reused = entries.next().getKey();
+    reused.setTime(2);
+    cache.put(reused, "new");
+
+    entries.remove();
+
+    assertThat(cache).extracting(Cache.Entry::getValue).containsExactly("new");
+  }
+
+  @Test
+  void loaderGetsACopyOfTheKeyBecauseOtherCallersShareItsResult() {
+    Date key = new Date(1);
+
+    cache.get(key);
+    resumed.complete(null);
+
+    assertThat(loadedKey).isCompletedWithValueMatching(loaded -> loaded != key);
   }
 
   @Test
