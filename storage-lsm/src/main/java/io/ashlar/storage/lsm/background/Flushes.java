@@ -43,6 +43,7 @@ public final class Flushes implements Maintenance.Work {
   private final CompactionJob job;
   private final SequencePublisher publication;
   private final SegmentedLog log;
+  private final DiskReserve reserve;
   private final RetryDelay pause;
   private final WorkLog workLog;
   private final Listener listener;
@@ -60,6 +61,7 @@ public final class Flushes implements Maintenance.Work {
     this.job = job;
     this.publication = publication;
     this.log = log;
+    this.reserve = reserve;
     pause = new RetryDelay("a flush", PAUSE_NANOS, nanoTime, reserve);
     this.workLog = workLog;
     this.listener = listener;
@@ -135,6 +137,7 @@ public final class Flushes implements Maintenance.Work {
 
   private void flush(BooleanSupplier cancelled) {
     long beginNanos = workLog.now();
+    long earlierReleases = reserve.releases();
     pause.end();
     prepareLog();
     ReadState state = tree.enter(); // Retains the memtables even if the store is closed.
@@ -151,7 +154,7 @@ public final class Flushes implements Maintenance.Work {
         edit = written.logNumber(newest.nextLog()).lastSequence(newest.lastSequence()).build();
         tree.prepare(edit);
       } catch (StorageException | OutOfMemoryError e) {
-        pause.begin(e);
+        pause.begin(e, earlierReleases);
         return;
       }
       tree.install(edit, frozen);

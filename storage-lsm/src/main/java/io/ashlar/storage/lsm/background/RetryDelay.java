@@ -3,7 +3,6 @@ package io.ashlar.storage.lsm.background;
 import io.ashlar.storage.log.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +22,6 @@ final class RetryDelay {
   private final long pauseNanos;
   private final LongSupplier nanoTime;
   private final DiskReserve reserve;
-  private final AtomicLong releasesAtLastFailure = new AtomicLong();
 
   /** The attempt that began the last pause, or null if there is none or the pause was ended. */
   private volatile @Nullable FailedAttempt last;
@@ -50,6 +48,16 @@ final class RetryDelay {
    * @throws StorageException {@code failure} itself, if retrying the work would not help
    */
   StorageException begin(Throwable failure) {
+    return begin(failure, reserve.releases());
+  }
+
+  /**
+   * Begins the pause, unless the disk was full and the reserve has been freed since the attempt
+   * began. Another thread may have found the disk full at the same moment, and have freed it first.
+   *
+   * @param earlierReleases the value of {@link DiskReserve#releases} before the attempt
+   */
+  StorageException begin(Throwable failure, long earlierReleases) {
     StorageException error =
         failure instanceof StorageException storageFailure
             ? storageFailure
@@ -60,18 +68,10 @@ final class RetryDelay {
     }
     LOG.warn("{} {}, and will be retried: {}", work, error.getMessage(), cause.getMessage());
     boolean isDiskFull = cause instanceof IOException && !(cause instanceof FileSystemException);
-    last = isDiskFull && hasGainedSpace() ? null : new FailedAttempt(error, nanoTime.getAsLong());
+    boolean hasFreedReserve =
+        isDiskFull && (reserve.tryFree() || reserve.releases() != earlierReleases);
+    last = hasFreedReserve ? null : new FailedAttempt(error, nanoTime.getAsLong());
     return error;
-  }
-
-  /**
-   * Frees the reserve, and returns whether the failed attempt may have missed its space. Another
-   * thread may have found the disk full at the same moment, and have freed the reserve first.
-   */
-  private boolean hasGainedSpace() {
-    boolean _ = reserve.tryFree();
-    long releases = reserve.releases();
-    return releasesAtLastFailure.getAndSet(releases) != releases;
   }
 
   /** Returns whether the work must wait. */
