@@ -37,7 +37,7 @@ public class Entry<K, V> extends ClockNode<Entry<K, V>> implements Timed {
    */
   public @Nullable K key;
 
-  /** The next entry in the chain, which is always an older one; see {@link HashTable}. */
+  /** The next entry in the chain; see {@link HashTable}. */
   @Nullable Entry<K, V> next;
 
   private @Nullable Object value;

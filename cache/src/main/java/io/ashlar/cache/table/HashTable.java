@@ -22,21 +22,20 @@ import org.slf4j.LoggerFactory;
  * stored bits. The table doubles when there is one entry per bucket, so a cache that is full has
  * between one and two buckets per entry. (With any other length, finding the bucket would take a
  * multiplication instead of a shift: 2 of the 20 ns of a hit.) Beyond 2^24 entries the chains grow
- * longer instead.
+ * longer instead. The table halves when there are eight buckets per entry, so that a cache that has
+ * shrunk neither keeps nor iterates the buckets of its former size.
  *
  * <h2>Why a reader needs no lock</h2>
  *
- * A new entry is linked in front of its chain, and doubling preserves the order within a chain. So
- * however links change during a read, they obey one rule: <b>a link leads to an entry that was
- * added earlier</b>. It follows
+ * A new entry is linked in front of its chain, doubling preserves the order within a chain, and
+ * halving appends one chain to another. However links change during a read, three things hold:
  *
  * <ul>
- *   <li>that a scan ends: it cannot reach the same entry twice;
- *   <li>that entries are fully visible: a thread that sees an entry (linked into its bucket by a
- *       release, read by an acquire) sees everything written before the entry was added, and
- *       therefore every older entry, whichever link leads to it;
- *   <li>that a removed entry still leads to all entries behind it. (Its own link no longer changes,
- *       even if a reader has reached the entry.)
+ *   <li>A scan ends, because the links never form a cycle.
+ *   <li>Entries are fully visible. A writer issues a release before it links to an entry, and a
+ *       reader follows each link with an acquire.
+ *   <li>A removed entry still leads to all entries behind it. (Its own link no longer changes, even
+ *       if a reader has reached the entry.)
  * </ul>
  *
  * A scan can go astray while the table doubles. If the reader has reached an entry that moves to
@@ -44,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * entry, because keys are compared, but it may find none. Therefore a flag is set before doubling
  * changes the first link, and doubling ends by installing a new bucket array. A reader that found
  * nothing checks both. If either has changed, the scan is inconclusive and the reader repeats it
- * under the lock. Hits do not pay for this.
+ * under the lock. Hits do not pay for this. Halving needs no flag, because it cuts no chain.
  *
  * <p>There is a second way to miss a key that is present. Its entry is replaced: the new entry is
  * linked in front after the reader has passed that point, and the old one is unlinked before the
@@ -87,6 +86,13 @@ public final class HashTable<K, V> {
   public static final long END = 1L << 24;
 
   private static final int BUCKETS_PER_BATCH = 32;
+
+  /** The first batch is small, because many iterators are asked for only one entry. */
+  private static final int BUCKETS_IN_FIRST_BATCH = 4;
+
+  /** Far from the one bucket per entry at which the table doubles, so that it cannot oscillate. */
+  private static final int MAX_BUCKETS_PER_ENTRY = 8;
+
   private static final int KEPT_BITS = 24;
 
   /** The number of lower bits of a hash that an entry does not store. */
@@ -155,8 +161,8 @@ public final class HashTable<K, V> {
         }
       }
       entry = entry.next;
+      VarHandle.acquireFence(); // orders this link before the next entry, and the checks below
     }
-    VarHandle.acquireFence(); // orders the scan before the checks below
     CollisionIndex<K, V> others = collisions;
     if (others != null) {
       entry = others.find(key, hash);
@@ -275,6 +281,9 @@ public final class HashTable<K, V> {
       before.next = entry.next;
     }
     size--;
+    if (size < table.length / MAX_BUCKETS_PER_ENTRY && table.length > initialBuckets) {
+      shrink();
+    }
     return true;
   }
 
@@ -299,8 +308,8 @@ public final class HashTable<K, V> {
 
   /**
    * Collects some entries, ordered by hash. A position is a hash, so it keeps its meaning even if
-   * the table doubles between two calls. Each entry that is present throughout is collected exactly
-   * once.
+   * the table is resized between two calls. Each entry that is present throughout is collected
+   * exactly once.
    *
    * @param position 0 for the first call, then the result of the previous call
    * @return the position of the next entries, or {@link #END}
@@ -308,8 +317,9 @@ public final class HashTable<K, V> {
   public long collect(long position, Collection<Entry<K, V>> into) {
     @Nullable Entry<K, V>[] table = buckets;
     int bucket = (int) ((position * table.length) >>> KEPT_BITS);
-    int scanned = 0;
-    while (bucket < table.length && scanned++ < BUCKETS_PER_BATCH) {
+    int batch = position == 0 ? BUCKETS_IN_FIRST_BATCH : BUCKETS_PER_BATCH;
+    int end = Math.min(table.length, bucket + batch);
+    while (bucket < end) {
       for (Entry<K, V> e = table[bucket]; e != null; e = e.next) {
         if (e.hash() >>> UNUSED_BITS >= position) {
           into.add(e);
@@ -370,9 +380,29 @@ public final class HashTable<K, V> {
     doubling = false;
   }
 
-  /**
-   * Appends each entry of a chain to its new chain, which keeps older entries behind younger ones.
-   */
+  private void shrink() {
+    @Nullable Entry<K, V>[] old = buckets;
+    @Nullable Entry<K, V>[] halved = newBuckets(old.length / 2);
+    VarHandle.releaseFence(); // a reader that follows a new link sees the entries behind it
+    for (int bucket = 0; bucket < halved.length; bucket++) {
+      halved[bucket] = concatenate(old[2 * bucket], old[2 * bucket + 1]);
+    }
+    buckets = halved;
+  }
+
+  private @Nullable Entry<K, V> concatenate(@Nullable Entry<K, V> low, @Nullable Entry<K, V> high) {
+    if (low == null) {
+      return high;
+    }
+    Entry<K, V> last = low;
+    while (last.next != null) {
+      last = last.next;
+    }
+    last.next = high;
+    return low;
+  }
+
+  /** Appends each entry of a chain to its new chain, which keeps their order. */
   private void redistribute(@Nullable Entry<K, V> chain, @Nullable Entry<K, V>[] grown) {
     Entry<K, V> lastLow = null;
     Entry<K, V> lastHigh = null;

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cache.Background;
 import io.ashlar.testkit.Tier;
+import io.ashlar.testkit.random.SeededRandom;
+import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +93,52 @@ class HashTableTest {
   }
 
   @Test
+  void iteratingATableThatHasShrunkTakesFewBatches() {
+    List<Entry<Key, Integer>> entries = new ArrayList<>();
+    for (int i = 0; i < 100_000; i++) {
+      entries.add(add("key" + i, i * 0x9E3779B9));
+    }
+    entries.subList(10, entries.size()).forEach(table::remove);
+
+    List<Entry<Key, Integer>> collected = new ArrayList<>();
+    int batches = 0;
+    for (long position = 0; position != HashTable.END; batches++) {
+      position = table.collect(position, collected);
+    }
+
+    assertThat(collected).containsExactlyInAnyOrderElementsOf(entries.subList(0, 10));
+    assertThat(batches).isLessThan(5);
+    table.verify();
+  }
+
+  @Seeds(5)
+  @Tag("generated")
+  void collectsEachLastingEntryOnceWhileItIsResized(SeededRandom random) {
+    List<Entry<Key, Integer>> lasting = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      lasting.add(add("lasting" + i, random.nextInt()));
+    }
+    List<Entry<Key, Integer>> passing = new ArrayList<>();
+    List<Entry<Key, Integer>> collected = new ArrayList<>();
+
+    for (long position = 0; position != HashTable.END; ) {
+      position = table.collect(position, collected);
+      int wanted = random.nextBoolean() ? 0 : random.nextInt(4_000);
+      while (passing.size() < wanted) {
+        passing.add(add("passing" + passing.size(), random.nextInt()));
+      }
+      while (passing.size() > wanted) {
+        table.remove(passing.removeLast());
+      }
+    }
+
+    assertThat(collected)
+        .filteredOn(entry -> entry.key.name.startsWith("lasting"))
+        .containsExactlyInAnyOrderElementsOf(lasting);
+    table.verify();
+  }
+
+  @Test
   void keepsYoungerEntriesBeforeOlderOnesWhileItGrows() {
     SplittableRandom random = new SplittableRandom(5);
     List<Entry<Key, Integer>> byAge = new ArrayList<>();
@@ -109,7 +158,7 @@ class HashTableTest {
    * announcement is not looked at, or made after the first link has changed.
    */
   @Test
-  void missesNoEntryWhileItGrows() {
+  void missesNoEntryWhileItGrowsAndShrinks() {
     int rounds = Tier.select(12, 60, 3_000);
     for (int round = 0; round < rounds; round++) {
       ReentrantLock roundLock = new ReentrantLock();
@@ -129,18 +178,25 @@ class HashTableTest {
             }
             return missed;
           });
-      for (int key = early; key < 20_000; key++) {
-        roundLock.lock();
-        try {
-          growing.add(new Entry<>(key, key * 0x9E3779B9, key));
-        } finally {
-          roundLock.unlock();
-        }
-      }
+      List<Entry<Integer, Integer>> later =
+          IntStream.range(early, 20_000)
+              .mapToObj(key -> new Entry<>(key, key * 0x9E3779B9, key))
+              .toList();
+      later.forEach(entry -> runLocked(roundLock, () -> growing.add(entry)));
+      later.forEach(entry -> runLocked(roundLock, () -> growing.remove(entry)));
       done.set(true);
 
       assertThat(reader.result()).as("false misses in round %d", round).isZero();
       growing.verify();
+    }
+  }
+
+  private static void runLocked(ReentrantLock held, Runnable change) {
+    held.lock();
+    try {
+      change.run();
+    } finally {
+      held.unlock();
     }
   }
 
