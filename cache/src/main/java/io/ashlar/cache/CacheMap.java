@@ -70,7 +70,25 @@ final class CacheMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K,
   @Override
   public boolean containsValue(Object value) {
     Objects.requireNonNull(value, "value");
-    return super.containsValue(value);
+    List<io.ashlar.cache.table.Entry<K, V>> entries = new ArrayList<>();
+    List<@Nullable K> keys = new ArrayList<>();
+    for (long position = 0; position != HashTable.END; ) {
+      position = cache.fetch(position, entries, keys);
+      for (int i = 0; i < entries.size(); i++) {
+        if (holds(keys.get(i), entries.get(i), value)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Compares the stored value first, because reading the clock for each entry would cost more. */
+  private boolean holds(@Nullable K key, io.ashlar.cache.table.Entry<K, V> entry, Object value) {
+    V stored = entry.value(); // null if the entry has just been removed or replaced
+    return key != null
+        && (stored == null || value.equals(stored))
+        && value.equals(cache.peek(key, entry));
   }
 
   @Override
