@@ -9,21 +9,17 @@ import java.time.Duration;
  * @param writtenNanos when the value was written
  */
 record ExpiringValue<V>(V value, Duration lifetime, long sinceNanos, long writtenNanos) {
-  ExpiringValue(V value, Duration lifetime) {
-    this(value, lifetime, System.nanoTime());
-  }
-
-  private ExpiringValue(V value, Duration lifetime, long nowNanos) {
+  ExpiringValue(V value, Duration lifetime, long nowNanos) {
     this(value, lifetime, nowNanos, nowNanos);
   }
 
   /** Returns the same value with the lifetime that a read has given it. */
-  ExpiringValue<V> afterRead(Duration newLifetime) {
-    return new ExpiringValue<>(value, newLifetime, System.nanoTime(), writtenNanos);
+  ExpiringValue<V> afterRead(Duration newLifetime, long nowNanos) {
+    return new ExpiringValue<>(value, newLifetime, nowNanos, writtenNanos);
   }
 
   /** Returns the rest of the lifetime, which is zero or negative if the value has expired. */
-  Duration remainingLifetime() {
-    return lifetime.minusNanos(System.nanoTime() - sinceNanos);
+  Duration lifetimeLeftAt(long nowNanos) {
+    return lifetime.minusNanos(nowNanos - sinceNanos);
   }
 }

@@ -4,6 +4,7 @@ import io.ashlar.cache.Cache;
 import io.ashlar.cache.CacheBuilder;
 import io.ashlar.cache.CacheLoader;
 import io.ashlar.cache.RemovalCause;
+import io.ashlar.cache.jcache.KeyLocks.KeyLock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -40,8 +41,16 @@ final class JCacheEntryStore<K, V> {
   private final UnaryOperator<Object> copier;
   private final Cache<K, ExpiringValue<V>> entries;
   private final LoadRegistry<K> loads = new LoadRegistry<>();
-  private final KeyLocks<K> locks = new KeyLocks<>();
   private final EventDispatcher<K> dispatcher = new EventDispatcher<>();
+
+  /**
+   * Each lock holds the innermost slot of its key. The locks are reentrant, so a writer or a
+   * processor can change its own key through the cache, and the enclosing operation must see that.
+   */
+  private final KeyLocks<K, Slot> locks = new KeyLocks<>();
+
+  /** Without lifetimes, neither a hit nor a write reads the clock. */
+  private final boolean hasLifetimes;
 
   /**
    * Any access to the entries may remove expired ones of other keys. If there is an expiration
@@ -52,12 +61,6 @@ final class JCacheEntryStore<K, V> {
 
   /** The keys that are absent and locked by an entry processor that is running the loader. */
   private final Set<K> loadingUnderLock = ConcurrentHashMap.newKeySet();
-
-  /**
-   * The innermost slot of each locked key. Key locks are reentrant, so a writer or a processor can
-   * change its own key through the cache, and the enclosing operation must see that change.
-   */
-  private final Map<K, Slot> openSlots = new ConcurrentHashMap<>();
 
   /** Stores nothing. It lets threads share the load of a key, and detects cycles of loads. */
   private final Cache<K, V> sharedLoads;
@@ -90,8 +93,8 @@ final class JCacheEntryStore<K, V> {
             .name(owner.getName())
             .maximumSize(limits.maximumSize())
             .removalListener(this::onRemoval);
-    // Without lifetimes, a hit does not read the clock.
-    if (!expirations.isEternal() || limits.expireAfterWrite() != null) {
+    hasLifetimes = !expirations.isEternal() || limits.expireAfterWrite() != null;
+    if (hasLifetimes) {
       builder.timeToLive((K key, ExpiringValue<V> stored) -> limits.cap(stored));
     }
     Optional.ofNullable(limits.expireAfterAccess()).ifPresent(builder::expireAfterAccess);
@@ -220,8 +223,7 @@ final class JCacheEntryStore<K, V> {
   <T extends @Nullable Object> T withLock(K key, Function<Slot, T> operation) {
     return EventDispatcher.deferring(() -> {
       K copiedKey = copy(key);
-      locks.acquire(copiedKey);
-      return applyAndRelease(key, copiedKey, operation);
+      return applyAndRelease(key, copiedKey, locks.acquire(copiedKey), operation);
     });
   }
 
@@ -261,22 +263,23 @@ final class JCacheEntryStore<K, V> {
   <T extends @Nullable Object> T reading(K key, Function<Slot, T> step) {
     return EventDispatcher.deferring(() -> {
       K copiedKey = copy(key);
-      if (locks.acquireUnless(copiedKey, loadingUnderLock::contains)) {
-        return applyAndRelease(key, copiedKey, step);
+      KeyLock<Slot> lock = locks.acquireUnless(copiedKey, loadingUnderLock::contains);
+      if (lock != null) {
+        return applyAndRelease(key, copiedKey, lock, step);
       }
       return step.apply(new Slot(key, copiedKey, false, null));
     });
   }
 
   private <T extends @Nullable Object> T applyAndRelease(
-      K key, K copiedKey, Function<Slot, T> operation) {
-    Slot enclosing = openSlots.get(copiedKey);
+      K key, K copiedKey, KeyLock<Slot> lock, Function<Slot, T> operation) {
+    Slot enclosing = lock.state;
     try {
       Slot slot = new Slot(key, copiedKey, true, enclosing);
-      openSlots.put(copiedKey, slot);
+      lock.state = slot;
       return operation.apply(slot);
     } finally {
-      openSlots.compute(copiedKey, (same, innermost) -> enclosing);
+      lock.state = enclosing;
       locks.release(copiedKey);
     }
   }
@@ -345,6 +348,10 @@ final class JCacheEntryStore<K, V> {
     }
   }
 
+  private long now() {
+    return hasLifetimes ? System.nanoTime() : 0;
+  }
+
   private @Nullable ExpiringValue<V> find(K key) {
     ExpiringValue<V> stored = entries.getIfPresent(key);
     if (stored == null && listeners.anyWants(EventType.EXPIRED)) {
@@ -395,7 +402,7 @@ final class JCacheEntryStore<K, V> {
     void recordAccess() {
       Duration lifetime = stored == null ? null : expirations.afterAccess();
       if (stored != null && lifetime != null) {
-        putOrExpire(stored.afterRead(lifetime), null);
+        putOrExpire(stored.afterRead(lifetime, now()), null);
       }
     }
 
@@ -425,13 +432,14 @@ final class JCacheEntryStore<K, V> {
           return false;
         }
         putOrExpire(
-            new ExpiringValue<>(copied, lifetime),
+            new ExpiringValue<>(copied, lifetime, now()),
             eventIfWanted(EventType.CREATED, key, copied, null));
         return true;
       }
       Duration lifetime = expirations.afterUpdate();
+      long now = now();
       putOrExpire(
-          new ExpiringValue<>(copied, lifetime == null ? old.remainingLifetime() : lifetime),
+          new ExpiringValue<>(copied, lifetime == null ? old.lifetimeLeftAt(now) : lifetime, now),
           eventIfWanted(EventType.UPDATED, key, copied, old.value()));
       return true;
     }

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * no thread can acquire a lock that is being removed.
  *
  * @param <K> type of the keys
+ * @param <S> type of the state that the holder of a lock keeps in it
  */
-final class KeyLocks<K> {
+final class KeyLocks<K, S> {
   private static final long RECHECK_MILLIS = 10;
   private static final long DEADLOCK_CHECK_MILLIS = 200;
 
@@ -29,13 +30,17 @@ final class KeyLocks<K> {
   /** The stamp of a key that is locked. No valid stamp is negative. */
   static final long LOCKED = -1;
 
-  private final ConcurrentHashMap<K, KeyLock> locks = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<K, KeyLock<S>> locks = new ConcurrentHashMap<>();
 
   /** How often a key of each stripe has been about to be locked. */
   private final AtomicLongArray stamps = new AtomicLongArray(STRIPES);
 
-  private static final class KeyLock extends ReentrantLock {
+  /** The lock of one key. */
+  static final class KeyLock<S> extends ReentrantLock {
     private static final long serialVersionUID = 1L;
+
+    /** Guarded by this lock. */
+    transient @Nullable S state;
 
     /**
      * The number of threads that hold or wait for the lock. Changed only inside the map's {@code
@@ -52,10 +57,11 @@ final class KeyLocks<K> {
    * Locks a key, waiting while another thread holds it. Reentrant.
    *
    * @param key the key
+   * @return its lock
    * @throws IllegalStateException if waiting would deadlock
    */
-  void acquire(K key) {
-    lock(key, any -> false, DEADLOCK_CHECK_MILLIS);
+  KeyLock<S> acquire(K key) {
+    return Objects.requireNonNull(lock(key, any -> false, DEADLOCK_CHECK_MILLIS));
   }
 
   /**
@@ -64,19 +70,19 @@ final class KeyLocks<K> {
    *
    * @param key the key
    * @param shouldGiveUp tested before waiting, and then every 10 milliseconds; must not throw
-   * @return whether the key was locked
+   * @return its lock, or null if the key was not locked
    * @throws IllegalStateException if waiting would deadlock
    */
-  boolean acquireUnless(K key, Predicate<K> shouldGiveUp) {
+  @Nullable KeyLock<S> acquireUnless(K key, Predicate<K> shouldGiveUp) {
     return lock(key, shouldGiveUp, RECHECK_MILLIS);
   }
 
-  private boolean lock(K key, Predicate<K> shouldGiveUp, long intervalMillis) {
-    KeyLock lock = addUser(key);
+  private @Nullable KeyLock<S> lock(K key, Predicate<K> shouldGiveUp, long intervalMillis) {
+    KeyLock<S> lock = addUser(key);
     boolean locked = false;
     try {
       locked = lock.tryLock() || await(lock, key, shouldGiveUp, intervalMillis);
-      return locked;
+      return locked ? lock : null;
     } finally {
       if (!locked) {
         removeUser(key);
@@ -84,7 +90,7 @@ final class KeyLocks<K> {
     }
   }
 
-  private boolean await(KeyLock lock, K key, Predicate<K> shouldGiveUp, long intervalMillis) {
+  private boolean await(KeyLock<S> lock, K key, Predicate<K> shouldGiveUp, long intervalMillis) {
     boolean interrupted = false;
     BlockedThread blocked =
         BlockedThread.begin(() -> shouldGiveUp.test(key) ? null : lock.holder());
@@ -149,12 +155,12 @@ final class KeyLocks<K> {
     }
   }
 
-  private KeyLock addUser(K key) {
-    KeyLock lock =
+  private KeyLock<S> addUser(K key) {
+    KeyLock<S> lock =
         locks.compute(
             key,
             (k, present) -> {
-              KeyLock keyLock = present == null ? new KeyLock() : present;
+              KeyLock<S> keyLock = present == null ? new KeyLock<>() : present;
               keyLock.users++;
               return keyLock;
             });

@@ -82,6 +82,9 @@ final class Listeners<K, V> {
   }
 
   boolean anyWants(EventType type) {
+    if (registrations.isEmpty()) {
+      return false; // Every read asks, and most caches have no listener.
+    }
     for (Registration<K, V> registration : registrations) {
       if (registration.wants(type)) {
         return true;

@@ -8,7 +8,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class BlockedThreadTest {
-  private final KeyLocks<String> locks = new KeyLocks<>();
+  private final KeyLocks<String, Object> locks = new KeyLocks<>();
   private final CyclicBarrier bothHoldTheirFirstKey = new CyclicBarrier(2);
 
   @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class KeyLocksTest {
   @Test
   void bulkLockLeavesOtherKeysFreeWhileItWaits() {
-    KeyLocks<String> locks = new KeyLocks<>();
+    KeyLocks<String, Object> locks = new KeyLocks<>();
     Thread bulk =
         new Thread(() -> {
           locks.acquireAll(List.of("a", "b"));
@@ -24,7 +24,7 @@ class KeyLocksTest {
     bulk.start();
     await().until(() -> bulk.getState() == Thread.State.TIMED_WAITING);
 
-    assertThat(locks.acquireUnless("a", key -> true)).isTrue();
+    assertThat(locks.acquireUnless("a", key -> true)).isNotNull();
     locks.release("a");
     locks.release("b");
     await().until(() -> !bulk.isAlive());
@@ -33,15 +33,15 @@ class KeyLocksTest {
 
   @Test
   void aWaiterGivesUpWhenItsConditionBecomesTrueAndKeepsItsInterrupt() {
-    KeyLocks<String> locks = new KeyLocks<>();
+    KeyLocks<String, Object> locks = new KeyLocks<>();
     AtomicInteger checks = new AtomicInteger();
-    assertThat(locks.acquireUnless("a", key -> true)).isTrue();
+    assertThat(locks.acquireUnless("a", key -> true)).isNotNull();
 
     CompletableFuture<Void> waiter =
         CompletableFuture.runAsync(
             () -> {
               Thread.currentThread().interrupt();
-              assertThat(locks.acquireUnless("a", key -> checks.incrementAndGet() >= 3)).isFalse();
+              assertThat(locks.acquireUnless("a", key -> checks.incrementAndGet() >= 3)).isNull();
               assertThat(Thread.interrupted()).isTrue();
             },
             task -> new Thread(task).start());
@@ -53,7 +53,7 @@ class KeyLocksTest {
 
   @Test
   void optimisticReadFailsIfTheKeyIsOrWasLocked() {
-    KeyLocks<String> locks = new KeyLocks<>();
+    KeyLocks<String, Object> locks = new KeyLocks<>();
     long stamp = locks.tryOptimisticRead("a");
     assertThat(locks.validate("a", stamp)).isTrue();
 
