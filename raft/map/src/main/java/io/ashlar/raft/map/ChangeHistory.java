@@ -26,8 +26,14 @@ import org.jspecify.annotations.Nullable;
 final class ChangeHistory {
   private static final long MAX_BYTES = 16 << 20;
 
-  /** A poll responds after scanning this many bytes, because commands wait meanwhile. */
+  /**
+   * A poll stops reading once it has found this many bytes. If it has only skipped as many, it
+   * reports its progress before it becomes idle.
+   */
   private static final int BATCH_BYTES = 1 << 18;
+
+  /** A poll responds after reading the keys of this many changes, because commands wait for it. */
+  private static final int BATCH_CHANGES = 1 << 14;
 
   /**
    * Idle polls report their progress after this many bytes of changes, so that a watch that loses
@@ -261,7 +267,9 @@ final class ChangeHistory {
       }
       List<Change> found = new ArrayList<>();
       long foundBytes = 0;
-      for (int i = firstAfter(cursor); i < changes.size() && scannedBytes <= BATCH_BYTES; ) {
+      int i = firstAfter(cursor);
+      int end = Math.min(changes.size(), i + BATCH_CHANGES);
+      while (i < end && foundBytes <= BATCH_BYTES) {
         long revision = changeAt(i).entry().revision();
         int countBeforeRevision = found.size();
         for (; i < changes.size() && changeAt(i).entry().revision() == revision; i++) {
@@ -281,7 +289,8 @@ final class ChangeHistory {
         }
         cursor = revision;
       }
-      return found.isEmpty() && scannedBytes <= BATCH_BYTES ? null : encode(cursor, found);
+      boolean isDue = !found.isEmpty() || i < changes.size() || scannedBytes > BATCH_BYTES;
+      return isDue ? encode(cursor, found) : null;
     }
   }
 

@@ -119,6 +119,35 @@ class IdlePollsTest {
   }
 
   @Test
+  void watchFromAnOldRevisionSkipsLargeValuesOfOtherKeysInOneResponse() {
+    put(1, "other");
+    long old = index;
+    IntStream.range(0, 100).forEach(i -> put(100_000, "other" + i));
+    put(1, "mine");
+
+    byte[] response = map.poll(MapFormat.encode(MapFormat.Query.WATCH, "mine", old, 1 << 20)).get();
+
+    assertThat(changesIn(response)).containsExactly("mine");
+  }
+
+  @Test
+  void watchFromAnOldRevisionReadsManyChangesInSeveralResponses() {
+    put(1, "other");
+    long cursor = index;
+    IntStream.range(0, 40_000).forEach(i -> put(1, "other" + i));
+
+    int responses = 0;
+    for (; cursor < index; responses++) {
+      byte[] query = MapFormat.encode(MapFormat.Query.WATCH, "mine", cursor, 1 << 20);
+      ByteInput in = Fields.input(map.poll(query).get());
+      assertThat(in.readByte()).isEqualTo(ChangeHistory.CHANGES);
+      cursor = in.readVarint();
+    }
+
+    assertThat(responses).isEqualTo(3);
+  }
+
+  @Test
   void newEpochEndsAnIdleWatch() {
     SelectivePoll poll = watch("mine");
 
