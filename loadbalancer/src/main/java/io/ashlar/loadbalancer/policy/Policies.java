@@ -199,7 +199,8 @@ public final class Policies {
 
   /**
    * Returns a policy like {@link #ring}, except that no endpoint has more than 1.25 times its share
-   * of the running calls. The calls of a hot key spill over to other endpoints.
+   * of the running calls. The calls of a hot key spill over to other endpoints. Unless the key's
+   * owner is idle, a pick adds up the running calls of all endpoints, so its cost grows with them.
    *
    * @return the policy
    */
