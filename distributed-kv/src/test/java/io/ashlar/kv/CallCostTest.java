@@ -103,6 +103,18 @@ class CallCostTest {
     assertThat(bytes).as("from two replicas").isLessThan(6L * keys * (valueBytes + 20) + 50_000);
   }
 
+  /** The tombstones of the cleared keys have over 250 KB on each replica. */
+  @Test
+  void scanAfterClearTransfersNoTombstones() {
+    Bucket<Integer, byte[]> bucket = filled("refilled", 20_000, 1);
+    bucket.clear();
+    IntStream.range(0, 10).forEach(key -> bucket.put(key, new byte[1]));
+
+    long bytes = growthOf(BYTES, () -> assertThat(bucket.entries()).hasSize(10));
+
+    assertThat(bytes).isLessThan(50_000);
+  }
+
   @Test
   void containsKeyTransfersNoValue() {
     Bucket<Integer, byte[]> plain = filled("present", 1, LARGE);

@@ -55,6 +55,11 @@ class ScriptedFaultsTest {
   }
 
   @Test
+  void scanHidesAValueWhoseDeletionOneReplicaHasMissed() {
+    Scripts.run(BucketStorage.MEMORY, Scripts::scanHidesAValueWhoseDeletionOneReplicaHasMissed);
+  }
+
+  @Test
   void oldReplicasFormNoQuorumAfterTheSwitch() {
     Scripts.run(BucketStorage.MEMORY, Scripts::oldReplicasFormNoQuorumAfterTheSwitch);
   }

@@ -21,7 +21,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one page of a partition from a quorum, and merges the responses. It repairs nothing. */
+/**
+ * Reads one page of a partition from a quorum, and merges the responses. It repairs nothing.
+ *
+ * <p>A tombstone matters only if another replica still has the value that it hides. Replicas may
+ * therefore leave out their tombstones at first. If their pages then differ, the page is requested
+ * again with all of them.
+ */
 public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   /**
    * A page.
@@ -33,7 +39,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    *     cells}, because only a read finds out whether other replicas make up for that
    * @param isLast whether the partition has no further keys
    * @param last the stored key up to which the page is complete, unless it is the last one
-   * @param responseBytes the size of the largest response, which includes tombstones
+   * @param responseBytes the size of the largest response, which may include tombstones
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Result(
@@ -58,6 +64,12 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
    * The distinct responses. Replicas usually agree, and then only one page is decoded and merged.
    */
   private final List<Part> parts = new ArrayList<>();
+
+  /** Whether a response of this round may have left out tombstones. */
+  private boolean lacksTombstones;
+
+  /** Whether such a response has differed from another one. */
+  private boolean needsTombstones;
 
   /**
    * Creates a scan after a key, or from the start of a partition if the key is null. One that looks
@@ -107,16 +119,21 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   @Override
   void resume() {
     parts.clear();
+    lacksTombstones = false;
     startQuery(atLeastMajority(readQuorum));
   }
 
   @Override
   void send(Neighbor replica) {
-    Message.write(to(replica, /* size= */ 0), MessageType.SCAN, number, key, options.encode());
+    // In a conditional bucket, a deletion may be undecided, which only its tombstones show.
+    boolean wantsAll = needsTombstones || bound.bucket().model() == Model.CONDITIONAL;
+    ScanOptions requested = wantsAll ? options : options.withoutTombstones();
+    Message.write(to(replica, /* size= */ 0), MessageType.SCAN, number, key, requested.encode());
   }
 
   @Override
   void accept(int position, Message response) {
+    lacksTombstones |= response.lacksTombstones();
     // An earlier release ignores the limit, and no memory is reserved for its whole page.
     boolean isTooLarge =
         options.looksAhead() && response.body().remaining() > options.readableBytes();
@@ -135,6 +152,15 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
 
   @Override
   void onQuorum() {
+    if (lacksTombstones && parts.size() > 1) {
+      needsTombstones = true;
+      resume();
+    } else {
+      succeed(merge());
+    }
+  }
+
+  private Result merge() {
     // The replicas' pages can end at different keys. The merged page ends with the earliest of
     // them, because not all responses cover the keys after it.
     Optional<byte[]> end =
@@ -162,15 +188,14 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
         cells.add(Map.entry(stored, newest));
       }
     }
-    succeed(
-        new Result(
-            cells,
-            undecided,
-            unreadable,
-            end.isEmpty(),
-            end.orElse(key),
-            parts.stream().mapToInt(part -> part.body.length).max().orElse(0),
-            bound.topology().partitions()));
+    return new Result(
+        cells,
+        undecided,
+        unreadable,
+        end.isEmpty(),
+        end.orElse(key),
+        parts.stream().mapToInt(part -> part.body.length).max().orElse(0),
+        bound.topology().partitions());
   }
 
   private byte[] endOf(Part part) {

@@ -125,6 +125,11 @@ public final class Message {
     return ScanOptions.of(number);
   }
 
+  /** Returns whether the response to a {@code SCAN} may have left out tombstones. */
+  public boolean lacksTombstones() {
+    return number != 0;
+  }
+
   /** Returns the priority of a {@code STORE}. */
   public Priority priority() {
     // The number is the ordinal of the priority. An unknown one counts as ADMITTED.

@@ -5,25 +5,42 @@ package io.ashlar.kv.protocol;
  * options, and sends an ordinary page.
  *
  * @param omitsValues whether a cell with a single value may be cut off after its type version
+ * @param omitsTombstones whether a shard that has more tombstones than values may leave them out
  * @param lookAheadBytes if positive, the sender wants the shard only if it fits into about this
  *     size. Otherwise the response is an empty page that is not the last
  */
-public record ScanOptions(boolean omitsValues, int lookAheadBytes) {
-  public static final ScanOptions ENTRIES = new ScanOptions(/* omitsValues= */ false, 0);
-  public static final ScanOptions KEYS = new ScanOptions(/* omitsValues= */ true, 0);
+public record ScanOptions(boolean omitsValues, boolean omitsTombstones, int lookAheadBytes) {
+  public static final ScanOptions ENTRIES =
+      new ScanOptions(/* omitsValues= */ false, /* omitsTombstones= */ false, 0);
+  public static final ScanOptions KEYS =
+      new ScanOptions(/* omitsValues= */ true, /* omitsTombstones= */ false, 0);
+
+  // The number field has these two flags, and lookAheadBytes in the bits between them.
+  private static final long OMITS_VALUES = 1;
+  private static final long OMITS_TOMBSTONES = 1 << 20;
 
   static ScanOptions of(long number) {
-    return new ScanOptions((number & 1) != 0, (int) Math.min(Entries.PAGE_BYTES, number >>> 1));
+    return new ScanOptions(
+        (number & OMITS_VALUES) != 0,
+        (number & OMITS_TOMBSTONES) != 0,
+        (int) Math.min(Entries.PAGE_BYTES, (number & (OMITS_TOMBSTONES - 1)) >>> 1));
   }
 
   /** Returns the number field of the message. */
   public long encode() {
-    return (long) lookAheadBytes << 1 | (omitsValues ? 1 : 0);
+    return (omitsTombstones ? OMITS_TOMBSTONES : 0)
+        | (long) lookAheadBytes << 1
+        | (omitsValues ? OMITS_VALUES : 0);
+  }
+
+  /** Returns these options with the permission to leave out tombstones. */
+  public ScanOptions withoutTombstones() {
+    return new ScanOptions(omitsValues, /* omitsTombstones= */ true, lookAheadBytes);
   }
 
   /** Returns these options for a shard that is requested before it is known to be needed. */
   public ScanOptions lookingAhead(int maxBytes) {
-    return new ScanOptions(omitsValues, maxBytes);
+    return new ScanOptions(omitsValues, omitsTombstones, maxBytes);
   }
 
   public boolean looksAhead() {

@@ -148,6 +148,14 @@ enum Mutant {
       "bucket/Scanner",
       "page.undecided()",
       "java.util.List.<byte[]>of()"),
+  SCANS_A_VALUE_THAT_AN_OMITTED_TOMBSTONE_HIDES(
+      scripted(
+          BucketStorage.MEMORY,
+          Scripts::scanHidesAValueWhoseDeletionOneReplicaHasMissed,
+          "after the deletion"),
+      "coordinator/ScanOperation",
+      "lacksTombstones && parts.size() > 1",
+      "false"),
   STARTS_A_RIVAL_WHILE_CONNECTING(
       episodic(Episode.CONTENTION, "only the first replica"),
       "coordinator/SingleReplicaRound",

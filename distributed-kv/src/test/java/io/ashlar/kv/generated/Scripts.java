@@ -2,10 +2,12 @@ package io.ashlar.kv.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.kv.Bucket;
 import io.ashlar.kv.BucketStorage;
 import io.ashlar.kv.ClusterChange;
 import io.ashlar.kv.KvNodeBuilder;
 import io.ashlar.kv.NodeState;
+import io.ashlar.kv.Page;
 import io.ashlar.kv.generated.SimulatedNodes.Incarnation;
 import io.ashlar.kv.memory.MemoryBudget;
 import io.ashlar.kv.protocol.KeyLayout;
@@ -156,6 +158,22 @@ public final class Scripts {
 
     assertThat(get("n1", "k")).isNull();
     assertThat(call("n1", at -> at.all().getAsync("k")).values()).containsExactly("new");
+  }
+
+  /** One replica has missed a deletion, whose tombstone the others would leave out of a scan. */
+  public void scanHidesAValueWhoseDeletionOneReplicaHasMissed() {
+    nodes.add(SimulatedNodes.CLIENT, nodes.founders);
+    runFor(1_000);
+    call("n0", at -> at.last().putAsync("k", "deleted"));
+    nodes.await("all agree", nodes::haveConverged);
+    simulation.network().partition(List.of("n2"), List.of("n0", "n1"));
+    call("n0", at -> at.last().deleteAsync("k"));
+    Bucket<String, String> last = nodes.incarnation(SimulatedNodes.CLIENT).last();
+
+    Page<String, String> page =
+        nodes.callBlocking(SimulatedNodes.CLIENT, store -> last.withQuorums(3, 2).scan(""));
+
+    assertThat(page.entries()).as("a scan after the deletion").isEmpty();
   }
 
   public static LinkConditions delay(int millis) {
