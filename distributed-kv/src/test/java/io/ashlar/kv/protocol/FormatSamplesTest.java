@@ -106,6 +106,33 @@ class FormatSamplesTest {
     assertThat(seen).doesNotContain(MessageType.REJECTED);
   }
 
+  /** The release cb6c7eed1 ignores this option too, and sends its tombstones. */
+  @Test
+  void scanWithoutTombstonesAndItsResponseKeepTheirBytes() throws Exception {
+    startReplicas();
+    int bucket = topology.bucket("values").id();
+    ByteOutput writes = send("#client", "ada");
+    for (byte key = 1; key <= 3; key++) {
+      Cell cell = key == 1 ? Cell.value(new byte[] {7}, Cell.NEVER) : Cell.tombstone();
+      cell.stamp(topology.counterBase() + key, 5, 0);
+      byte[] stored = KeyLayout.of(bucket, 1, new byte[] {key});
+      Message.store(writes, key, stored, Message.Priority.ADMITTED, cell);
+    }
+    deliver();
+    lines.clear();
+
+    long options = ScanOptions.ENTRIES.withoutTombstones().encode();
+    Message.write(
+        send("#client", "ada"), MessageType.SCAN, 4, KeyLayout.prefix(bucket, 0), options);
+    deliver();
+    Path file = directory.resolve("messages.txt");
+
+    FormatSample.extract("live-scan-21c16f8eb.zip", directory, () -> Files.write(file, lines));
+
+    assertThat(lines).isEqualTo(Files.readAllLines(file));
+    assertThat(seen).doesNotContain(MessageType.REJECTED);
+  }
+
   private void startReplicas() {
     Map<Host, String> addresses = new TreeMap<>(Comparator.comparing(Host::name));
     Stream.of("ada", "bob").forEach(name -> addresses.put(Host.of(name), name + ":7000"));
