@@ -35,7 +35,7 @@ class Http2Test {
               client
                   .request("POST", "/", "hi", ":authority", "a", "cookie", "a=1", "cookie", "b=2")
                   .response())
-          .isEqualTo(":status: 200\nokx-sum: 9\n");
+          .matches(":status: 200\ndate: .+ GMT\nokx-sum: 9\n");
       assertThat(origin.lastRequest())
           .contains("Host: a\r\n", "cookie: a=1; b=2\r\n", "Via: 2 ")
           .endsWith("2\r\nhi\r\n0\r\n\r\n");
@@ -127,7 +127,7 @@ class Http2Test {
   void idleConnectionEndsWithGoAway() throws Exception {
     try (ReverseProxy proxy = Proxies.start("idleTimeout: 10ms\nroutes: [{respond: 204}]");
         Http2Client client = new Http2Client(proxy.address())) {
-      assertThat(client.get("/").response()).isEqualTo(":status: 204\n");
+      assertThat(client.get("/").response()).matches(":status: 204\ndate: .+ GMT\n");
       assertThat(client.response()).isEqualTo("GOAWAY 0");
     }
   }
