@@ -61,7 +61,8 @@ class ReadmeExamplesTest {
     run("Birds.java", example("README.md", "class Birds"));
 
     String store = temporary.resolve("birds").toString();
-    assertThat(tool("stats", store)).containsPattern("log +[1-9]\\d* +2");
+    // The log has two sightings, and the view's note on its codecs.
+    assertThat(tool("stats", store)).containsPattern("log +[1-9]\\d* +3");
     String hydeInTheView = "put 0xff047365656e05487964650001";
     assertThat(tool("dump-wal", store))
         .contains(hydeInTheView + "056f776c0001") // owl
