@@ -1,31 +1,26 @@
 package io.ashlar.benchmarks.storage;
 
-import io.ashlar.benchmarks.storage.adapter.TreeStore;
-import io.ashlar.benchmarks.storage.adapter.YcsbStore;
 import java.util.SplittableRandom;
-import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Setup;
 
 /**
  * Random values that take 200 MB together. The stores have 32 MiB of memory, so most reads go to
  * the operating system's page cache. No store waits for an fsync.
  */
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
-public class LargeValueBenchmark extends StoreBenchmark {
+public abstract class LargeValueBenchmark extends StoreBenchmark {
   private static final int DATA_BYTES = 200_000_000;
-
-  @Param({"btree", "lmdb", "lsm", "rocksdb"})
-  public String library;
 
   @Param("100000")
   public int valueBytes;
 
-  private final SplittableRandom random = new SplittableRandom(1);
-  private byte[] value;
+  /** The value that was written last. */
+  protected byte[] value;
 
-  @Setup
-  public void fill() throws Exception {
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  /** Opens and fills the store. The setup method of a subclass calls this. */
+  protected final void fill(String library) throws Exception {
     filled = new FilledStore(library, 0, false, 32);
     value = new byte[valueBytes];
     for (int number = 0; number < DATA_BYTES / valueBytes; number++) {
@@ -35,26 +30,8 @@ public class LargeValueBenchmark extends StoreBenchmark {
     filled.store().settle();
   }
 
-  private byte[] randomKey() {
+  /** Returns the key of a random value. */
+  protected final byte[] randomKey() {
     return FilledStore.key(random.nextInt(DATA_BYTES / valueBytes));
-  }
-
-  /** Returns a value as a new array. */
-  @Benchmark
-  public byte[] get() throws Exception {
-    return filled.store() instanceof TreeStore tree
-        ? tree.get(randomKey())
-        : ((YcsbStore) filled.store()).get(randomKey());
-  }
-
-  @Benchmark
-  public boolean containsKey() {
-    return ((TreeStore) filled.store()).contains(randomKey());
-  }
-
-  /** Overwrites a value. */
-  @Benchmark
-  public void put() {
-    ((TreeStore) filled.store()).put(randomKey(), value);
   }
 }

@@ -14,7 +14,8 @@ public class CounterBenchmark extends StoreBenchmark {
   private static final int COUNTERS = 100_000;
   private static final byte[] ONE = VersionedStore.counter(1);
 
-  @Param({"lsm", "rocksdb", "rocksdb-tx"})
+  /** {@code rocksdb} is no default, because it can merge, but has no transaction for an update. */
+  @Param({"lsm", "rocksdb-tx"})
   public String library;
 
   private final SplittableRandom random = new SplittableRandom(1);
