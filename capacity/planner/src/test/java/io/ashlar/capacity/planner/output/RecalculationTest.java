@@ -76,7 +76,7 @@ class RecalculationTest {
         quorum: at_least(2, 3, 99 %, 99.99 %)
         down: downtime(pair, 30 days)
         binary: data * 2 - 3 GiB / (1 + hot) in GiB
-        power: (2 + hot) ^ 3 - -5
+        power: (2 * (1 + hot)) ^ 3 - -5
       costs:
         Machines: {servers_cost: servers * 0.68 USD/h}
         Storage: {disk: retained * 0.02 USD/GB/month}
