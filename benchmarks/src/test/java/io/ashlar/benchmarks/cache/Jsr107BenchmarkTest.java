@@ -6,18 +6,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class JCacheBenchmarkTest {
+class Jsr107BenchmarkTest {
   @ParameterizedTest
   @ValueSource(strings = {"ashlar-jcache", "caffeine-jcache", "cache2k-jcache"})
   void everyProviderKeepsAndVisitsAllEntries(String library) {
-    JCacheBenchmark benchmark = new JCacheBenchmark();
+    Jsr107Benchmark benchmark = new Jsr107Benchmark();
     benchmark.library = library;
     benchmark.fill();
     try {
       assertThat(Stream.generate(benchmark::hit).limit(1_000)).doesNotContainNull();
       assertThat(benchmark.iterate())
           .isEqualTo(
-              Stream.of(ZipfRequests.boxes(JCacheBenchmark.KEYS)).mapToLong(key -> key).sum());
+              Stream.of(ZipfRequests.boxes(Jsr107Benchmark.KEYS)).mapToLong(key -> key).sum());
     } finally {
       benchmark.close();
     }

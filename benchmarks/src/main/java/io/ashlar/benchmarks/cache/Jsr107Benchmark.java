@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
     value = 1,
     jvmArgs = {"-Xms1g", "-Xmx1g"})
 @SuppressWarnings("NullAway.Init") // JMH sets the parameters and calls the setup methods.
-public class JCacheBenchmark {
+public class Jsr107Benchmark {
   static final int KEYS = 10_000;
 
   private static final Map<String, String> PROVIDERS =
