@@ -716,7 +716,7 @@
               <!-- Applications and the starter, which are no modules. -->
               <skippedModules>ashlar-benchmarks.*,ashlar-contracts,ashlar-conventions,ashlar-spring-boot-starter,ashlar-examples-.*</skippedModules>
               <!-- Exported to other modules of Ashlar alone. -->
-              <excludePackageNames>io.ashlar.capacity.internal,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.raft.client,io.ashlar.raft.wire,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.schema,io.ashlar.sharding.sql,io.ashlar.storage.log.codec,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.log.scan,io.ashlar.storage.log.segment,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
+              <excludePackageNames>io.ashlar.capacity.internal,io.ashlar.messaging.engine,io.ashlar.messaging.format,io.ashlar.raft.client,io.ashlar.raft.wire,io.ashlar.resilience.call,io.ashlar.resilience.concurrent,io.ashlar.resilience.meter,io.ashlar.rpc.call,io.ashlar.rpc.server,io.ashlar.rpc.stream,io.ashlar.rpc.wire,io.ashlar.sharding.jdbc,io.ashlar.sharding.schema,io.ashlar.sharding.sql,io.ashlar.storage.btree.mvcc,io.ashlar.storage.log.codec,io.ashlar.storage.log.file,io.ashlar.storage.log.record,io.ashlar.storage.log.scan,io.ashlar.storage.log.segment,io.ashlar.storage.log.timing,io.ashlar.storage.lsm.entry,io.ashlar.storage.lsm.table,io.ashlar.storage.lsm.version</excludePackageNames>
             </configuration>
           </execution>
         </executions>

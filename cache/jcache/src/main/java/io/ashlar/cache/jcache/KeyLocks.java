@@ -35,7 +35,11 @@ final class KeyLocks<K, S> {
   /** How often a key of each stripe has been about to be locked. */
   private final AtomicLongArray stamps = new AtomicLongArray(STRIPES);
 
-  /** The lock of one key. */
+  /**
+   * The lock of one key.
+   *
+   * @param <S> type of the state that its holder keeps in it
+   */
   static final class KeyLock<S> extends ReentrantLock {
     private static final long serialVersionUID = 1L;
 
