@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 JAVADOC = ROOT / "target/reports/apidocs"
 MERMAID = max(ROOT.glob("target/mermaid/**/mermaid.min.js"))
 TRACKED = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
-PUBLISHED_UNCHANGED = (".md", ".svg", ".png", ".gif", ".html")
+PUBLISHED_UNCHANGED = (".md", ".svg", ".png", ".gif", ".html", ".zip")
 RELATIVE_LINK = re.compile(r"(?<=]\()(?![a-z]+:)[^)\s#]+")
 FILM_PARAGRAPH = re.compile(r"(?m)^\[This film]\((\S+)\).*$")
 
