@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
  * between one and two buckets per entry. (With any other length, finding the bucket would take a
  * multiplication instead of a shift: 2 of the 20 ns of a hit.) Beyond 2^24 entries the chains grow
  * longer instead. The table halves when there are eight buckets per entry, so that a cache that has
- * shrunk neither keeps nor iterates the buckets of its former size.
+ * shrunk neither keeps nor iterates the buckets of its former size. Halving waits if it would make
+ * a chain long: an iterator that removes entries does so in the order of their hashes, and leaves
+ * the others in neighboring buckets.
  *
  * <h2>Why a reader needs no lock</h2>
  *
@@ -93,6 +95,11 @@ public final class HashTable<K, V> {
   /** Far from the one bucket per entry at which the table doubles, so that it cannot oscillate. */
   private static final int MAX_BUCKETS_PER_ENTRY = 8;
 
+  /**
+   * Random hashes practically never reach this length in a table that is sparse enough to halve.
+   */
+  private static final int MAX_CHAIN_AFTER_HALVING = 8;
+
   private static final int KEPT_BITS = 24;
 
   /** The number of lower bits of a hash that an entry does not store. */
@@ -126,6 +133,9 @@ public final class HashTable<K, V> {
   private volatile @Nullable CollisionIndex<K, V> collisions;
 
   private long size;
+
+  /** The size below which the next attempt to halve the table is made. */
+  private int halvingThreshold;
 
   /**
    * Creates an empty table.
@@ -281,7 +291,7 @@ public final class HashTable<K, V> {
       before.next = entry.next;
     }
     size--;
-    if (size < table.length / MAX_BUCKETS_PER_ENTRY && table.length > initialBuckets) {
+    while (size < halvingThreshold) {
       shrink();
     }
     return true;
@@ -297,7 +307,7 @@ public final class HashTable<K, V> {
       doubling = true;
       collisions = null;
     }
-    buckets = newBuckets(initialBuckets);
+    install(newBuckets(initialBuckets));
     doubling = false;
     size = 0;
     visit(old, visitor);
@@ -376,18 +386,44 @@ public final class HashTable<K, V> {
     for (int bucket = 0; bucket < old.length; bucket++) {
       redistribute(old[bucket], grown);
     }
-    buckets = grown;
+    install(grown);
     doubling = false;
   }
 
   private void shrink() {
     @Nullable Entry<K, V>[] old = buckets;
+    if (wouldHalvingMakeALongChain(old)) {
+      halvingThreshold = (int) size / 2; // Each attempt reads all buckets, so there must be few.
+      return;
+    }
     @Nullable Entry<K, V>[] halved = newBuckets(old.length / 2);
     VarHandle.releaseFence(); // a reader that follows a new link sees the entries behind it
     for (int bucket = 0; bucket < halved.length; bucket++) {
       halved[bucket] = concatenate(old[2 * bucket], old[2 * bucket + 1]);
     }
-    buckets = halved;
+    install(halved);
+  }
+
+  private void install(@Nullable Entry<K, V>[] table) {
+    halvingThreshold = table.length > initialBuckets ? table.length / MAX_BUCKETS_PER_ENTRY : 0;
+    buckets = table;
+  }
+
+  private boolean wouldHalvingMakeALongChain(@Nullable Entry<K, V>[] table) {
+    for (int bucket = 0; bucket < table.length; bucket += 2) {
+      if (length(table[bucket]) + length(table[bucket + 1]) > MAX_CHAIN_AFTER_HALVING) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int length(@Nullable Entry<K, V> chain) {
+    int length = 0;
+    for (Entry<K, V> entry = chain; entry != null; entry = entry.next) {
+      length++;
+    }
+    return length;
   }
 
   private @Nullable Entry<K, V> concatenate(@Nullable Entry<K, V> low, @Nullable Entry<K, V> high) {

@@ -1,5 +1,7 @@
 package io.ashlar.cache.table;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +11,7 @@ import io.ashlar.testkit.random.SeededRandom;
 import io.ashlar.testkit.random.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -109,6 +112,35 @@ class HashTableTest {
     assertThat(collected).containsExactlyInAnyOrderElementsOf(entries.subList(0, 10));
     assertThat(batches).isLessThan(5);
     table.verify();
+  }
+
+  /** An iterator that removes all but its last entries leaves those with the highest hashes. */
+  @Test
+  void keepsItsChainsShortIfEntriesAreRemovedInTheOrderOfTheirHashes() {
+    List<Entry<Key, Integer>> entries = addInTheOrderOfTheirHashes(100_000);
+    List<Entry<Key, Integer>> kept = entries.subList(99_700, 100_000);
+
+    entries.subList(0, 99_700).forEach(table::remove);
+
+    int shift = Integer.numberOfLeadingZeros(table.buckets() - 1);
+    Map<Integer, Long> chains =
+        kept.stream().collect(groupingBy(entry -> entry.hash() >>> shift, counting()));
+    assertThat(chains.values()).allMatch(length -> length <= 8);
+    table.verify();
+  }
+
+  @Test
+  void returnsToItsFirstSizeIfAllEntriesAreRemovedInTheOrderOfTheirHashes() {
+    int firstSize = table.buckets();
+
+    addInTheOrderOfTheirHashes(100_000).forEach(table::remove);
+
+    assertThat(table.buckets()).isEqualTo(firstSize);
+  }
+
+  private List<Entry<Key, Integer>> addInTheOrderOfTheirHashes(int count) {
+    int distance = Integer.divideUnsigned(-1, count);
+    return IntStream.range(0, count).mapToObj(i -> add("key" + i, i * distance)).toList();
   }
 
   @Seeds(5)
