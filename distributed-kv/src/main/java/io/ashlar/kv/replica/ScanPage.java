@@ -54,7 +54,7 @@ final class ScanPage {
     if (readableBytes <= 0) {
       return false;
     }
-    readableBytes -= cell.length;
+    readableBytes -= key.length + cell.length;
     // The next page begins after the last entry of this one, so even a tombstone is sent there.
     if (lacksTombstones && cell.isTombstone() && readableBytes > 0) {
       return true;
