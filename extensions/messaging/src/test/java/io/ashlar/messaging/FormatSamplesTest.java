@@ -108,16 +108,20 @@ class FormatSamplesTest {
     eventually(() -> assertThat(inbox.stoppedPartitions()).hasSize(1));
     inbox.resume(0);
 
-    Outbox outbox = test.own(outbox(test.bus()).build());
-    send(outbox, "parked", "third");
-    assertThat(outbox.replay("orders", Instant.EPOCH)).isEqualTo(3);
+    // A relay might send further messages first, which the replay would then include.
+    try (Outbox outbox = outbox(test.bus()).withoutRelay().build()) {
+      send(outbox, "parked", "third");
+      assertThat(outbox.replay("orders", Instant.EPOCH)).isEqualTo(3);
+    }
+    test.own(outbox(test.bus()).build());
 
     eventually(() -> assertThat(inbox.stats().duplicates()).isEqualTo(3));
     eventually(() ->
         assertThat(inbox.listDeadLetters(9))
             .extracting(DeadLetter::attempts, DeadLetter::waiting)
             .containsExactly(tuple(1, 2L)));
-    assertThat(handled).extracting(Message::payload).containsExactly(new Order("waiting"));
+    eventually(() ->
+        assertThat(handled).extracting(Message::payload).containsExactly(new Order("waiting")));
     assertThat(inbox.retry(Files.readString(directory.resolve("dead-letter-id")))).isTrue();
     eventually(() ->
         assertThat(handled)
