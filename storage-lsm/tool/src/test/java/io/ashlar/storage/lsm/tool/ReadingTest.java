@@ -8,6 +8,7 @@ import static io.ashlar.storage.log.StorageCodec.recordKeys;
 import static io.ashlar.storage.log.StorageCodec.recordValues;
 import static io.ashlar.storage.log.StorageCodec.strings;
 import static io.ashlar.storage.lsm.tool.Tool.run;
+import static io.ashlar.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -102,6 +103,8 @@ class ReadingTest {
         entries.forEach((key, value) -> batch.put(view, key, value));
         store.write(batch);
       });
+      // Closing leaves pending flushes undone, so the log's size would depend on the timing.
+      eventually(() -> assertThat(store.stats().memTables()).isOne());
     }
   }
 
