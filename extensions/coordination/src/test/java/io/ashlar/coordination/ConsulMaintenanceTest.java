@@ -26,6 +26,15 @@ class ConsulMaintenanceTest {
   private static final Endpoint A = Endpoint.of("a", "10.0.0.1", 80);
   private static final Endpoint B = Endpoint.of("b", "10.0.0.2", 80);
 
+  /** An agent needs some seconds to exit, and a shorter lease would end by a failed renewal. */
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(21);
+
+  /**
+   * A session may outlive its agent. Consul then ends it after twice its time to live, and the lock
+   * delay adds a third. The fourth allows for a busy machine.
+   */
+  private static final Duration LONGEST_HANDOVER = TIME_TO_LIVE.multipliedBy(4);
+
   @RegisterExtension final Clients clients = new Clients(Backend.CONSUL);
 
   private final int serverPort = FreePorts.next();
@@ -34,16 +43,15 @@ class ConsulMaintenanceTest {
   private final List<List<Endpoint>> lists = new CopyOnWriteArrayList<>();
   private volatile String token = "root";
 
-  /** An agent needs some seconds to exit, and a shorter lease would end by a failed renewal. */
   @Test
   void lockHasOneHolderWhileItsAgentLeaves() {
     ServerProcess agent = startServerAndAgent();
-    CoordinationOptions options = clients.options.withTimeToLive(Duration.ofSeconds(21));
+    CoordinationOptions options = clients.options.withTimeToLive(TIME_TO_LIVE);
     DistributedLock.Hold first = clients.coordinator(agentPort, options).lock("job").acquire();
 
     agent.signal("TERM");
 
-    assertThat(clients.coordinator(serverPort, options).lock("job").tryAcquire(Clients.LONG))
+    assertThat(clients.coordinator(serverPort, options).lock("job").tryAcquire(LONGEST_HANDOVER))
         .isPresent();
     assertThat(first.isHeld()).isFalse();
   }
@@ -51,7 +59,7 @@ class ConsulMaintenanceTest {
   @Test
   void contendersOnBothAgentsNeverOverlapWhileOneLeaves() {
     ServerProcess agent = startServerAndAgent();
-    CoordinationOptions options = clients.options.withTimeToLive(Duration.ofSeconds(21));
+    CoordinationOptions options = clients.options.withTimeToLive(TIME_TO_LIVE);
     List<DistributedLock.Hold> holds = new CopyOnWriteArrayList<>();
     Function<DistributedLock, Runnable> turns =
         lock ->
@@ -72,7 +80,9 @@ class ConsulMaintenanceTest {
     Clients.eventually()
         .until(() -> Backend.request(agentPort, "GET", "agent/self", new byte[0]).isEmpty());
     int before = holds.size();
-    Clients.eventually().until(() -> holds.size() > before + 20 || staying.isDone());
+    Clients.eventually()
+        .atMost(LONGEST_HANDOVER)
+        .until(() -> holds.size() > before + 20 || staying.isDone());
     assertThat(staying).isNotDone();
     assertThat(leaving).isNotDone();
   }
