@@ -18,7 +18,7 @@ final class ValueSnapshotter<S> implements Snapshotter {
   private static final String TYPE_FILE = "type";
   private static final String VALUE_FILE = "value";
 
-  /** Absent if no collection needs a note. Earlier releases transfer this file, and ignore it. */
+  /** Absent if no collection needs a note. */
   private static final String KINDS_FILE = "kinds";
 
   /**

@@ -134,13 +134,7 @@ public final class ScanOperation extends QuorumOperation<ScanOperation.Result> {
   @Override
   void accept(int position, Message response) {
     lacksTombstones |= response.lacksTombstones();
-    // An earlier release ignores the limit, and no memory is reserved for its whole page.
-    boolean isTooLarge =
-        options.looksAhead() && response.body().remaining() > options.readableBytes();
-    byte[] body =
-        isTooLarge
-            ? Fields.encode(out -> Fields.writeBoolean(out, false))
-            : Fields.rest(response.body());
+    byte[] body = Fields.rest(response.body());
     if (parts.stream().noneMatch(part -> Arrays.equals(part.body, body))) {
       ByteInput in = Fields.input(body);
       boolean isLast = Fields.readBoolean(in);

@@ -48,7 +48,7 @@ public final class Message {
   public enum Detail {
     DIGEST,
     CELL,
-    /** The cell without its value. A release that lacks this constant sends the whole cell. */
+    /** The cell without its value. */
     HEADER
   }
 

@@ -1,8 +1,7 @@
 package io.ashlar.kv.protocol;
 
 /**
- * What a {@code SCAN} lets a replica leave out. A replica of an earlier release ignores the
- * options, and sends an ordinary page.
+ * What a {@code SCAN} lets a replica leave out.
  *
  * @param omitsValues whether a cell with a single value may be cut off after its type version
  * @param omitsTombstones whether a shard that has more tombstones than values may leave them out

@@ -73,7 +73,6 @@ class FormatSamplesTest {
     assertThat(seen).containsAll(EnumSet.range(MessageType.OK, MessageType.WANT));
   }
 
-  /** The release cb6c7eed1 ignores these options, and responds with whole cells. */
   @Test
   void requestsForPartsOfCellsAndTheirResponsesKeepTheirBytes() throws Exception {
     startReplicas();
@@ -106,7 +105,6 @@ class FormatSamplesTest {
     assertThat(seen).doesNotContain(MessageType.REJECTED);
   }
 
-  /** The release cb6c7eed1 ignores this option too, and sends its tombstones. */
   @Test
   void scanWithoutTombstonesAndItsResponseKeepTheirBytes() throws Exception {
     startReplicas();

@@ -63,7 +63,7 @@ public record Reply(Status status, long index, byte[] bytes) {
 
   /**
    * Returns this reply to a session's command, marked with its long wait for the state machine. The
-   * mark replaces the index, which clients do not use, so that older ones ignore it.
+   * mark replaces the index, which clients do not use.
    */
   public Reply congested(long queueingNanos) {
     return new Reply(status, -queueingNanos, bytes);
